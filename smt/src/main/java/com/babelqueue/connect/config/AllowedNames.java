@@ -8,22 +8,22 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics, queues or exchanges that a message may choose for itself, where a template takes part
- * of the name from its payload, key or headers. Whoever may write one message gets no further than
- * these patterns, which only the connector's settings hold (SOURCE-8, SINK-6).
+ * The allow-list for dynamic routing: the topics, queues or exchanges that a template may produce
+ * from a message's payload, key or headers. A message's producer can reach only names that match
+ * these patterns, which come from the connector's settings (SOURCE-8, SINK-6).
  *
- * <p>Refused whatever the patterns say are names that begin with {@code __}, as the internal topics
- * of Kafka and Pulsar do, and those that the caller refuses. Kafka takes {@code .} and {@code _}
- * for the same when it makes a topic, so for refusals they are the same here. Immutable; any thread
- * may use it.
+ * <p>Names that begin with {@code __}, like the internal topics of Kafka and Pulsar, are always
+ * refused, as are those that the caller refuses. Refusals treat {@code .} and {@code _} as equal,
+ * as Kafka does when it creates a topic. Immutable.
  */
 public final class AllowedNames {
-  /** Ends the key of such a list; before it stands the key of the template that it bounds. */
+  /** The suffix that turns a template's key into the key of its allow-list. */
   public static final String SUFFIX = ".allowed";
 
   /**
-   * The usual names of the topics in which Kafka Connect and its relatives keep their own state:
-   * whoever writes there decides which connectors run. A connector cannot ask its worker for them.
+   * The usual names of the topics in which Kafka Connect and related tools keep their state. Anyone
+   * who can write there controls which connectors run. A connector cannot ask its worker for the
+   * actual names.
    */
   public static final List<String> STATE_TOPICS =
       List.of(
@@ -36,7 +36,7 @@ public final class AllowedNames {
 
   private static final String INTERNAL = "__";
 
-  /** Null when any name may be chosen that is not refused. */
+  /** The allowed patterns, or null if every name that is not refused is allowed. */
   private final @Nullable List<WildcardPattern> allowed;
 
   private final List<WildcardPattern> refused;
@@ -47,10 +47,10 @@ public final class AllowedNames {
   }
 
   /**
-   * The names that fit a pattern and are not refused.
+   * Allows the names that match a pattern and are not refused.
    *
    * @param allowed names, or patterns in which {@code *} stands for any text without {@code /} and
-   *     {@code ::}; none allows nothing
+   *     {@code ::}; an empty list allows nothing
    * @param refused names, or patterns in which {@code *} stands for any text
    */
   public static AllowedNames of(List<String> allowed, List<String> refused) {
@@ -59,7 +59,7 @@ public final class AllowedNames {
   }
 
   /**
-   * Every name that is not refused, for templates without a part that the message chooses.
+   * Allows every name that is not refused, for templates that take nothing from the message.
    *
    * @param refused as for {@link #of}
    */
@@ -67,7 +67,7 @@ public final class AllowedNames {
     return new AllowedNames(null, refused);
   }
 
-  /** Whether a message may choose this name. */
+  /** Whether a message may be routed to this name. */
   public boolean allow(String name) {
     String folded = folded(name);
     if (folded.startsWith(INTERNAL)
@@ -79,8 +79,8 @@ public final class AllowedNames {
   }
 
   /**
-   * A topic that is there already, is none of these names, and yet stands in the way of one: Kafka
-   * would refuse to make {@code orders.eu} beside {@code orders_eu}.
+   * Finds an existing topic that is not allowed but collides with an allowed name: Kafka refuses to
+   * create {@code orders.eu} if {@code orders_eu} exists.
    *
    * @param existing the topics of the cluster
    */
@@ -100,8 +100,8 @@ public final class AllowedNames {
   }
 
   /**
-   * As many separators on both sides leave none for a star: it cannot lead to another namespace of
-   * Pulsar, account of SQS or queue behind an address of Artemis.
+   * Whether a name matches without any star covering a separator. So a star cannot reach another
+   * Pulsar namespace, SQS account, or queue of an Artemis address.
    */
   private static boolean fits(WildcardPattern pattern, String name) {
     return pattern.matches(name) && separators(pattern.toString()) == separators(name);
@@ -115,7 +115,7 @@ public final class AllowedNames {
     return name.strip().replace('.', '_');
   }
 
-  /** Checks such a list as a setting: no pattern is blank or fits any name. */
+  /** Validates an allow-list setting: no pattern may be blank or match every name. */
   public static final class Validator implements ConfigDef.Validator {
     @Override
     public void ensureValid(String setting, Object value) {

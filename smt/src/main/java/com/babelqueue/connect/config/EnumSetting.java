@@ -10,11 +10,11 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A setting whose values are the constants of an enum: validator, recommender and parser in one, so
- * that what is checked, what is offered and what is used cannot differ.
+ * A setting whose values are the constants of an enum. It is validator, recommender and parser in
+ * one, so that the three cannot disagree.
  *
  * <p>Values are written in lower case, with a hyphen for an underscore ({@code DEAD_LETTER} is
- * {@code dead-letter}), and are read in any case. Immutable; for any thread.
+ * {@code dead-letter}), and are read in any case. Immutable.
  *
  * @param <E> the enum
  */
@@ -29,15 +29,15 @@ public final class EnumSetting<E extends Enum<E>>
     this.constants = constants;
   }
 
-  /** A setting that takes every constant under its own name. */
+  /** Returns a setting that accepts each constant under its own name. */
   public static <E extends Enum<E>> EnumSetting<E> of(Class<E> type) {
     return of(type, EnumSetting::text);
   }
 
   /**
-   * A setting that takes every constant under a name of its choice.
+   * Returns a setting that accepts each constant under a custom name.
    *
-   * @param text lower-case name of a constant
+   * @param text gives the lower-case name of a constant
    */
   public static <E extends Enum<E>> EnumSetting<E> of(Class<E> type, Function<E, String> text) {
     Map<String, E> constants = new LinkedHashMap<>();
@@ -47,7 +47,7 @@ public final class EnumSetting<E extends Enum<E>>
     return new EnumSetting<>(constants, Map.of());
   }
 
-  /** The same with further lower-case names, which are accepted but not offered. */
+  /** Returns a copy with lower-case aliases, which are accepted but not recommended. */
   EnumSetting<E> withAliases(Map<String, E> names) {
     return new EnumSetting<>(constants, Map.copyOf(names));
   }
@@ -58,11 +58,10 @@ public final class EnumSetting<E extends Enum<E>>
   }
 
   /**
-   * The constant of a checked value.
+   * Parses a value into its constant.
    *
-   * @param key the setting, for the message
-   * @throws ConfigException naming the key and the values it takes, when {@code value} is none of
-   *     them
+   * @param key the setting, for the error message
+   * @throws ConfigException naming the key and the valid values, if {@code value} is none of them
    */
   public E parse(String key, @Nullable String value) {
     String text = value == null ? "" : value.strip().toLowerCase(Locale.ROOT);

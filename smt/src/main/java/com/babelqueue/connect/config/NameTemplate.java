@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A name with variables such as {@code ${queue}}, parsed once when settings are checked and
- * rendered for every message. Immutable; any thread may use it.
+ * rendered for every message. Immutable.
  */
 public final class NameTemplate {
-  /** Ends a variable that stands for a family, such as {@code header.*}. */
+  /** The suffix of a variable that stands for a family of names, such as {@code header.*}. */
   private static final String ANY = "*";
 
-  /** Literal text and, at odd places, variable names. */
+  /** Literal text at even indexes, and variable names at odd ones. */
   private final List<String> parts;
 
   private final String setting;
@@ -28,12 +28,13 @@ public final class NameTemplate {
   }
 
   /**
-   * Reads a template.
+   * Parses a template.
    *
    * @param setting the key to blame
    * @param text literal text with variables
-   * @param variables those it may name; one that ends with {@code *} stands for all that begin so
-   * @throws ConfigException naming the setting, when a variable is unknown or not closed
+   * @param variables the allowed variables; one that ends with {@code *} allows all with that
+   *     prefix
+   * @throws ConfigException naming the setting, if a variable is unknown or not closed
    */
   public static NameTemplate parse(String setting, String text, Set<String> variables) {
     List<String> parts = new ArrayList<>();
@@ -43,7 +44,7 @@ public final class NameTemplate {
       if (close < 0) {
         throw new ConfigException(setting, text, "a variable is not closed with }");
       }
-      // A path that begins with a position needs no dot: body[0].id is body.[0].id.
+      // A path that begins with an array index needs no dot: body[0].id is body.[0].id.
       String variable = text.substring(open + 2, close).replaceFirst("^(body|key)\\[", "$1.[");
       if (variables.stream().noneMatch(known -> names(known, variable))) {
         throw new ConfigException(setting, text, "knows only the variables " + sorted(variables));
@@ -63,12 +64,12 @@ public final class NameTemplate {
         : known.equals(variable);
   }
 
-  /** The key of the setting that it was read from. */
+  /** Returns the key of the setting that holds this template. */
   public String setting() {
     return setting;
   }
 
-  /** The names of its variables, in their order. */
+  /** Returns the names of the template's variables, in order. */
   public List<String> variables() {
     return IntStream.range(0, parts.size() / 2).mapToObj(i -> parts.get(2 * i + 1)).toList();
   }
@@ -78,7 +79,7 @@ public final class NameTemplate {
     return parts.size() == 1;
   }
 
-  /** Whether it names this variable. */
+  /** Whether the template uses this variable. */
   public boolean takes(String variable) {
     for (int i = 1; i < parts.size(); i += 2) {
       if (parts.get(i).equals(variable)) {
@@ -88,7 +89,9 @@ public final class NameTemplate {
     return false;
   }
 
-  /** Whether it names a variable beside these, for example one that the message itself fills. */
+  /**
+   * Whether the template uses a variable other than these, such as one that comes from the message.
+   */
   public boolean takesMoreThan(Set<String> variables) {
     for (int i = 1; i < parts.size(); i += 2) {
       if (!variables.contains(parts.get(i))) {
@@ -99,10 +102,10 @@ public final class NameTemplate {
   }
 
   /**
-   * The name for one message.
+   * Renders the name for one message.
    *
-   * @param values gives a variable's value; null when the message has none
-   * @return null when a variable has no value
+   * @param values gives a variable's value, or null if the message has none
+   * @return null if a variable has no value
    */
   public @Nullable String render(UnaryOperator<String> values) {
     if (isFixed()) {
@@ -119,7 +122,7 @@ public final class NameTemplate {
     return name.toString();
   }
 
-  /** The name when every variable has this value. */
+  /** Renders the name with this value for every variable. */
   public String render(String value) {
     StringBuilder name = new StringBuilder();
     for (int i = 0; i < parts.size(); i++) {
@@ -132,12 +135,14 @@ public final class NameTemplate {
     return variables.stream().sorted().map(name -> "${" + name + "}").toList();
   }
 
-  /** Checks a template as a setting; null passes. */
+  /** Validates a template setting; null is accepted. */
   public static final class Validator implements ConfigDef.Validator {
     private final Set<String> variables;
 
     /**
-     * @param variables those the template may name
+     * Creates a validator.
+     *
+     * @param variables the variables that the template may use
      */
     public Validator(Set<String> variables) {
       this.variables = Set.copyOf(variables);

@@ -5,16 +5,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The known name that is spelled most like a mistyped one. Stateless; for any thread. */
+/** Finds the known name that is closest in spelling to a mistyped one. Stateless. */
 public final class NearestName {
   private static final int LONG_NAME = 9;
 
   private NearestName() {}
 
   /**
-   * Finds it.
+   * Returns the known name with the smallest edit distance.
    *
-   * @return null when nothing is known
+   * @return null if {@code known} is empty
    */
   public static @Nullable String of(String name, Set<String> known) {
     String best = null;
@@ -31,7 +31,8 @@ public final class NearestName {
 
   /** Whether a name is so close to a known one that it must be a typo of it. */
   public static boolean isTypoOf(String name, String known) {
-    // Two letters that changed places are two edits; in a short name two make another word.
+    // Swapped letters count as two edits. Any other two edits can turn a short name into another
+    // word.
     int distance = distance(name, known);
     return distance <= 1
         || (distance == 2 && (known.length() >= LONG_NAME || letters(name).equals(letters(known))));

@@ -11,7 +11,7 @@ public final class PluginVersion {
 
   private PluginVersion() {}
 
-  /** The version as the build wrote it; {@code unknown} in a class path without the resource. */
+  /** Returns the version, or {@code unknown} if the class path lacks the build's resource. */
   public static String get() {
     return VERSION;
   }

@@ -14,37 +14,37 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is known of one setting. It is defined by this constant, and read by the same one as
- * what it is. Immutable; for any thread.
+ * The definition of one setting, which also reads its typed value from a configuration. Immutable.
  *
- * @param form its key, type, default and check
+ * @param form the key, type, default and validator
  * @param display the label in a user interface
- * @param doc what it does, in sentences
- * @param <T> what it is read as; null where it is not set and has no default
+ * @param doc the description, in sentences
+ * @param <T> the type of the value, which is null if the setting is unset and has no default
  */
 public record Setting<T>(Form<T> form, Importance importance, String display, String doc) {
-  /** A text that need not be set, and is null then. */
+  /** Defines an optional string, which is null if unset. */
   public static Form<String> text(String key) {
     return text(key, null, null);
   }
 
-  /** A text. */
+  /** Defines a string with a default. */
   public static Form<String> text(String key, String fallback) {
     return text(key, fallback, null);
   }
 
   /**
-   * A text that is checked.
+   * Defines a validated string.
    *
    * @param fallback the default; {@code NO_DEFAULT_VALUE} makes the setting required
-   * @param check null accepts any; one that is also a Recommender recommends too
+   * @param check the validator, or null to accept any value; also the recommender if it implements
+   *     that interface
    */
   public static Form<String> text(
       String key, @Nullable Object fallback, @Nullable Validator check) {
     return new Form<>(key, Type.STRING, fallback, check, AbstractConfig::getString);
   }
 
-  /** A text that need not be set; null also where it is empty, as forms and templates send it. */
+  /** Defines an optional string that is also null if empty, as UIs and templates submit it. */
   public static Form<String> optionalText(String key) {
     return new Form<>(key, Type.STRING, null, null, Setting::unlessEmpty);
   }
@@ -54,33 +54,33 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
     return text == null || text.isEmpty() ? null : text;
   }
 
-  /** A text that nobody gets to see; null where it is not set. */
+  /** Defines an optional password, which Connect masks; null if unset. */
   public static Form<Password> secret(String key) {
     return secret(key, null, null);
   }
 
-  /** As {@link #text(String, Object, Validator)}. */
+  /** Defines a password, with the parameters of {@link #text(String, Object, Validator)}. */
   public static Form<Password> secret(
       String key, @Nullable Object fallback, @Nullable Validator check) {
     return new Form<>(key, Type.PASSWORD, fallback, check, AbstractConfig::getPassword);
   }
 
-  /** Texts, as they are written. */
+  /** Defines a list of strings with a default. */
   public static Form<List<String>> list(String key, List<String> fallback) {
     return list(key, fallback, null);
   }
 
-  /** As {@link #text(String, Object, Validator)}. */
+  /** Defines a list of strings, with the parameters of {@link #text(String, Object, Validator)}. */
   public static Form<List<String>> list(String key, Object fallback, @Nullable Validator check) {
     return new Form<>(key, Type.LIST, fallback, check, AbstractConfig::getList);
   }
 
-  /** The constants of an enum, written as {@link EnumSetting} says. */
+  /** Defines a choice among an enum's constants, written as {@link EnumSetting} describes. */
   public static <E extends Enum<E>> Form<E> oneOf(String key, E fallback) {
     return oneOf(key, fallback, Map.of());
   }
 
-  /** The same with further lower-case names, which are accepted but not offered. */
+  /** Defines a choice with lower-case aliases, which are accepted but not recommended. */
   public static <E extends Enum<E>> Form<E> oneOf(String key, E fallback, Map<String, E> aliases) {
     EnumSetting<E> values = EnumSetting.of(fallback.getDeclaringClass()).withAliases(aliases);
     return new Form<>(
@@ -104,7 +104,7 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
   }
 
   /**
-   * Adds settings without a group, as transforms have them.
+   * Adds settings to a definition without a group, as transforms do.
    *
    * @return the same definition, for chaining
    */
@@ -126,7 +126,8 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
   }
 
   /**
-   * The same setting with another default, for a definition of its own; either constant reads it.
+   * Returns a copy with another default, for a different definition. Either of the two reads the
+   * value.
    */
   public Setting<T> withDefault(Object fallback) {
     return new Setting<>(
@@ -136,7 +137,7 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
         doc);
   }
 
-  /** Its value in parsed settings. */
+  /** Returns this setting's value in a parsed configuration. */
   public T of(AbstractConfig config) {
     return form.reader.apply(config, key());
   }
@@ -145,20 +146,23 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
     return form.key;
   }
 
-  /** The key, for texts that name the setting. */
+  /** Returns the key, so that a message can name the setting. */
   @Override
   public String toString() {
     return key();
   }
 
-  /** What a value looks like; a setting as soon as it is said what it is for. */
+  /**
+   * A setting's key, type, default, validator and reader. Adding an importance and a description
+   * makes it a {@link Setting}.
+   */
   public record Form<T>(
       String key,
       Type type,
       @Nullable Object fallback,
       @Nullable Validator check,
       BiFunction<AbstractConfig, String, T> reader) {
-    /** The same, read as something else. */
+    /** Returns a copy that converts the value when it is read. */
     public <R> Form<R> as(Function<? super T, ? extends R> conversion) {
       return new Form<>(
           key,

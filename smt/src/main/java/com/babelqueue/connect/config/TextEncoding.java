@@ -12,24 +12,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads text as editors and shells save it: in UTF-8, UTF-16 or UTF-32, with or without a byte
+ * Decodes text as editors and shells save it: in UTF-8, UTF-16 or UTF-32, with or without a byte
  * order mark. Stateless.
  */
 public final class TextEncoding {
 
   private static final String MARK = "\uFEFF";
 
-  /** UTF-32LE comes first, since its mark begins with that of UTF-16LE. */
+  /**
+   * The encodings to detect. UTF-32LE comes first, since its byte order mark begins with that of
+   * UTF-16LE.
+   */
   private static final List<Charset> WIDE =
       List.of(Charset.forName("UTF-32LE"), Charset.forName("UTF-32BE"), UTF_16LE, UTF_16BE);
 
   private TextEncoding() {}
 
   /**
-   * The text, without its byte order mark.
+   * Decodes the bytes, and removes any byte order mark.
    *
-   * @throws IllegalArgumentException when the bytes are in another encoding, which cannot be told
-   *     from them; the message completes "The file"
+   * @throws IllegalArgumentException if they are in another encoding, which cannot be detected; the
+   *     message completes "The file"
    */
   public static String decode(byte[] bytes) {
     Charset charset = of(bytes);
@@ -44,12 +47,12 @@ public final class TextEncoding {
     return decoded.startsWith(MARK) ? decoded.substring(1) : decoded;
   }
 
-  /** The same for ASCII content, such as PEM, where other characters do not matter. */
+  /** Decodes ASCII content such as PEM, without failing on other characters. */
   public static String decodeAscii(byte[] bytes) {
     return new String(bytes, of(bytes)).replace(MARK, "");
   }
 
-  /** Says why a body is no envelope, where its encoding is the cause. */
+  /** Explains why a body is not an envelope, if its encoding is the cause. */
   public static Optional<String> explain(byte[] body) {
     Charset charset = of(body);
     if (charset.equals(UTF_8) && !hasMark(body, UTF_8)) {
@@ -77,7 +80,10 @@ public final class TextEncoding {
         && Arrays.equals(bytes, 0, mark.length, mark, 0, mark.length);
   }
 
-  /** JSON, PEM and tokens begin with two ASCII characters, whose zero bytes give the width away. */
+  /**
+   * Whether the bytes begin with two ASCII characters in this charset. JSON, PEM and tokens do, and
+   * their zero bytes reveal the width.
+   */
   private static boolean startsWithAscii(byte[] bytes, Charset charset) {
     int length = "{}".getBytes(charset).length;
     return bytes.length >= length

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A topic name with variables such as {@code ${queue}}, parsed once when settings are checked and
- * rendered for every record. Immutable; any thread may use it.
+ * rendered for every record. Immutable.
  */
 public final class TopicTemplate {
-  /** What dead-letter topics are called unless a setting says otherwise (DLQ-1). */
+  /** The default template for dead-letter topics (DLQ-1). */
   public static final String DEFAULT_DEAD_LETTER_TOPIC = "${topic}.dlq";
 
   /** Kafka's own limit on the length of a topic name. */
@@ -24,16 +24,16 @@ public final class TopicTemplate {
   }
 
   /**
-   * Reads a template.
+   * Parses a template.
    *
    * @param setting the key to blame
    * @param text literal text with variables
-   * @param variables those it may name
-   * @throws ConfigException naming the setting, when a variable is unknown or the name is illegal
+   * @param variables the allowed variables
+   * @throws ConfigException naming the setting, if a variable is unknown or the name is illegal
    */
   public static TopicTemplate parse(String setting, String text, Set<String> variables) {
     NameTemplate name = NameTemplate.parse(setting, text, variables);
-    // With every variable replaced by a harmless letter, what is left is the fixed text.
+    // Substituting a legal letter for each variable validates only the fixed text.
     if (!isLegal(name.render("x"))) {
       throw new ConfigException(
           setting,
@@ -44,16 +44,16 @@ public final class TopicTemplate {
   }
 
   /**
-   * The name for one record, which Kafka may still refuse, see {@link #isLegal(String)}.
+   * Renders the name for one record. Kafka may still refuse it; see {@link #isLegal(String)}.
    *
-   * @param values gives a variable's value; null when the record has none
-   * @return null when a variable has no value
+   * @param values gives a variable's value, or null if the record has none
+   * @return null if a variable has no value
    */
   public @Nullable String render(UnaryOperator<String> values) {
     return name.render(values);
   }
 
-  /** The name when every variable has this value. */
+  /** Renders the name with this value for every variable. */
   public String render(String value) {
     return name.render(value);
   }
@@ -63,7 +63,9 @@ public final class TopicTemplate {
     return name.isFixed();
   }
 
-  /** Whether it names a variable beside these, for example one that the message itself fills. */
+  /**
+   * Whether the template uses a variable other than these, such as one that comes from the message.
+   */
   public boolean takesMoreThan(Set<String> variables) {
     return name.takesMoreThan(variables);
   }
@@ -76,7 +78,10 @@ public final class TopicTemplate {
     return name.chars().allMatch(TopicTemplate::isLegal);
   }
 
-  /** The name with every character that Kafka refuses replaced, for topics named after queues. */
+  /**
+   * Turns a queue's name into a topic name: illegal characters become underscores, and it is cut to
+   * Kafka's length limit.
+   */
   public static String legalized(String name) {
     StringBuilder legal = new StringBuilder();
     name.chars().forEach(c -> legal.append(isLegal(c) ? (char) c : '_'));
@@ -92,12 +97,14 @@ public final class TopicTemplate {
         || c == '-';
   }
 
-  /** Checks a template as a setting; null passes. */
+  /** Validates a topic template setting; null is accepted. */
   public static final class Validator implements ConfigDef.Validator {
     private final Set<String> variables;
 
     /**
-     * @param variables those the template may name
+     * Creates a validator.
+     *
+     * @param variables the variables that the template may use
      */
     public Validator(Set<String> variables) {
       this.variables = Set.copyOf(variables);

@@ -3,13 +3,15 @@ package com.babelqueue.connect.config;
 import java.util.Objects;
 
 /**
- * A name in which {@code *} stands for any text, the empty one included; everything else, case too,
- * must be as written. Immutable; any thread may use it.
+ * A case-sensitive pattern in which {@code *} matches any text, including none, and all else is
+ * literal. Immutable.
  */
 public final class WildcardPattern {
   private final String pattern;
 
   /**
+   * Creates a pattern.
+   *
    * @param pattern literal text with stars
    */
   public WildcardPattern(String pattern) {
@@ -17,9 +19,9 @@ public final class WildcardPattern {
   }
 
   /**
-   * Whether a whole name fits.
+   * Whether the whole name matches.
    *
-   * <p>Greedy, and backtracks to the last star only, so it is linear in practice.
+   * <p>Matching backtracks to the last star only, so it is linear in practice.
    */
   public boolean matches(String name) {
     int p = 0;

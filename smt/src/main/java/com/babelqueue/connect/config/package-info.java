@@ -1,5 +1,5 @@
 /**
- * Pieces that settings of transforms and connectors are declared with: begin with {@link
+ * The building blocks for the settings of transforms and connectors. Start with {@link
  * com.babelqueue.connect.config.Setting}.
  */
 @NullMarked

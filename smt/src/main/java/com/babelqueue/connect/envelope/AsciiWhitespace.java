@@ -3,20 +3,20 @@ package com.babelqueue.connect.envelope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the contract calls blank: nothing, or only space, TAB, LF, VT, FF and CR (GATE-3).
+ * The contract's definition of white space: only space, TAB, LF, VT, FF and CR (GATE-3).
  *
- * <p>Unicode's idea of white space is deliberately not used: U+00A0, U+0085, U+3000, U+FEFF and
- * U+001C to U+001F are content. Stateless; any thread may call it.
+ * <p>Unicode's definition is deliberately not used: U+00A0, U+0085, U+3000, U+FEFF and U+001C to
+ * U+001F are content. Stateless.
  */
 public final class AsciiWhitespace {
   private AsciiWhitespace() {}
 
-  /** Whether {@code text} is null, empty or made only of the six characters. */
+  /** Whether {@code text} is null, empty or only ASCII white space. */
   public static boolean isBlank(@Nullable CharSequence text) {
     return text == null || firstContent(text) == text.length();
   }
 
-  /** {@code text} without the six characters at both ends. */
+  /** Removes ASCII white space from both ends of {@code text}. */
   public static String trim(String text) {
     int start = firstContent(text);
     int end = text.length();

@@ -3,15 +3,17 @@ package com.babelqueue.connect.envelope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a broker's own delivery count and the body's counter become one number of earlier attempts
- * (ATT-1: the first delivery reads 0; ATT-3: the result is a view, nothing is written back).
+ * The rule that combines a broker's delivery count and the body's counter into the number of
+ * earlier attempts. The first delivery counts as 0 (ATT-1), and nothing is written back (ATT-3).
  *
- * <p>The native count may be any integral number or its decimal text, as String or UTF-8 bytes.
- * Absent, negative or unreadable counts change nothing, nor does one larger than an int. Stateless;
- * for any thread.
+ * <p>The native count may be any integral number or its decimal text, as String or UTF-8 bytes. It
+ * is ignored if it is absent, negative, unreadable or larger than an int. Stateless.
  */
 public enum AttemptsRule {
-  /** {@code bq-attempts} when readable, even if it is lower; else the body (KFK-4). */
+  /**
+   * {@code bq-attempts} if it is readable, even if it is lower; otherwise the body's counter
+   * (KFK-4).
+   */
   KAFKA("bq-attempts", 0),
   /** The larger of body and {@code ApproximateReceiveCount} - 1 (SQS-5). */
   SQS("sqs.approximate.receive.count", 1),
@@ -25,7 +27,7 @@ public enum AttemptsRule {
   ARTEMIS_JMS("JMSXDeliveryCount", 1),
   /** The larger of body and {@code x-attempts} (RMQ-4). */
   RABBITMQ("x-attempts", 0),
-  /** The body alone (RED-5). */
+  /** Only the body's counter (RED-5). */
   NONE("", 0);
 
   private final String countHeader;
@@ -37,17 +39,17 @@ public enum AttemptsRule {
   }
 
   /**
-   * The record header that carries the native count unless told otherwise; empty for {@link #NONE}.
+   * Returns the record header that carries the native count by default; empty for {@link #NONE}.
    */
   public String countHeader() {
     return countHeader;
   }
 
   /**
-   * The attempts to hand on.
+   * Returns the number of earlier attempts according to this rule.
    *
    * @param bodyAttempts {@link Envelope#attempts()}
-   * @param nativeCount the broker's count; null when it gave none
+   * @param nativeCount the broker's count; null if it gave none
    */
   public int reconcile(int bodyAttempts, @Nullable Object nativeCount) {
     if (this == NONE) {

@@ -6,24 +6,30 @@ import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an Avro schema says about the names of a body's members, beyond its Connect schema. These
- * are no {@link JsonHints}, since a converter would register those as part of the topic's schema.
+ * The member names and unions of an Avro schema that its Connect schema does not express. They are
+ * not stored as {@link JsonHints}, since a converter would register those as part of the topic's
+ * schema.
  */
 public interface AvroMembers {
 
   /**
-   * The field of a member that has another name.
+   * The field that a differently named member maps to.
    *
-   * @param rank where several members find one field, the lowest rank gets it
+   * @param rank the priority if several members map to one field; the lowest wins
    */
   record Match(Field field, int rank) {}
 
-  /** For a member that is not named like any field of the record; null if it finds none. */
+  /**
+   * Finds the field for a member whose name is not that of any field of the record; null if there
+   * is none.
+   */
   @Nullable Match match(Schema record, String member);
 
-  /** The branches other than null, if the schema is that of a union; otherwise none. */
+  /** Returns a union's branches other than null, or none if the schema is not a union. */
   List<Schema> branches(Schema schema);
 
-  /** The branch of the union that Avro's JSON encoding wraps in a member of this name, if any. */
+  /**
+   * Returns the union's branch that Avro's JSON encoding wraps in a member of this name, or null.
+   */
   @Nullable Schema wrappedBy(Schema union, String member);
 }

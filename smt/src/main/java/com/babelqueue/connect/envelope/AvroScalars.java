@@ -13,8 +13,9 @@ import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * The part of {@link TypedScalars} for schemas with a {@link JsonHints#AVRO_TYPE}. Such a schema is
- * given, so it takes each usual JSON form of a value, and errors suggest no other type. Immutable.
+ * The part of {@link TypedScalars} for schemas with a {@link JsonHints#AVRO_TYPE}. The user
+ * supplies such a schema, so every usual JSON form of a value is accepted, and errors suggest no
+ * other type. Immutable.
  */
 final class AvroScalars {
   private static final long MILLIS_PER_DAY = 86_400_000L;
@@ -58,7 +59,7 @@ final class AvroScalars {
     return new Misfit("must be " + expected(avroType));
   }
 
-  /** The value of a string's text or a number's lexeme, which the type {@link #takes}. */
+  /** Converts a string's text or a number's lexeme, whose JSON type {@link #takes} has accepted. */
   Object read(String text, boolean isNumber, String avroType, Schema schema) throws Misfit {
     Object value =
         switch (avroType) {
@@ -99,7 +100,8 @@ final class AvroScalars {
     if (!Double.isFinite(nearest.doubleValue())) {
       throw new Misfit("is too large for a " + avroType);
     }
-    // 46230370 is a print of the float 46230368, but an integer may be an id or a count.
+    // 46230370 is how the float 46230368 prints, but an integer may be an id or a count, so it must
+    // be exact.
     Long integer = INTEGER.matcher(lexeme).matches() ? JsonNumbers.exactLong(lexeme) : null;
     boolean exact =
         integer == null
@@ -155,7 +157,10 @@ final class AvroScalars {
     return Integer.parseInt(Objects.requireNonNull(JsonHints.of(schema, name)));
   }
 
-  /** A time of day or a timestamp. Connect has types for two of them; the others are a long. */
+  /**
+   * Converts a time of day or a timestamp. Connect has types for time-millis and timestamp-millis;
+   * the others become a long.
+   */
   private Object time(String text, boolean isNumber, String avroType) throws Misfit {
     boolean ofDay = avroType.startsWith("time-");
     Long count;
@@ -175,7 +180,10 @@ final class AvroScalars {
         : count;
   }
 
-  /** In the type's unit; a date in milliseconds. */
+  /**
+   * Parses a date-time into the time since the epoch, in the type's unit, or in milliseconds for a
+   * date.
+   */
   private long sinceEpoch(String dateTime, String avroType) throws Misfit {
     Matcher parts = TypedScalars.DATE_TIME.matcher(dateTime);
     Instant instant = parts.matches() ? TypedScalars.instant(parts) : null;

@@ -13,19 +13,20 @@ import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges by the names of an object's members which branches of an Avro union it can be. Stateless.
+ * Uses the names of an object's members to decide which branches of an Avro union it can be.
+ * Stateless.
  */
 final class AvroUnions {
 
   private AvroUnions() {}
 
   /**
-   * The branches that have each member of the object that any of them has, in groups. Those that
-   * have the most members under the members' own names come first.
+   * Returns the branches that have all of the object's members that any branch knows. They are
+   * grouped by how many members they have under the exact name, the most first.
    *
    * @param branches records and maps
-   * @param names null to go by the names of the fields alone, and to refuse nothing
-   * @throws Misfit when the object has members, and no branch has any of them
+   * @param names null to match by field names only, and never to throw
+   * @throws Misfit if the object has members, and no branch has any of them
    */
   static List<List<Field>> candidates(
       List<Field> branches, byte[] object, @Nullable AvroMembers names) throws Misfit {
@@ -58,10 +59,10 @@ final class AvroUnions {
   }
 
   /**
-   * Refuses Avro's own JSON encoding of a union: an object whose only member is named after a
-   * branch. It passes only where it is also plain JSON of which the union keeps that member.
+   * Refuses Avro's JSON encoding of a union: an object whose only member is named after a branch.
+   * It is accepted only if it is also plain JSON whose member the union would keep.
    *
-   * @param opened has just opened the object, and is not moved
+   * @param opened a reader that has just opened the object; it is not advanced
    */
   static void refuseWrapper(JsonReader opened, Schema schema, AvroMembers names)
       throws BrokenJson, Misfit {
@@ -95,7 +96,7 @@ final class AvroUnions {
             + " without that wrapper");
   }
 
-  /** Whether a map's values have a place for this value or, of an object, for a member of it. */
+  /** Whether a map's value schema can hold this value or, for an object, one of its members. */
   private static boolean keepsSome(Schema values, JsonReader reader, AvroMembers names)
       throws BrokenJson {
     List<Schema> kinds =

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.envelope;
 
 /**
- * A body that is no JSON text, or one that is nested too deep. Without a stack trace: it says what
- * the bytes are, not where the program went wrong, and hostile bodies must not be dear.
+ * Signals a body that is not valid JSON or is nested too deeply. It has no stack trace, since it
+ * describes the input and not a bug, and hostile bodies must be cheap to refuse.
  */
 final class BrokenJson extends Exception {
   private static final long serialVersionUID = 1L;

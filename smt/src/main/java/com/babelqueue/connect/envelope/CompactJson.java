@@ -2,16 +2,16 @@ package com.babelqueue.connect.envelope;
 
 import java.util.Arrays;
 
-/** Takes insignificant white space out of JSON (ENC-1). Stateless; for any thread. */
+/** Removes insignificant white space from JSON (ENC-1). Stateless. */
 public final class CompactJson {
   private CompactJson() {}
 
   /**
-   * The text without white space between its tokens; every other byte stays as it was, so number
-   * lexemes and escapes survive.
+   * Returns the text without white space between its tokens. Every other byte is unchanged, so
+   * number lexemes and escapes survive.
    *
-   * @param json one JSON text in UTF-8 that was found well formed before
-   * @return the array itself when there is nothing to take out
+   * @param json one JSON text in UTF-8 that is known to be well formed
+   * @return the same array if there is nothing to remove
    */
   public static byte[] of(byte[] json) {
     byte[] compact = new byte[json.length];

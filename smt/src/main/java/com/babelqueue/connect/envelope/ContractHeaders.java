@@ -9,23 +9,23 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of the contract's Kafka headers and what an envelope projects into them (PRJ-1, PRJ-2,
- * PRJ-5). Stateless; for any thread.
+ * The names of the contract's Kafka headers, and the projection of an envelope into them (PRJ-1,
+ * PRJ-2, PRJ-5). Stateless.
  */
 public final class ContractHeaders {
-  /** The URN. */
+  /** The header for the URN. */
   public static final String JOB = "bq-job";
 
-  /** {@code trace_id}. */
+  /** The header for {@code trace_id}. */
   public static final String TRACE_ID = "bq-trace-id";
 
-  /** {@code meta.id}. */
+  /** The header for {@code meta.id}. */
   public static final String MESSAGE_ID = "bq-message-id";
 
-  /** {@code meta.schema_version} in decimal; what the version gate reads. */
+  /** The header for {@code meta.schema_version} in decimal, which the version gate reads. */
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
-  /** {@code meta.lang}. */
+  /** The header for {@code meta.lang}. */
   public static final String SOURCE_LANG = "bq-source-lang";
 
   /** The attempts counter in decimal; on Kafka it overrides the body's (KFK-4). */
@@ -37,14 +37,15 @@ public final class ContractHeaders {
   /** The delay in milliseconds of a delayed or retried record (DLY-3, DEL-2). */
   public static final String DELAY = "bq-delay";
 
-  /** The work topic a retry tier's record returns to (RTY-3). */
+  /** The work topic to which a record in a retry tier returns (RTY-3). */
   public static final String ORIGINAL_TOPIC = "bq-original-topic";
 
   /** Names the sink that a retry, a dead letter or a redriven record belongs to (RTY-7). */
   public static final String SINK = "bq-sink";
 
   /**
-   * Set to 1 by a redrive that asks consumers to skip their duplicate check (HDR-10); out of band.
+   * The header that a redrive sets to 1 to ask consumers to skip their duplicate check (HDR-10);
+   * out of band.
    */
   public static final String REPLAY_BYPASS = "bq-replay-bypass";
 
@@ -54,18 +55,18 @@ public final class ContractHeaders {
   /** W3C trace state, carried unchanged (HDR-8); out of band. */
   public static final String TRACESTATE = "tracestate";
 
-  /** The six names that {@link #project} may give, in its order. */
+  /** The six names that {@link #project} may emit, in order. */
   public static final List<String> PROJECTED =
       List.of(JOB, TRACE_ID, MESSAGE_ID, SCHEMA_VERSION, SOURCE_LANG, ATTEMPTS);
 
-  /** Begins every name that the contract or this project gives a header on Kafka. */
+  /** The prefix of every Kafka header that the contract or this project defines. */
   private static final String PREFIX = "bq-";
 
   private ContractHeaders() {}
 
   /**
-   * Removes every {@code bq-} header but {@link #SINK}, as they say nothing about a new message:
-   * its counter begins at 0, and it has neither failed nor a topic to go back to.
+   * Removes every {@code bq-} header except {@link #SINK}. They do not apply to a new message,
+   * whose counter begins at 0 and which has no failure or original topic.
    */
   public static void removeAll(Headers headers) {
     Header owner = headers.lastWithName(SINK);
@@ -75,7 +76,7 @@ public final class ContractHeaders {
     }
   }
 
-  /** Removes every header whose name begins so. */
+  /** Removes every header whose name has the prefix. */
   public static void removeAll(Headers headers, String prefix) {
     Set<String> names = new HashSet<>();
     headers.forEach(header -> names.add(header.key()));
@@ -83,8 +84,8 @@ public final class ContractHeaders {
   }
 
   /**
-   * Gives each projected name and its text in contract order; what the body lacks is left out,
-   * attempts are always given (PRJ-2).
+   * Emits each projected header's name and text, in contract order. Fields that the body lacks are
+   * omitted, but attempts are always emitted (PRJ-2).
    *
    * @param attempts the reconciled counter, which may differ from the body's
    */

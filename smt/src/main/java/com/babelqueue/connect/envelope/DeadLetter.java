@@ -30,10 +30,10 @@ public record DeadLetter(
     FAILED,
     /** No handler knows the URN. */
     UNKNOWN_URN,
-    /** The message cannot be handled by anyone (POI-1). */
+    /** No consumer can handle the message (POI-1). */
     POISON;
 
-    /** The text on the wire. */
+    /** Returns the reason as it is written in the envelope. */
     public String text() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -51,9 +51,9 @@ public record DeadLetter(
   }
 
   /**
-   * A block that takes message and class from an exception.
+   * Creates a block with the message and class name of an exception.
    *
-   * @param cause null when there was none
+   * @param cause null if there was none
    */
   public static DeadLetter of(
       Reason reason, @Nullable Throwable cause, long failedAt, String originalQueue, int attempts) {
@@ -66,7 +66,7 @@ public record DeadLetter(
         attempts);
   }
 
-  /** The block in the order of ENV-1; {@code lang} is this project's own (META-3). */
+  /** Returns the block as JSON in the order of ENV-1, with this project's {@code lang} (META-3). */
   String toJson() {
     StringBuilder out = new StringBuilder("{\"reason\":");
     JsonText.quote(out, reason.text());

@@ -11,7 +11,7 @@ import org.apache.kafka.connect.data.Schema;
 
 /**
  * Collects the members that a transform leaves out of its Structs, and logs each once. Producers
- * choose the names, so both memory and log are limited. For the transform's thread.
+ * choose the names, so both memory and log are limited. Used only by the transform's thread.
  */
 public final class DroppedMembers {
   static final int MAX_NAMES = 100;
@@ -20,7 +20,10 @@ public final class DroppedMembers {
 
   private final boolean showsNames;
 
-  /** The names that {@link #paths} has for each Struct. With them a repeat costs only a lookup. */
+  /**
+   * The names already in {@link #paths}, for each Struct schema, so that a repeat costs only a
+   * lookup.
+   */
   private final IdentityHashMap<Schema, Set<String>> known = new IdentityHashMap<>();
 
   private final List<String> paths = new ArrayList<>();
@@ -28,7 +31,10 @@ public final class DroppedMembers {
   private int warnings;
 
   /**
-   * @param showsNames false for an envelope's data, whose names neither errors nor the log show
+   * Creates an empty collection.
+   *
+   * @param showsNames false for an envelope's data, whose names appear in neither errors nor the
+   *     log
    */
   public DroppedMembers(boolean showsNames) {
     this.showsNames = showsNames;
@@ -39,7 +45,7 @@ public final class DroppedMembers {
     return showsNames ? PayloadReader.shown(name) : "*";
   }
 
-  /** Notes the members that one object has lost. */
+  /** Records the members that were dropped from one object. */
   void add(Schema struct, Pointer at, List<String> names) {
     Set<String> seen = known.computeIfAbsent(struct, schema -> new HashSet<>());
     for (String name : names) {

@@ -8,16 +8,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the contract says about one body: whether it is acceptable, and its fields.
+ * The result of scanning a body: whether the contract accepts it as an envelope, and its fields.
  *
- * <p>A view: the body's array is kept, not copied, and must not be changed by anyone afterwards.
- * Text fields are null when the key is absent, is not text or is blank. Fields that were found can
- * be read even when the envelope is refused for a later reason (for example an unsupported
- * version); a body that is not one JSON object in UTF-8 has none. Made by {@link EnvelopeScanner};
- * immutable, for any thread.
+ * <p>It is a view: the body's array is not copied, and must not be changed afterwards. Text fields
+ * are null if the key is absent, not text or blank. Fields that were found can be read even if the
+ * envelope is refused for a later reason, such as an unsupported version; a body that is not one
+ * JSON object in UTF-8 has none. Created by {@link EnvelopeScanner}; immutable.
  */
 public final class Envelope {
-  /** Written by the scan alone, before this object exists. */
+  /** The scan's findings, which do not change once this object exists. */
   private final EnvelopeReading reading;
 
   private final int maxDepth;
@@ -39,7 +38,10 @@ public final class Envelope {
     return refusal == null;
   }
 
-  /** Whether an SDK's worker would give it to a handler, acceptable or not (ACC-4). */
+  /**
+   * Whether an SDK's worker would pass this message to a handler, even if it is not acceptable
+   * (ACC-4).
+   */
   public boolean decodes() {
     return reading.identity() != null && EnvelopeTypes.match(reading.body, maxDepth);
   }
@@ -49,7 +51,7 @@ public final class Envelope {
     return refusal;
   }
 
-  /** The very array that was scanned; not a copy, not to be changed. */
+  /** Returns the scanned array itself, which must not be changed. */
   public byte[] body() {
     return reading.body;
   }
@@ -118,7 +120,7 @@ public final class Envelope {
     return reading.deadLetterOriginalQueue;
   }
 
-  /** The forbidden keys that are present, in their own order; often empty (FORB-1). */
+  /** Returns the forbidden keys that are present, in enum order; often none (FORB-1). */
   public Set<ForbiddenKey> forbiddenKeys() {
     int present = reading.forbiddenKeys();
     if (present == 0) {
@@ -133,10 +135,7 @@ public final class Envelope {
     return Collections.unmodifiableSet(found);
   }
 
-  /**
-   * One sentence for each key that is ignored, containing its pointer and nothing of its value
-   * (DEC-5).
-   */
+  /** Returns a warning for each ignored key, with its pointer but not its value (DEC-5). */
   public List<String> warnings() {
     String identity = reading.identityWarning();
     if (reading.forbiddenKeys() == 0 && identity == null) {
@@ -165,10 +164,10 @@ public final class Envelope {
   }
 
   /**
-   * Begins a change of the body's bytes.
+   * Starts an edit of the body's bytes.
    *
-   * @throws IllegalStateException when the body is not one JSON object ({@link
-   *     Refusal#MALFORMED_JSON} to {@link Refusal#NOT_AN_OBJECT}): such a body is carried as it is
+   * @throws IllegalStateException if the body is not one JSON object ({@link
+   *     Refusal#MALFORMED_JSON} to {@link Refusal#NOT_AN_OBJECT}); such a body is carried unchanged
    *     (POI-2)
    */
   public EnvelopeEdit edit() {
@@ -179,7 +178,7 @@ public final class Envelope {
     return new EnvelopeEdit(this, JsonOutline.of(reading.body, maxDepth));
   }
 
-  /** Names the outcome only: a log line must not hold a payload. */
+  /** Returns only the outcome, since a log line must not hold a payload. */
   @Override
   public String toString() {
     return "Envelope[" + (refusal == null ? "acceptable" : refusal.code()) + "]";

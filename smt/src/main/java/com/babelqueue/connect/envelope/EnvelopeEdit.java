@@ -68,9 +68,7 @@ public final class EnvelopeEdit {
     return this;
   }
 
-  /**
-   * Writes the identity as {@code job} only (ALIAS-5); an envelope without identity stays as it is.
-   */
+  /** Writes the URN under {@code job} only (ALIAS-5). An envelope without a URN is unchanged. */
   public EnvelopeEdit urnToJob() {
     urnToJob = true;
     return this;

@@ -3,13 +3,13 @@ package com.babelqueue.connect.envelope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one pass over a body finds. Filled by the one thread that scans and never changed once an
- * {@link Envelope} holds it.
+ * The fields that one pass over a body finds. The scanning thread fills them in, and they never
+ * change once an {@link Envelope} holds them.
  */
 final class EnvelopeReading {
   static final int ABSENT = -1;
 
-  /** So many digits, and a sign, fit a long whatever they are. */
+  /** The number of digits that always fit into a long, with any sign. */
   private static final int SAFE_DIGITS = 18;
 
   private static final JsonNames ROOT_NAMES =
@@ -57,13 +57,16 @@ final class EnvelopeReading {
     this.emptyListAsData = emptyListAsData;
   }
 
-  /** The reading of a body that does not decode: it has no fields. */
+  /** Creates the reading of a body that does not decode, which has no fields. */
   EnvelopeReading(byte[] body, Refusal broken) {
     this(body, false);
     this.broken = broken;
   }
 
-  /** Reads the whole body; null when it is one JSON object, whatever that holds. */
+  /**
+   * Reads the whole body. Returns null if it is a JSON object, whatever its members, and otherwise
+   * the refusal.
+   */
   @Nullable Refusal read(JsonReader reader) throws BrokenJson {
     JsonType root = reader.readValue();
     if (root == JsonType.OBJECT) {
@@ -115,7 +118,7 @@ final class EnvelopeReading {
   }
 
   private void readMeta(JsonReader reader) throws BrokenJson {
-    // Of a repeated key the last one counts, and with none of an earlier one's members (DEC-3).
+    // If meta is repeated, the last one replaces all members of the earlier ones (DEC-3).
     id = null;
     queue = null;
     lang = null;
@@ -221,7 +224,7 @@ final class EnvelopeReading {
     return job != null ? job : urn;
   }
 
-  /** Null unless one of {@code job} and {@code urn} is ignored for the other. */
+  /** Returns a warning if {@code job} or {@code urn} is ignored, otherwise null. */
   @Nullable String identityWarning() {
     if (jobMistyped) {
       return "Key /job is no string and is ignored";

@@ -4,16 +4,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the contract's fields in the bytes of a body: the one place where envelopes are read.
+ * Finds the contract's fields in the bytes of a body. All envelopes are read here.
  *
- * <p>One pass of a {@link JsonReader} validates the JSON to its end and notes values and offsets;
- * no tree is built and the body is not copied. {@link #scan} answers for every body, however
- * broken; the answer says whether it is acceptable and, if not, why (DEC-1 to DEC-5, A1 to A6).
+ * <p>One pass of a {@link JsonReader} validates the whole JSON and records values and offsets; no
+ * tree is built and the body is not copied. {@link #scan} returns a result for every body, however
+ * malformed, which says whether it is acceptable and, if not, why (DEC-1 to DEC-5, A1 to A6).
  *
- * <p>Immutable; one instance serves any number of threads.
+ * <p>Immutable and thread-safe.
  */
 public final class EnvelopeScanner {
-  /** Nesting that is accepted unless told otherwise. */
+  /** The default limit of nesting levels. */
   public static final int DEFAULT_MAX_DEPTH = 512;
 
   private final int maxDepth;
@@ -26,11 +26,11 @@ public final class EnvelopeScanner {
   }
 
   /**
-   * A scanner with its own limits.
+   * Creates a scanner with custom limits.
    *
    * @param maxDepth levels of objects and arrays that are accepted, at least 2; deeper bodies are
    *     refused as {@link Refusal#TOO_DEEP}
-   * @param emptyListAsData whether {@code "data":[]} passes for an empty object, as old PHP
+   * @param emptyListAsData whether {@code "data":[]} counts as an empty object, as old PHP
    *     producers wrote it (A4)
    */
   public EnvelopeScanner(int maxDepth, boolean emptyListAsData) {
@@ -52,11 +52,11 @@ public final class EnvelopeScanner {
   }
 
   /**
-   * Reads one body.
+   * Scans one body.
    *
-   * @param body the bytes as they came; kept by the envelope, so do not change them afterwards
-   * @return an answer, whatever the bytes are
-   * @throws NullPointerException when {@code body} is null; a missing value is not a body
+   * @param body the bytes as received; the envelope keeps them, so do not change them afterwards
+   * @return a result, whatever the bytes are
+   * @throws NullPointerException if {@code body} is null; a missing value is not a body
    */
   public Envelope scan(byte[] body) {
     Objects.requireNonNull(body, "body");
@@ -76,7 +76,7 @@ public final class EnvelopeScanner {
     } catch (BrokenJson e) {
       return e.refusal();
     } catch (RuntimeException e) {
-      // A body must never stop the reader, not even one that finds a fault in it.
+      // No body may stop the caller, not even one that triggers a bug in the reader.
       return Refusal.MALFORMED_JSON;
     }
   }

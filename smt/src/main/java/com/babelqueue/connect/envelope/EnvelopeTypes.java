@@ -7,8 +7,8 @@ import static com.babelqueue.connect.envelope.JsonType.STRING;
 import java.util.Map;
 
 /**
- * All that the SDKs' workers ask of an envelope beside its identity: each known member is absent,
- * null or of its type (ACC-4). Stateless.
+ * Checks what the SDKs' workers require of an envelope besides its URN: each known member is
+ * absent, null or of its expected type (ACC-4). Stateless.
  */
 final class EnvelopeTypes {
   private static final Map<String, JsonType> ROOT =

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable; one writer serves any number of threads.
  */
 public final class EnvelopeWriter {
-  /** The language tag of an envelope that names none (META-3). */
+  /** The default language tag (META-3). */
   public static final String LANG = "java";
 
   /** The only tags that a producer may write (META-1). */
@@ -28,13 +28,13 @@ public final class EnvelopeWriter {
       Collections.unmodifiableSet(
           new LinkedHashSet<>(List.of("php", "go", "python", LANG, "dotnet", "node")));
 
-  /** The queue of an envelope that names none (META-4). */
+  /** The default of {@code meta.queue} (META-4). */
   public static final String DEFAULT_QUEUE = "default";
 
-  /** The last millisecond that has a date of four-digit years, as in the producer's schema. */
+  /** The last millisecond of the year 9999, the limit in the producer's schema. */
   private static final long LATEST = 253_402_300_799_999L;
 
-  /** One level less than an envelope may have, because the envelope is the first. */
+  /** The scanner for raw data. It allows one level less, because the envelope is the first. */
   private static final EnvelopeScanner DATA_SCANNER =
       new EnvelopeScanner(EnvelopeScanner.DEFAULT_MAX_DEPTH - 1, false);
 
@@ -51,10 +51,10 @@ public final class EnvelopeWriter {
   }
 
   /**
-   * A writer with ids of the caller's making.
+   * Creates a writer with a custom id generator.
    *
-   * @param ids gives {@code meta.id} and, when none is reused, {@code trace_id}; must be safe for
-   *     the threads that write
+   * @param ids gives {@code meta.id} and, if none is reused, {@code trace_id}; must be safe for the
+   *     threads that write
    */
   public EnvelopeWriter(Clock clock, Supplier<UUID> ids) {
     this.clock = Objects.requireNonNull(clock, "clock");
@@ -74,7 +74,7 @@ public final class EnvelopeWriter {
     return new Draft(AsciiWhitespace.trim(urn));
   }
 
-  /** One envelope on its way; for one thread. */
+  /** A builder for one envelope. Not thread-safe. */
   public final class Draft {
     private static final Set<String> META_KEYS =
         Set.of("id", "queue", "lang", "schema_version", "created_at");
@@ -106,9 +106,9 @@ public final class EnvelopeWriter {
     }
 
     /**
-     * Sets the payload to JSON that exists already; its bytes are taken over as they are.
+     * Sets the payload to existing JSON, whose bytes are used unchanged.
      *
-     * @throws IllegalArgumentException when it is not one JSON object in UTF-8
+     * @throws IllegalArgumentException if it is not one JSON object in UTF-8
      */
     public Draft rawData(byte[] json) {
       Refusal refusal = DATA_SCANNER.scan(json).refusal();
@@ -133,7 +133,7 @@ public final class EnvelopeWriter {
     }
 
     /**
-     * Sets {@code meta.id} where the message has an identity already; null or blank means a new id.
+     * Sets {@code meta.id} for a message that already has an id; null or blank generates a new one.
      */
     public Draft id(@Nullable String messageId) {
       id = AsciiWhitespace.isBlank(messageId) ? null : messageId;
@@ -141,9 +141,9 @@ public final class EnvelopeWriter {
     }
 
     /**
-     * Sets {@code meta.lang} for a message of another producer that is only carried here.
+     * Sets {@code meta.lang}, for a message that another producer created.
      *
-     * @throws IllegalArgumentException when it is none of {@link #LANGS}
+     * @throws IllegalArgumentException if it is not in {@link #LANGS}
      */
     public Draft lang(String tag) {
       if (!LANGS.contains(tag)) {
@@ -154,8 +154,8 @@ public final class EnvelopeWriter {
     }
 
     /**
-     * Sets {@code meta.created_at} to a time that is known already; else it is now, and also for
-     * one that no producer may write: before 1970 or after the year 9999.
+     * Sets {@code meta.created_at}. The current time is used by default, and instead of a time that
+     * no producer may write: before 1970 or after the year 9999.
      */
     public Draft createdAt(long epochMillis) {
       createdAt = epochMillis < 0 || epochMillis > LATEST ? null : (Long) epochMillis;
@@ -184,7 +184,7 @@ public final class EnvelopeWriter {
       return this;
     }
 
-    /** The envelope: compact, in the order of ENV-1, {@code attempts} 0. */
+    /** Returns the envelope as compact JSON in the order of ENV-1, with {@code attempts} 0. */
     public byte[] toBytes() {
       Map<String, Object> meta = new LinkedHashMap<>();
       meta.put("id", id == null ? ids.get().toString() : id);

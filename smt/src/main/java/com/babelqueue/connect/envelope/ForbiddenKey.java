@@ -36,12 +36,12 @@ public enum ForbiddenKey {
     return pointer;
   }
 
-  /** A sentence without a full stop, see {@link Envelope#warnings()}. */
+  /** Returns the key's text for {@link Envelope#warnings()}, without a full stop. */
   String warning() {
     return "Forbidden key " + pointer + " is ignored and is not written again";
   }
 
-  /** One bit, for sets that are kept in an int. */
+  /** Returns the key's bit, for sets that are kept in an int. */
   int mask() {
     return mask;
   }

@@ -6,15 +6,15 @@ import java.util.Set;
 import org.apache.kafka.connect.connector.ConnectRecord;
 
 /**
- * Says in the log that forbidden keys are taken out of envelopes: once for each key, with the first
- * record that had it (FORB-1, FORB-7). Owned by the thread of one transform.
+ * Logs that forbidden keys are removed from envelopes: once for each key, with the first record
+ * that had it (FORB-1, FORB-7). Owned by the thread of one transform.
  */
 public final class ForbiddenKeyWarnings {
   private static final EscapingLogger LOG = EscapingLogger.of(ForbiddenKeyWarnings.class);
 
   private final Set<String> reported = new HashSet<>();
 
-  /** Reports the keys of an envelope that no envelope before had. */
+  /** Logs the envelope's warnings that have not been logged before. */
   public void report(Envelope envelope, ConnectRecord<?> record) {
     for (String warning : envelope.warnings()) {
       if (reported.add(warning)) {

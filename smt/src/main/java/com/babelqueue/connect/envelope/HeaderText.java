@@ -6,8 +6,8 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads header values as text, whatever a header converter or a broker's client made of them
- * (CON-1, HDR-6). Stateless; for any thread.
+ * Reads header values as text, whichever type a header converter or a broker's client gave them
+ * (CON-1, HDR-6). Stateless.
  */
 public final class HeaderText {
   private HeaderText() {}

@@ -3,9 +3,11 @@ package com.babelqueue.connect.envelope;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Counters as brokers and header converters give them: integral numbers or decimal text. */
+/**
+ * Parses counters as brokers and header converters supply them: integral numbers or decimal text.
+ */
 final class Integers {
-  /** What {@link #nonNegative} gives for everything that is no counter. */
+  /** The result of {@link #nonNegative} for a value that is not a counter. */
   static final long NONE = -1;
 
   private static final BigInteger MAX = BigInteger.valueOf(Long.MAX_VALUE);

@@ -3,8 +3,8 @@ package com.babelqueue.connect.envelope;
 import java.util.HexFormat;
 
 /**
- * A position in the bytes of a JSON text, and how to pass what has no parts: white space, strings,
- * numbers and words. For one thread.
+ * A position in the bytes of a JSON text, with methods to skip white space, strings, numbers and
+ * literals. Not thread-safe.
  */
 class JsonCursor {
   final byte[] json;
@@ -12,7 +12,7 @@ class JsonCursor {
   /** Offset of the next byte to read. */
   int at;
 
-  /** Whether the string that was passed last holds an escape. */
+  /** Whether the last string skipped has an escape sequence. */
   boolean escaped;
 
   JsonCursor(byte[] json) {
@@ -112,7 +112,7 @@ class JsonCursor {
     }
   }
 
-  /** The next byte that is no white space, which is not passed. */
+  /** Skips white space, and returns the next byte without consuming it. */
   final byte nextByte() throws BrokenJson {
     if (at < json.length && json[at] > ' ') {
       return json[at];

@@ -6,18 +6,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a {@link MemberPath#withDottedEnd path} leads into a JSON text, found in one pass however
- * many choices it has. Of a member that occurs more than once the last one counts.
+ * The result of following a {@link MemberPath#withDottedEnd path} into a JSON text, found in one
+ * pass however many choices the path has. If a member is repeated, the last one counts.
  *
- * @param value a String for a string, which may hold JSON itself, and a {@link Fragment} for any
- *     other value; null for JSON's null, or where the path leads nowhere
- * @param rest what remains of the path within a string
+ * @param value a String for a string, which may itself hold JSON, and a {@link Fragment} for any
+ *     other value; null for JSON's null, or if the path matches nothing
+ * @param rest the part of the path that remains to be followed within a string
  */
 public record JsonDescent(@Nullable Object value, MemberPath rest) {
   private static final MemberPath END = MemberPath.ofNames(List.of());
   private static final JsonDescent NOWHERE = new JsonDescent(null, END);
 
-  /** Null when the text has none of the path's first choices, or is not one JSON text in UTF-8. */
+  /**
+   * Follows a path. Returns null if the text has none of the path's first choices, or is not one
+   * JSON text in UTF-8.
+   */
   public static @Nullable JsonDescent of(byte[] json, MemberPath path) {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     try {
@@ -30,7 +33,10 @@ public record JsonDescent(@Nullable Object value, MemberPath rest) {
     }
   }
 
-  /** Reads the value that the reader has begun to its end; null if it has none of the choices. */
+  /**
+   * Follows the path in the reader's current value, and consumes that value. Returns null if it has
+   * none of the path's choices.
+   */
   private static @Nullable JsonDescent below(byte[] json, JsonReader reader, MemberPath path)
       throws BrokenJson {
     List<MemberPath.Choice> choices = path.choices();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonEncoder {
   private static final long MILLIS_PER_DAY = 86_400_000L;
 
-  /** The order of ENV-1, by the object the keys stand in. */
+  /** The order of the top-level keys (ENV-1). */
   private static final List<String> ROOT_ORDER =
       List.of("job", "trace_id", "data", "meta", "attempts", "dead_letter");
 
@@ -39,14 +39,17 @@ final class JsonEncoder {
           List.of(
               "reason", "error", "exception", "failed_at", "original_queue", "attempts", "lang"));
 
-  /** As deep as any envelope this project accepts; a value that holds itself ends here too. */
+  /** The nesting limit, the same as for envelopes. It also stops a value that contains itself. */
   private static final int MAX_DEPTH = EnvelopeScanner.DEFAULT_MAX_DEPTH;
 
   private final StringBuilder out = new StringBuilder(512);
 
   private JsonEncoder() {}
 
-  /** A whole envelope: known keys first in contract order, then the others in theirs. */
+  /**
+   * Encodes a whole envelope: known keys first in contract order, then the others in their original
+   * order.
+   */
   static byte[] envelope(Map<?, ?> members) {
     Map<String, Object> ordered = ordered(named(members), ROOT_ORDER);
     MEMBER_ORDER.forEach(
@@ -62,14 +65,14 @@ final class JsonEncoder {
     return envelope(membersOf(members));
   }
 
-  /** One value, keys in their own order. */
+  /** Encodes one value, keeping the order of its keys. */
   static String value(Object value) {
     JsonEncoder encoder = new JsonEncoder();
     encoder.write(value, 1);
     return encoder.out.toString();
   }
 
-  /** The same with the logical types that a schema gives it. */
+  /** Encodes one value, applying the logical types of its schema. */
   static String value(@Nullable Schema schema, Object value) {
     return value(schema == null ? value : Objects.requireNonNull(plain(schema, value)));
   }
@@ -96,7 +99,10 @@ final class JsonEncoder {
     return members;
   }
 
-  /** The key of a map may be any value: bytes are Base64, and all but text is its JSON. */
+  /**
+   * Converts a map key of any type to a member name: bytes become Base64, and other values that are
+   * not text become their JSON.
+   */
   static String name(@Nullable Object key) {
     if (key instanceof String text) {
       return text;
@@ -125,7 +131,7 @@ final class JsonEncoder {
     return ordered;
   }
 
-  /** Dates of a logical type as the integer that the type stands for. */
+  /** Replaces dates that have a logical type with the integer that the type represents. */
   private static @Nullable Object plain(Schema schema, @Nullable Object value) {
     if (value instanceof Date date && schema.name() != null) {
       return switch (schema.name()) {
@@ -186,7 +192,10 @@ final class JsonEncoder {
     out.append(PlainNumbers.text(number));
   }
 
-  /** Other keys can have the same name in JSON, so their map is copied first. */
+  /**
+   * Whether all keys are strings. Other keys can collide as JSON names, so their map is copied
+   * first.
+   */
   private static boolean hasTextKeys(Map<?, ?> map) {
     for (Map.Entry<?, ?> member : map.entrySet()) {
       if (!(member.getKey() instanceof String)) {

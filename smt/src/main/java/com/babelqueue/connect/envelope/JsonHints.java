@@ -10,26 +10,34 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a Connect schema says about the JSON that its values were made of. The hints are schema
- * parameters, which converters carry through the registry, so their names are a stored format.
- * Those of a field are on its Struct, since an Avro union has no parameters. Stateless.
+ * Schema parameters that describe the JSON from which a Connect schema's values were made.
+ * Converters carry them through the registry, so their names are a stored format. A field's hints
+ * are on its Struct, since an Avro union has no parameters. Stateless.
  */
 public final class JsonHints {
 
   /** The name of a Struct that Apicurio's and Confluent's converters write as an Avro union. */
   public static final String UNION = "io.confluent.connect.avro.Union";
 
-  /** The same for AWS Glue's converter. */
+  /** The name of a Struct that AWS Glue's converter writes as an Avro union. */
   public static final String GLUE_UNION =
       "com.amazonaws.services.schemaregistry.kafkaconnect.avrodata.Union";
 
-  /** Before a field's name: the name of its member, where the two differ. */
+  /**
+   * The prefix, before a field's name, of the hint that gives its JSON member name if the two
+   * differ.
+   */
   public static final String NAME = "babelqueue.name.";
 
-  /** Before a field's name: its default as JSON, where the field's own schema cannot hold it. */
+  /**
+   * The prefix, before a field's name, of the hint that gives its default as JSON if the field's
+   * schema cannot hold it.
+   */
   public static final String DEFAULT = "babelqueue.default.";
 
-  /** Before a field's name: null in that field stands for an absent member. */
+  /**
+   * The prefix, before a field's name, of the hint that null in the field means an absent member.
+   */
   public static final String OMIT_NULL = "babelqueue.omit.null.";
 
   /** Names the map field that holds the members without a field of their own. */
@@ -38,7 +46,7 @@ public final class JsonHints {
   /** Names the field whose text says which alternative of a {@code oneOf} a Struct is. */
   public static final String DISCRIMINATOR = "babelqueue.discriminator";
 
-  /** On a Decimal: it is a string in JSON. */
+  /** The hint that marks a Decimal as a string in JSON. */
   public static final String QUOTED = "babelqueue.quoted";
 
   /** The Avro type or logical type of a scalar or union that comes from an Avro schema. */
@@ -55,17 +63,23 @@ public final class JsonHints {
   /** The Avro converters' parameter for the precision of a decimal. */
   public static final String PRECISION = "connect.decimal.precision";
 
-  /** The precision of a Decimal: the most that Spark, Flink and most databases take. */
+  /** The precision of a Decimal: the most that Spark, Flink and most databases accept. */
   public static final int DECIMAL_DIGITS = 38;
 
   private JsonHints() {}
 
-  /** Before {@link #DEFAULT} or {@link #OMIT_NULL}: the hint holds for one alternative only. */
+  /**
+   * Returns the prefix that restricts a {@link #DEFAULT} or {@link #OMIT_NULL} hint to one
+   * alternative.
+   */
   public static String when(String discriminator) {
     return "babelqueue.when." + discriminator + ".";
   }
 
-  /** A field's hint for the alternative that the value is, or else the one for all of them. */
+  /**
+   * Returns a field's hint for the value's {@code oneOf} alternative, or else the hint for all
+   * alternatives.
+   */
   static @Nullable String ofValue(Struct value, String hint, Field field) {
     Schema schema = value.schema();
     String name = of(schema, DISCRIMINATOR);
@@ -90,7 +104,7 @@ public final class JsonHints {
     return struct.parameters() == null ? null : of(struct, hint + field.name());
   }
 
-  /** Whether each field is the member of its name, which saves a lookup of hints for each. */
+  /** Whether every field has the name of its JSON member, which saves a hint lookup for each. */
   static boolean keepsNames(Schema struct) {
     Map<String, String> parameters = struct.parameters();
     if (parameters != null) {
@@ -103,7 +117,7 @@ public final class JsonHints {
     return true;
   }
 
-  /** The field of a member; null when it has none of its own. */
+  /** Returns the field for a JSON member, or null if the member has no field of its own. */
   static @Nullable Field field(Schema struct, String member) {
     Field field = struct.field(member);
     Map<String, String> parameters = struct.parameters();
@@ -122,7 +136,8 @@ public final class JsonHints {
   }
 
   /**
-   * The fields that may hold a member, in their order: by name, by hint, or as an additional one.
+   * Returns the fields that may hold a member, in schema order: by name, by hint, or the map of
+   * additional members.
    */
   static List<Field> candidates(Schema struct, String member) {
     List<@Nullable Field> fields = new ArrayList<>(2);
@@ -158,7 +173,10 @@ public final class JsonHints {
     return field.name().equals(of(struct, ADDITIONAL));
   }
 
-  /** Also the unions of Confluent's JSON Schema converter, and its generalized ones. */
+  /**
+   * Whether a Struct is a union: Avro's, or a plain or generalized one of Confluent's JSON Schema
+   * converter.
+   */
   static boolean isUnion(Schema struct) {
     return isAvroUnion(struct)
         || "io.confluent.connect.json.OneOf".equals(struct.name())

@@ -9,11 +9,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of one JSON object as slices of its bytes, for payloads and for what the contract
- * does not name: nothing is decoded before it is asked for, and a value leaves as it was written.
+ * The members of one JSON object as slices of its bytes, for payloads and other JSON outside the
+ * contract. Values are decoded only on request, and are returned as they were written.
  *
- * <p>A view: the array is kept, not copied, and must not be changed afterwards. Immutable; for any
- * thread. No error holds anything of the text.
+ * <p>It is a view: the array is not copied, and must not be changed afterwards. Immutable. Errors
+ * never quote the text.
  */
 public final class JsonMembers {
   private static final EnvelopeScanner SCANNER = new EnvelopeScanner();
@@ -27,10 +27,10 @@ public final class JsonMembers {
   }
 
   /**
-   * The members of a JSON text.
+   * Parses a JSON text into its members.
    *
-   * @return null when the text is JSON, but no object
-   * @throws IllegalArgumentException when the bytes are not one JSON text in UTF-8 with at most
+   * @return null if the text is JSON but not an object
+   * @throws IllegalArgumentException if the bytes are not one JSON text in UTF-8 with at most
    *     {@value EnvelopeScanner#DEFAULT_MAX_DEPTH} levels, or the object has a name twice; the
    *     message completes "the body"
    */
@@ -38,7 +38,7 @@ public final class JsonMembers {
     return read(json, false);
   }
 
-  /** As {@link #of}, but of a repeated name the last one counts (DEC-3). */
+  /** Parses like {@link #of}, but accepts a repeated name, whose last value counts (DEC-3). */
   public static @Nullable JsonMembers lastOf(byte[] json) {
     return read(json, true);
   }
@@ -79,7 +79,7 @@ public final class JsonMembers {
     return Arrays.copyOfRange(json, member.valueStart(), member.valueEnd());
   }
 
-  /** A text, which may be empty; null when there is no such member or it is no text. */
+  /** Returns a string member, which may be empty; null if it is absent or not a string. */
   public @Nullable String text(String name) {
     Member member = members.get(name);
     return member == null || member.type() != JsonType.STRING
@@ -88,9 +88,9 @@ public final class JsonMembers {
   }
 
   /**
-   * The members of an inner object; null when there is no such member or it is no object.
+   * Returns the members of a nested object; null if it is absent or not an object.
    *
-   * @throws IllegalArgumentException when the inner object has a name twice
+   * @throws IllegalArgumentException if the nested object has a name twice
    */
   public @Nullable JsonMembers object(String name) {
     Member member = members.get(name);

@@ -5,14 +5,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The few member names that a reader looks for, found in the bytes without making text of them.
- * Immutable; for any thread.
+ * A small set of member names that a reader can match in the bytes without decoding them.
+ * Immutable.
  */
 final class JsonNames {
-  /** By length; a name that is longer than all of them is unknown. */
+  /** The names, indexed by their length. */
   private final String[][] texts;
 
-  /** The same names in the same places. */
+  /** The names' bytes, at the same indexes as in {@link #texts}. */
   private final byte[][][] bytes;
 
   private JsonNames(String[][] texts, byte[][][] bytes) {
@@ -36,7 +36,7 @@ final class JsonNames {
     return new JsonNames(texts, bytes);
   }
 
-  /** The name that stands between two offsets, as it was given; null when it is none of them. */
+  /** Returns the known name between two offsets, or null if there is no match. */
   @Nullable String find(byte[] json, int start, int end) {
     int length = end - start;
     if (length < bytes.length) {
@@ -50,7 +50,9 @@ final class JsonNames {
     return null;
   }
 
-  /** For names this short a plain loop beats the library's comparison. */
+  /**
+   * Compares with a plain loop, which is faster than the library's comparison for such short names.
+   */
   private static boolean matches(byte[] name, byte[] json, int start) {
     for (int i = 0; i < name.length; i++) {
       if (name[i] != json[start + i]) {
@@ -60,7 +62,7 @@ final class JsonNames {
     return true;
   }
 
-  /** The same name as it was given; null when it is none of them. */
+  /** Returns the known name that equals the text, or null. */
   @Nullable String find(String text) {
     byte[] name = text.getBytes(StandardCharsets.UTF_8);
     return find(name, 0, name.length);

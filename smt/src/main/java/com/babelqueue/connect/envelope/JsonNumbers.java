@@ -6,19 +6,22 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 
-/** JSON number lexemes as the Java numbers that Connect has. Stateless; for any thread. */
+/** Converts JSON number lexemes to Connect's Java number types. Stateless. */
 final class JsonNumbers {
-  /** A longer lexeme needs more digits than a double has, or is padded beyond reason. */
+  /**
+   * The longest lexeme that is parsed. A longer one has more digits than a double, or unreasonable
+   * padding.
+   */
   private static final int MAX_LENGTH = 400;
 
-  /** A double tells all numbers of so many digits apart. */
+  /** The number of decimal digits that a double always preserves. */
   private static final int SAFE_DIGITS = 15;
 
   private JsonNumbers() {}
 
   /**
-   * The integer, also when it is written with a fraction of zeros or an exponent (PSC-3); null when
-   * the value is none of 64 bits.
+   * Returns the lexeme as a long, even if it has a fraction of zeros or an exponent (PSC-3); null
+   * if it is not a 64-bit integer.
    */
   static @Nullable Long exactLong(String lexeme) {
     if (lexeme.length() > MAX_LENGTH) {
@@ -45,9 +48,9 @@ final class JsonNumbers {
   }
 
   /**
-   * The double of which the lexeme is a print: the shortest, or one that is correctly rounded to
-   * any number of digits, as C's {@code %.17g} gives 0.10000000000000001 for 0.1. Null when the
-   * lexeme has a digit that the nearest double lacks.
+   * Returns the double that prints as this lexeme, either in its shortest form or correctly rounded
+   * to any number of digits, as C's {@code %.17g} gives 0.10000000000000001 for 0.1. Returns null
+   * if the lexeme has a digit that the nearest double lacks.
    */
   static @Nullable Double printedDouble(String lexeme) {
     if (lexeme.length() <= SAFE_DIGITS && lexeme.indexOf('e') < 0 && lexeme.indexOf('E') < 0) {
@@ -64,7 +67,7 @@ final class JsonNumbers {
     return isRounded(number, nearest) ? (Double) nearest : null;
   }
 
-  /** Whether the lexeme is a print of a float, also of one that was widened to a double. */
+  /** Whether the lexeme is a printed float, including one that was widened to a double. */
   static boolean isPrintedFloat(String lexeme) {
     BigDecimal number = decimal(lexeme);
     float nearest = number == null ? Float.NaN : Float.parseFloat(lexeme);
@@ -84,7 +87,9 @@ final class JsonNumbers {
         || number.compareTo(held.round(new MathContext(digits, RoundingMode.HALF_UP))) == 0;
   }
 
-  /** A producer that holds 19.99 in a double may print it as 19.989999999999998. */
+  /**
+   * Whether the lexeme is the number printed through a double, as 19.989999999999998 is for 19.99.
+   */
   static boolean isPrintOf(String lexeme, BigDecimal number) {
     Double printed = printedDouble(lexeme);
     return printed != null && number.compareTo(new BigDecimal(shortest(printed))) == 0;
@@ -92,7 +97,7 @@ final class JsonNumbers {
 
   /** The number rounded to a scale; null when it then has more digits than the precision. */
   static @Nullable BigDecimal scaled(BigDecimal number, int scale, int precision) {
-    // Judged before it is scaled, which for 1e999999999 or 1e-999999999 would take for ever.
+    // Checks the magnitude first, since scaling 1e999999999 or 1e-999999999 would take for ever.
     long magnitude =
         number.signum() == 0 ? Long.MIN_VALUE : (long) number.precision() - number.scale();
     BigDecimal scaled = null;
@@ -105,20 +110,25 @@ final class JsonNumbers {
   }
 
   /**
-   * The double whose shortest print has the lexeme's value, as JavaScript and Go write 1e20 with
-   * all its zeros; null for any other, which is an id rather than a double.
+   * Returns the double whose shortest form has the lexeme's value, since JavaScript and Go write
+   * 1e20 with all its zeros. Returns null for any other lexeme, which is more likely an id.
    */
   static @Nullable Double shortestDouble(String lexeme) {
     Double printed = printedDouble(lexeme);
     return printed != null && has(new BigDecimal(lexeme), shortest(printed)) ? printed : null;
   }
 
-  /** Before Java 19, {@link Double#toString} gives 1.9999999999999998E23 for 2e23. */
+  /**
+   * Returns the shortest text of a double. Before Java 19, {@link Double#toString} gives
+   * 1.9999999999999998E23 for 2e23.
+   */
   static String shortest(double number) {
     return NumberOutput.toString(number, true);
   }
 
-  /** Null when the text is no number, or is one beyond reason. */
+  /**
+   * Parses a decimal. Returns null if the text is not a number, or is unreasonably long or large.
+   */
   static @Nullable BigDecimal decimal(String text) {
     try {
       return text.length() > MAX_LENGTH ? null : new BigDecimal(text);
@@ -127,7 +137,10 @@ final class JsonNumbers {
     }
   }
 
-  /** compareTo looks at the exponents first, so a huge one costs nothing. */
+  /**
+   * Whether the two have the same value. {@code compareTo} checks the exponents first, so a huge
+   * one costs nothing.
+   */
   private static boolean has(BigDecimal number, String value) {
     return number.compareTo(new BigDecimal(value)) == 0;
   }

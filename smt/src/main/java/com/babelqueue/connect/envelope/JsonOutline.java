@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the members of the top-level object and of {@code meta} lie in a body: what an edit needs
- * and a mere reading does not, so it is found only when an edit begins.
+ * The positions of the top-level and {@code meta} members in a body. Only an edit needs them, so
+ * they are found when it begins and not by the scan.
  */
 final class JsonOutline {
   /** One member of an object; offsets of the key's opening quote and of the value. */
@@ -19,6 +19,8 @@ final class JsonOutline {
   private JsonOutline() {}
 
   /**
+   * Finds the members' positions.
+   *
    * @param body a body that was scanned with that depth and found to be an object
    */
   static JsonOutline of(byte[] body, int maxDepth) {

@@ -5,16 +5,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one JSON text (RFC 8259, nothing more lenient) from its bytes and tells where names and
- * values lie, without copying or decoding what nobody asks for.
+ * A strict pull parser for one JSON text (RFC 8259). It reports the offsets of names and values,
+ * and copies or decodes them only on request.
  *
- * <p>Begin with {@link #readValue()}. After an object or array has been opened, ask {@link
- * #nextMember()} or {@link #nextItem()} until it says no, or leave with {@link #finishValue()}; end
- * with {@link #finish()}. Bytes from 0x80 up may stand in strings and names and are not judged:
- * whoever needs UTF-8 checks it ({@link Utf8}).
+ * <p>Begin with {@link #readValue()}. Once an object or array is open, call {@link #nextMember()}
+ * or {@link #nextItem()} until it returns false, or skip the rest with {@link #finishValue()}; end
+ * with {@link #finish()}. Bytes from 0x80 up in strings and names are not validated; use {@link
+ * Utf8} for that.
  *
- * <p>A parser of our own, because a general one costs more to set up than a small envelope costs to
- * read; the tests hold it against Jackson. For one thread.
+ * <p>It exists because a general parser costs more to set up than a small envelope costs to read.
+ * The tests compare it with Jackson. Not thread-safe.
  */
 final class JsonReader extends JsonCursor {
   private static final long[] NO_LEVELS = {};
@@ -23,7 +23,7 @@ final class JsonReader extends JsonCursor {
 
   private int depth;
 
-  /** Whether a container was opened that has given nothing yet. */
+  /** Whether a container has just been opened, so that its first element is next. */
   private boolean opened;
 
   private JsonType type = JsonType.NULL;
@@ -33,6 +33,8 @@ final class JsonReader extends JsonCursor {
   private boolean nameEscaped;
 
   /**
+   * Creates a reader at the start of the text.
+   *
    * @param maxDepth levels of objects and arrays that may be opened
    */
   JsonReader(byte[] json, int maxDepth) {
@@ -40,7 +42,7 @@ final class JsonReader extends JsonCursor {
     this.maxDepth = maxDepth;
   }
 
-  /** Reads a value to its end, of an object or array only the beginning. */
+  /** Reads a whole scalar, or only the opening bracket of an object or array. */
   JsonType readValue() throws BrokenJson {
     byte first = nextByte();
     valueStart = at;
@@ -48,7 +50,7 @@ final class JsonReader extends JsonCursor {
     return type;
   }
 
-  /** Another reader that has just begun the value that this one began last. */
+  /** Returns a new reader that has just begun this reader's latest value. */
   JsonReader again() throws BrokenJson {
     JsonReader reader = new JsonReader(json, maxDepth);
     reader.at = valueStart;
@@ -67,10 +69,10 @@ final class JsonReader extends JsonCursor {
   }
 
   /**
-   * Reads on to the value of the object's next member that has one of these names; others are
-   * passed.
+   * Advances to the object's next member that has one of these names, skips others, and begins its
+   * value.
    *
-   * @return the name; null when the object ended instead
+   * @return the name; null at the end of the object
    */
   @Nullable String nextOf(JsonNames known) throws BrokenJson {
     while (nextMember()) {
@@ -89,7 +91,7 @@ final class JsonReader extends JsonCursor {
     return next(']');
   }
 
-  /** Reads to the end of the value that was begun last: an object or array with all it holds. */
+  /** Skips the rest of the latest value, including all content of an object or array. */
   void finishValue() throws BrokenJson {
     if (type == JsonType.OBJECT || type == JsonType.ARRAY) {
       finishContainer();
@@ -129,7 +131,7 @@ final class JsonReader extends JsonCursor {
     return text(nameStart + 1, nameEnd, nameEscaped);
   }
 
-  /** The current name when it is one of those; null otherwise. */
+  /** Returns the current name if it is a known one, otherwise null. */
   private @Nullable String name(JsonNames known) {
     return nameEscaped ? known.find(name()) : known.find(json, nameStart + 1, nameEnd);
   }
@@ -221,8 +223,8 @@ final class JsonReader extends JsonCursor {
   }
 
   /**
-   * Goes through all levels in one loop. One bit says of each open container whether it is an
-   * object; a register holds those of 64 levels.
+   * Skips a container with all its levels in one loop. A stack of bits records whether each open
+   * container is an object, with 64 levels in a long.
    */
   private void finishContainer() throws BrokenJson {
     boolean object = type == JsonType.OBJECT;

@@ -10,24 +10,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the single values in any JSON text as text: a string decoded, a number or boolean as it is
- * written. Of a member that occurs more than once the last one counts. Stateless; for any thread.
+ * Reads scalar values in any JSON text as text: a string is decoded, and a number or boolean is
+ * returned as written. If a member is repeated, the last one counts. Stateless.
  */
 public final class JsonScalars {
 
   private JsonScalars() {}
 
   /**
-   * The value at a path.
+   * Returns the scalar at a path.
    *
-   * @param path from the outside in: names of members, and positions in arrays counted from 0
-   * @return null when the bytes are no JSON, or there is no string, number or boolean
+   * @param path member names and array indexes (from 0), outermost first
+   * @return null if the bytes are not JSON, or the path leads to no string, number or boolean
    */
   public static @Nullable String at(byte[] json, List<String> path) {
     return at(json, MemberPath.ofNames(path));
   }
 
-  /** The same for a path as users write it. */
+  /** Returns the scalar at a path in the syntax that users write, or null. */
   public static @Nullable String at(byte[] json, MemberPath path) {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     if (json.length > 2
@@ -48,17 +48,18 @@ public final class JsonScalars {
   }
 
   /**
-   * The value at a path, for callers that must tell broken JSON from an absent value.
+   * Returns the scalar at a path, for callers that must distinguish invalid JSON from an absent
+   * value.
    *
    * @return a BigDecimal for a number of reasonable length, otherwise as {@link #at}
-   * @throws IllegalArgumentException when the bytes are not one JSON text in UTF-8, or the path has
+   * @throws IllegalArgumentException if the bytes are not one JSON text in UTF-8, or the path has
    *     steps and the text is neither an object nor an array; the message completes "The body"
    */
   public static @Nullable Object valueAt(byte[] json, List<String> path) {
     return valueAt(json, MemberPath.ofNames(path));
   }
 
-  /** The same for a path as users write it. */
+  /** Works like {@link #valueAt(byte[], List)}, for a path in the syntax that users write. */
   public static @Nullable Object valueAt(byte[] json, MemberPath path) {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     try {
@@ -93,7 +94,7 @@ public final class JsonScalars {
     return child(json, step, at -> textOrFragment(json, at));
   }
 
-  /** Whether there is such a member or item as {@link #child} reads, even one that is null. */
+  /** Whether the member or item that {@link #child} would read exists, even if it is null. */
   public static boolean has(byte[] json, String step) {
     return child(json, step, JsonReader::type) != null;
   }
@@ -111,7 +112,10 @@ public final class JsonScalars {
     }
   }
 
-  /** Reads the value that the reader has begun to its end, and what the path names in it. */
+  /**
+   * Consumes the reader's current value, and applies {@code read} to the value at the path within
+   * it.
+   */
   private static <T> @Nullable T walk(
       JsonReader reader, MemberPath path, Function<JsonReader, @Nullable T> read)
       throws BrokenJson {
@@ -145,9 +149,9 @@ public final class JsonScalars {
   }
 
   /**
-   * The whole text as maps, lists, strings and null.
+   * Parses the whole text into maps, lists, strings and null.
    *
-   * @throws IllegalArgumentException when the bytes are not one JSON text
+   * @throws IllegalArgumentException if the bytes are not one JSON text
    */
   public static @Nullable Object tree(byte[] json) {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);

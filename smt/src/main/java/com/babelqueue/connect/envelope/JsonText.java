@@ -19,7 +19,7 @@ final class JsonText {
     int i = from;
     for (int last = json.length - Long.BYTES; i <= last; i += Long.BYTES) {
       long bytes = Utf8.eightBytes(json, i);
-      // Each term has the high bit of its bytes set, exactly up to the first one that it finds.
+      // Each term sets the high bit of matching bytes, and is exact up to its first match.
       long special = (bytes - EACH_BYTE * ' ') & ~bytes;
       special |= zeroBytes(bytes ^ (EACH_BYTE * '"')) | zeroBytes(bytes ^ (EACH_BYTE * '\\'));
       special &= HIGH_BITS;
@@ -50,7 +50,7 @@ final class JsonText {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (Character.isSurrogate(c) && isUnpaired(text, i)) {
-        // Only an escape keeps it; UTF-8 would have a question mark.
+        // Only an escape preserves an unpaired surrogate; UTF-8 would turn it into a question mark.
         out.append("\\u").append(Integer.toHexString(c));
       } else if (c >= ' ' && c != '"' && c != '\\') {
         out.append(c);
@@ -61,7 +61,7 @@ final class JsonText {
     out.append('"');
   }
 
-  /** Whether UTF-8 can hold the text, which it cannot with half a surrogate pair. */
+  /** Whether the text has no unpaired surrogate, so that UTF-8 can encode it. */
   static boolean isWhole(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i)) && isUnpaired(text, i)) {
@@ -90,7 +90,7 @@ final class JsonText {
   }
 
   /**
-   * The text between the quotes of a literal that the parser has already found well formed.
+   * Decodes the content of a string literal that the parser has already found well formed.
    *
    * @param start offset of the first byte after the opening quote
    * @param end offset of the closing quote

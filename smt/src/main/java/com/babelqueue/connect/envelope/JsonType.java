@@ -1,6 +1,9 @@
 package com.babelqueue.connect.envelope;
 
-/** What a JSON value is; numbers by their lexeme, since only an integer token counts (NUM-1). */
+/**
+ * The type of a JSON value. Numbers are classified by their lexeme, since only an integer token
+ * counts as an integer (NUM-1).
+ */
 enum JsonType {
   OBJECT,
   ARRAY,

@@ -9,20 +9,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A path in keys, templates and transforms: names of members and positions in arrays, separated by
- * dots. A name with a dot in it stands in backticks, as in Kafka's own transforms. As in JSONPath,
- * a position may stand in brackets, and {@code $} at the beginning is the whole value.
+ * A path in keys, templates and transforms: member names and array indexes, separated by dots. A
+ * name that contains a dot is written in backticks, as in Kafka's own transforms. As in JSONPath,
+ * an index may be in brackets, and a leading {@code $} is the whole value.
  *
- * <p>A member may itself be named {@code a[0]} or {@code $}, so only a value can tell what a path
- * means. A reader takes the first of the {@link #choices} that the value has, even if that member
- * is null, and goes on with the rest of that choice. Immutable; for any thread.
+ * <p>A member may itself be named {@code a[0]} or {@code $}, so a path's meaning depends on the
+ * value. A reader takes the first of the {@link #choices} that the value has, even if that member
+ * is null, and continues with the rest of that choice. Immutable.
  */
 public final class MemberPath {
 
   /**
-   * One way to read the beginning of a path.
+   * One interpretation of a path's first step.
    *
-   * @param name of a member, or a position counted from 0
+   * @param name a member's name, or an array index counted from 0
    * @param rest the path within that member or item
    */
   public record Choice(String name, MemberPath rest) {
@@ -37,7 +37,7 @@ public final class MemberPath {
     }
   }
 
-  /** What stands between two dots, without its backticks. */
+  /** The text between two dots, without its backticks. */
   private record Step(String text, int quotedLength) {}
 
   private static final int UNQUOTED = -1;
@@ -46,7 +46,10 @@ public final class MemberPath {
   private static final Pattern QUOTED =
       Pattern.compile("`(.*?)`((?:\\[\\d++])*+)(?=\\.|\\z)", Pattern.DOTALL);
 
-  /** Templates name their paths as text for each record. Paths come from settings, so are few. */
+  /**
+   * The cache of parsed paths, since templates pass their paths as text for each record. Paths come
+   * from settings, so there are few.
+   */
   private static final Map<String, MemberPath> PARSED = new ConcurrentHashMap<>();
 
   private static final Map<String, MemberPath> PARSED_WITH_DOTTED_END = new ConcurrentHashMap<>();
@@ -60,12 +63,15 @@ public final class MemberPath {
     this.mayEnd = mayEnd;
   }
 
-  /** Reads a path. Any text is one. */
+  /** Parses a path. Any text is a valid path. */
   public static MemberPath of(String path) {
     return parsed(PARSED, path, false);
   }
 
-  /** As {@link #of}, but the last name may hold dots without backticks, which is tried first. */
+  /**
+   * Parses like {@link #of}, but the last name may contain dots without backticks. That
+   * interpretation is tried first.
+   */
   public static MemberPath withDottedEnd(String path) {
     return parsed(PARSED_WITH_DOTTED_END, path, true);
   }
@@ -82,7 +88,7 @@ public final class MemberPath {
     return path;
   }
 
-  /** The path of exactly these names and positions; without any, that of the whole value. */
+  /** Returns the path of exactly these names and indexes. An empty list is the whole value. */
   public static MemberPath ofNames(List<String> names) {
     MemberPath path = END;
     for (int i = names.size() - 1; i >= 0; i--) {
@@ -91,12 +97,12 @@ public final class MemberPath {
     return path;
   }
 
-  /** What stands between the dots of a path, from the outside in, without backticks. */
+  /** Splits a path at its dots, outermost step first, and removes the backticks. */
   public static List<String> steps(String path) {
     return split(path).stream().map(Step::text).toList();
   }
 
-  /** This path, inside the member of that name. */
+  /** Returns this path, prefixed with a member name. */
   public MemberPath within(String name) {
     return new MemberPath(List.of(new Choice(name, this)), false);
   }
@@ -106,7 +112,10 @@ public final class MemberPath {
     return choices;
   }
 
-  /** The index of the first choice for a member's name or, without one, an item; -1 for none. */
+  /**
+   * Returns the index of the first choice that matches a member's name or, if that is null, an
+   * item's position; -1 for none.
+   */
   int choiceOf(@Nullable String name, int position) {
     for (int i = 0; i < choices.size(); i++) {
       Choice choice = choices.get(i);
@@ -159,7 +168,10 @@ public final class MemberPath {
     return path;
   }
 
-  /** Takes one pair of brackets after the other off the name, so that the longest name is first. */
+  /**
+   * Prepends a step's choices to a path. It strips trailing brackets one pair at a time, so that
+   * the longest name comes first.
+   */
   private static MemberPath prepend(
       Step step, boolean first, List<Choice> choices, MemberPath after) {
     String name = step.text();
@@ -183,7 +195,7 @@ public final class MemberPath {
     return new MemberPath(List.copyOf(choices), root && rest.mayEnd);
   }
 
-  /** Where the position in brackets begins that ends a name; -1 if the name ends otherwise. */
+  /** Returns where a name's trailing index in brackets begins, or -1 if it has none. */
   private static int bracket(String name) {
     int open = name.endsWith("]") ? name.lastIndexOf('[') : -1;
     if (open < 0) {

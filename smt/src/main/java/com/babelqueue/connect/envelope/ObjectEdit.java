@@ -11,8 +11,8 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the members of one Map or Struct in a copy; a Struct gets the schema that its members
- * need. For one thread.
+ * Edits the members of a Map or Struct in a copy. A Struct gets the schema that its new members
+ * need. Not thread-safe.
  */
 final class ObjectEdit {
   /** One member: its name as text and as the source's own key, and its schema in a Struct. */
@@ -30,7 +30,7 @@ final class ObjectEdit {
     return value instanceof Map || value instanceof Struct;
   }
 
-  /** Begins to change a Map or Struct, which itself stays as it is. */
+  /** Starts an edit of a Map or Struct, which itself stays unchanged. */
   static ObjectEdit of(Object source) {
     ObjectEdit edit = new ObjectEdit(source);
     if (source instanceof Map<?, ?> map) {
@@ -79,7 +79,7 @@ final class ObjectEdit {
     changed |= members.removeIf(member -> member.name().equals(name));
   }
 
-  /** Gives a member another value in its place, or adds it at the end. */
+  /** Replaces a member's value, or appends a new member. */
   void set(String name, @Nullable Schema schema, @Nullable Object value) {
     int at = indexOf(name);
     if (at < 0) {
@@ -90,7 +90,7 @@ final class ObjectEdit {
     changed = true;
   }
 
-  /** Gives a member another name in its place. */
+  /** Renames a member and keeps its position. */
   void rename(String from, String to) {
     int at = indexOf(from);
     Member member = members.get(at);
@@ -99,10 +99,10 @@ final class ObjectEdit {
   }
 
   /**
-   * The changed copy.
+   * Builds the changed copy.
    *
-   * @param schemas schemas made before, by the one they were made from; grows
-   * @return the source itself when nothing was changed
+   * @param schemas a cache of derived schemas by their original, which this method adds to
+   * @return the source itself if nothing was changed
    */
   Object build(Map<Schema, Schema> schemas) {
     if (!changed) {

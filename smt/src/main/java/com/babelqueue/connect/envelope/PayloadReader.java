@@ -14,12 +14,12 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@code data} of an acceptable envelope: as the bytes it is, as a schemaless Map, or as
- * a Struct of a given schema.
+ * Reads the {@code data} of an acceptable envelope: as raw bytes, as a schemaless Map, or as a
+ * Struct of a given schema.
  *
- * <p>Of a member that occurs more than once the last one counts (DEC-3). Errors are {@link
- * IllegalArgumentException}s whose message completes "The data of the envelope"; they name places
- * that the schema names, and nothing that only an envelope's data holds. Immutable; for any thread.
+ * <p>If a member is repeated, the last one counts (DEC-3). Errors are {@link
+ * IllegalArgumentException}s whose message completes "The data of the envelope". They show paths
+ * from the schema, but nothing that only an envelope's data holds. Immutable.
  */
 public final class PayloadReader {
   /** A text field that holds a value of any type as JSON. */
@@ -30,22 +30,22 @@ public final class PayloadReader {
   public static final String NUMBER_TEXT = "com.babelqueue.Number";
 
   /**
-   * The name of the schema of a text field for a value that is mostly encrypted: it holds the
-   * ciphertext, or the value as JSON where it came in clear.
+   * The name of the schema of a text field for a value that is usually encrypted. It holds the
+   * ciphertext, or the value as JSON if it arrived unencrypted.
    */
   public static final String SENSITIVE = "com.babelqueue.Sensitive";
 
-  /** What becomes of a number that neither a 64-bit integer nor a double can hold exactly. */
+  /** The policy for a number that neither a 64-bit integer nor a double can hold exactly. */
   public enum InexactNumbers {
-    /** An error. */
+    /** Raises an error. */
     FAIL,
-    /** Its digits as text. */
+    /** Keeps the number's digits as text. */
     TEXT,
-    /** The nearest double. */
+    /** Rounds to the nearest double. */
     ROUND
   }
 
-  /** A body's Struct would be too large, because of the fields that the body leaves out. */
+  /** Signals that a body omits so many fields that its Struct would be too large. */
   public static final class TooManyAbsentFields extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
@@ -57,28 +57,37 @@ public final class PayloadReader {
     }
   }
 
-  /** A name that errors may show; any other is more likely data, such as an address or an id. */
+  /**
+   * Matches a member name that errors may show. Any other name is more likely data, such as an
+   * address or an id.
+   */
   private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}_$@][\\p{L}\\d_ -]{0,30}");
 
   private final InexactNumbers inexactNumbers;
   private final BiFunction<@Nullable AvroMembers, DroppedMembers, StructReader> structs;
 
   /**
-   * @param dropsUnknown whether a member that a Struct's schema does not name is left out, instead
-   *     of being an error
+   * Creates a reader that accepts unpaired surrogates and any number of absent fields.
+   *
+   * @param dropsUnknown whether a member that a Struct's schema does not name is dropped instead of
+   *     being an error
    */
   public PayloadReader(InexactNumbers inexactNumbers, boolean dropsUnknown) {
     this(inexactNumbers, dropsUnknown, false);
   }
 
   /**
-   * @param needsUtf8 whether half a surrogate pair in a Struct's text is an error
+   * Creates a reader without a limit of absent fields.
+   *
+   * @param needsUtf8 whether an unpaired surrogate in a Struct's text is an error
    */
   public PayloadReader(InexactNumbers inexactNumbers, boolean dropsUnknown, boolean needsUtf8) {
     this(inexactNumbers, dropsUnknown, needsUtf8, Integer.MAX_VALUE);
   }
 
   /**
+   * Creates a reader.
+   *
    * @param maxAbsentFields the most fields that the Structs of one body may fill with null or a
    *     default; one whose default is text, a list or a map counts once for each character
    */
@@ -114,18 +123,19 @@ public final class PayloadReader {
   }
 
   /**
-   * Maps, lists, text, Long, Double, Boolean and null, as a schemaless JsonConverter makes them.
+   * Reads {@code data} as maps, lists, text, Long, Double, Boolean and null, like a schemaless
+   * JsonConverter.
    *
-   * @throws IllegalArgumentException when a number has no exact form and that is to fail
+   * @throws IllegalArgumentException if a number is inexact and the policy refuses it
    */
   public Map<String, Object> map(Envelope envelope) {
     return map(bytes(envelope), false);
   }
 
   /**
-   * The same for any JSON object. An error names the member.
+   * Reads any JSON object as a map. An error names the member.
    *
-   * @throws IllegalArgumentException also when the text is no JSON object
+   * @throws IllegalArgumentException also if the text is not a JSON object
    */
   public Map<String, Object> map(byte[] json) {
     return map(json, true);
@@ -208,7 +218,10 @@ public final class PayloadReader {
     return nearest;
   }
 
-  /** Gathers its path on the way out, so that a body without one pays nothing for paths. */
+  /**
+   * Signals an inexact number. It builds its path while it propagates, so that other bodies pay
+   * nothing for paths.
+   */
   private static final class InexactNumber extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -226,28 +239,28 @@ public final class PayloadReader {
   }
 
   /**
-   * A Struct.
+   * Reads {@code data} as a Struct.
    *
    * @param schema made of optional and required fields of STRING, BOOLEAN, INT64, FLOAT64, Decimal,
    *     Timestamp, Date, ARRAY, MAP, STRUCT and {@link #JSON}, and of texts named {@link
    *     #NUMBER_TEXT} or {@link #SENSITIVE}; its {@link JsonHints} are followed
-   * @throws IllegalArgumentException when the data does not fit the schema
+   * @throws IllegalArgumentException if the data does not match the schema
    */
   public Struct struct(Envelope envelope, Schema schema) {
     return struct(bytes(envelope), schema, null, false, new DroppedMembers(false));
   }
 
   /**
-   * The same for any JSON object.
+   * Reads any JSON object as a Struct.
    *
-   * @throws IllegalArgumentException also when the text is no JSON object
+   * @throws IllegalArgumentException also if the text is not a JSON object
    */
   public Struct struct(byte[] json, Schema schema) {
     return struct(json, schema, null);
   }
 
   /**
-   * The same for a schema that may come from Avro.
+   * Reads a JSON object as a Struct whose schema may come from Avro.
    *
    * @param names null for any other schema
    */
@@ -256,7 +269,7 @@ public final class PayloadReader {
   }
 
   /**
-   * The same, and notes the members that it leaves out.
+   * Reads a JSON object as a Struct, and records the members that it drops.
    *
    * @param closed whether the object is refused if it has members and the schema names none of them
    */
@@ -280,10 +293,10 @@ public final class PayloadReader {
   }
 
   /**
-   * The same for any JSON value, with the schema of a field.
+   * Reads any JSON value with the schema of a field.
    *
-   * @param path of the value, for errors
-   * @throws IllegalArgumentException when the text is no JSON or does not fit the schema
+   * @param path the value's path, for errors
+   * @throws IllegalArgumentException if the text is not JSON or does not match the schema
    */
   public @Nullable Object value(byte[] json, Schema schema, String path) {
     try {

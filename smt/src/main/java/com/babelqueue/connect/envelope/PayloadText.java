@@ -10,11 +10,11 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes any value of Connect as the JSON object that {@code data} must be (A4).
+ * Writes any Connect value as the JSON object that {@code data} must be (A4).
  *
- * <p>Text and bytes that hold a JSON object are taken over byte for byte, a Map or Struct is
- * encoded as {@link RecordBody} describes. Everything else, and a JSON list, becomes the only
- * member of an object: other text as text, other bytes as Base64 text. Stateless; for any thread.
+ * <p>Text and bytes that hold a JSON object are copied byte for byte, and a Map or Struct is
+ * encoded as {@link RecordBody} describes. Everything else, including a JSON list, becomes the only
+ * member of an object: other text as text, other bytes as Base64 text. Stateless.
  */
 public final class PayloadText {
   /** A JSON value that was cut out of a text. */
@@ -22,7 +22,9 @@ public final class PayloadText {
     private final byte[] json;
 
     /**
-     * @param json its bytes, not to be changed
+     * Wraps a JSON value.
+     *
+     * @param json its bytes, which must not be changed
      */
     public Fragment(byte[] json) {
       this.json = json;
@@ -44,12 +46,13 @@ public final class PayloadText {
   private PayloadText() {}
 
   /**
-   * The JSON of a value.
+   * Converts a value to a JSON object.
    *
-   * @param wrapField name under which a value that is no object becomes one; null refuses it
+   * @param wrapField the member name that wraps a value that is not an object; null refuses such a
+   *     value
    * @return one JSON object in UTF-8
-   * @throws IllegalArgumentException when the value is refused or has no JSON form; the message
-   *     holds nothing of it
+   * @throws IllegalArgumentException if the value is refused or has no JSON form; the message never
+   *     quotes it
    */
   public static byte[] object(SchemaAndValue value, @Nullable String wrapField) {
     byte[] json = json(value.value());
@@ -68,9 +71,9 @@ public final class PayloadText {
   }
 
   /**
-   * The JSON of a value that is an object.
+   * Converts a value to JSON if it is an object.
    *
-   * @return null when there is none, it is no object or has no JSON form
+   * @return null if the value is null, is not an object or has no JSON form
    */
   public static byte @Nullable [] objectOrNull(@Nullable SchemaAndValue value) {
     if (value == null) {
@@ -89,7 +92,9 @@ public final class PayloadText {
     return JsonEncoder.value(value);
   }
 
-  /** The same for a value whose schema may say that it is a date or a time of day. */
+  /**
+   * Encodes a value as compact JSON, with the schema that may mark it as a date or a time of day.
+   */
   public static String of(@Nullable Schema schema, Object value) {
     return JsonEncoder.value(schema, value);
   }
@@ -104,7 +109,10 @@ public final class PayloadText {
         .put(wrapField, value.value());
   }
 
-  /** The JSON of an object or list, and of any fragment; null for the rest. */
+  /**
+   * Returns the JSON of a Map, Struct or fragment, or of text or bytes that hold an object or list;
+   * otherwise null.
+   */
   private static byte @Nullable [] json(Object content) {
     if (ObjectEdit.isObject(content)) {
       return utf8(JsonEncoder.value(content));
@@ -129,7 +137,7 @@ public final class PayloadText {
     return content instanceof String text ? utf8(text) : PlainData.bytes(content);
   }
 
-  /** The array itself when there is no white space at its ends. */
+  /** Trims white space from both ends. Returns the same array if there is none. */
   private static byte[] trimmed(byte[] json) {
     int start = 0;
     int end = json.length;

@@ -28,17 +28,18 @@ import org.apache.kafka.connect.data.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns Connect data into the schemaless values whose JSON an application expects: times in ISO
- * 8601, a union as its value, and what {@link JsonHints} describe as it was. Stateless.
+ * Converts Connect data into the schemaless values whose JSON an application expects: times in ISO
+ * 8601, a union as its value, and fields with {@link JsonHints} in their original form. Stateless.
  */
 public final class PlainData {
 
   private PlainData() {}
 
   /**
-   * Maps, lists and scalars for {@link PayloadText#of}; JSON text becomes a {@link Fragment}.
+   * Converts a value into maps, lists and scalars for {@link PayloadText#of}; JSON text becomes a
+   * {@link Fragment}.
    *
-   * @throws IllegalArgumentException when the value is nested too deeply
+   * @throws IllegalArgumentException if the value is nested too deeply
    */
   public static @Nullable Object of(@Nullable Schema schema, @Nullable Object value) {
     return of(schema, value, 1);
@@ -46,7 +47,7 @@ public final class PlainData {
 
   private static @Nullable Object of(@Nullable Schema schema, @Nullable Object value, int depth) {
     if (depth > 2 * EnvelopeScanner.DEFAULT_MAX_DEPTH) {
-      // Twice, since a union is a level here and none in JSON.
+      // The limit is doubled, since a union counts as a level here but not in JSON.
       throw new IllegalArgumentException("the value is nested too deeply");
     }
     // Most values end here, before the slower tests for interfaces.
@@ -82,7 +83,9 @@ public final class PlainData {
     return value == null ? null : scalar(schema, value);
   }
 
-  /** Debezium's form of a NUMERIC column without a scale; null for any other Struct. */
+  /**
+   * Reads Debezium's form of a NUMERIC column without a scale; returns null for any other Struct.
+   */
   static @Nullable BigDecimal variableScaleDecimal(Struct struct) {
     Schema schema = struct.schema();
     if (!"io.debezium.data.VariableScaleDecimal".equals(schema.name())
@@ -99,8 +102,8 @@ public final class PlainData {
   }
 
   /**
-   * An array itself, or a copy of what remains in a buffer, whose position stays. Null for any
-   * other value.
+   * Returns a byte array as it is, or a copy of a buffer's remaining bytes without moving its
+   * position. Returns null for any other value.
    */
   public static byte @Nullable [] bytes(@Nullable Object value) {
     if (value instanceof ByteBuffer buffer) {
@@ -167,7 +170,10 @@ public final class PlainData {
         : value;
   }
 
-  /** Anybody may have written the topic, so text that is not one JSON value stays a string. */
+  /**
+   * Returns JSON text as a fragment. Anybody may have written the topic, so text that is not one
+   * JSON value stays a string.
+   */
   private static Object json(String text) {
     byte[] json = text.getBytes(UTF_8);
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
@@ -181,7 +187,7 @@ public final class PlainData {
     }
   }
 
-  /** Avro's times for which Connect has no type. */
+  /** Formats the Avro time types for which Connect has no type. */
   private static String avroTime(String type, long count) {
     ChronoUnit unit =
         type.endsWith("micros")
@@ -196,7 +202,10 @@ public final class PlainData {
         : instant.toString();
   }
 
-  /** Debezium's numeric timestamps are of columns without a time zone, so they get no offset. */
+  /**
+   * Formats Debezium's numeric dates and times. Its timestamps come from columns without a time
+   * zone, so they get no offset.
+   */
   private static Object debezium(String type, Number number) {
     ChronoUnit unit =
         type.startsWith("Micro")
@@ -217,7 +226,8 @@ public final class PlainData {
   }
 
   /**
-   * PostgreSQL's TIME includes 24:00:00, and MySQL's is a duration of up to 838 hours, with a sign.
+   * Formats a time that may lie outside one day. PostgreSQL's TIME includes 24:00:00, and MySQL's
+   * is a signed duration of up to 838 hours.
    */
   private static String time(Duration sinceMidnight) {
     Duration length = sinceMidnight.abs();

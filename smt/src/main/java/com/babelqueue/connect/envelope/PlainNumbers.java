@@ -3,20 +3,23 @@ package com.babelqueue.connect.envelope;
 import java.math.BigDecimal;
 
 /**
- * Writes numbers that came from outside. A few characters may name a number of two billion digits:
- * {@code 7e2000000000} in a header would fill any memory if it were written out. So a decimal is
- * written without an exponent only where that adds few zeros; whatever prints a {@link BigDecimal}
- * does it here. Stateless; for any thread.
+ * Formats untrusted numbers safely. A few characters can denote two billion digits: {@code
+ * 7e2000000000} in a header would exhaust the heap if it were written out. So a decimal is written
+ * without an exponent only if that adds few zeros. All code that prints a {@link BigDecimal} uses
+ * this class. Stateless.
  */
 public final class PlainNumbers {
-  /** More than the decimals of databases have (38 digits), so that these keep their plain form. */
+  /**
+   * The most zeros that the plain form may add. It exceeds the 38 digits of database decimals, so
+   * that those stay plain.
+   */
   private static final int MAX_ZEROS = 40;
 
   private static final double DIGITS_PER_BIT = Math.log10(2);
 
   private PlainNumbers() {}
 
-  /** The digits of a number, never much longer than what it was made of; also a JSON number. */
+  /** Formats a number as a JSON number that is never much longer than its input. */
   public static String text(Number number) {
     return number instanceof BigDecimal decimal && zeros(decimal) <= MAX_ZEROS
         ? decimal.toPlainString()
@@ -24,8 +27,8 @@ public final class PlainNumbers {
   }
 
   /**
-   * How many zeros a plain form adds to the digits that the number holds, or one more. Costs the
-   * same for every number.
+   * Returns how many zeros the plain form adds to the number's digits, possibly one too many. Takes
+   * constant time.
    */
   public static long zeros(BigDecimal number) {
     long scale = number.scale();

@@ -9,8 +9,8 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connect data as {@link PlainData} would convert it, for readers of a path: only the value at the
- * path's end is converted, and nothing is copied. Immutable.
+ * A lazy view of Connect data as {@link PlainData} would convert it, for following a path. Only the
+ * value at the path's end is converted, and nothing is copied. Immutable.
  */
 public final class PlainView {
   private static final PlainView NULL = new PlainView(null, null);
@@ -53,7 +53,7 @@ public final class PlainView {
     return value instanceof Collection;
   }
 
-  /** The value as it is, or that of a union's branch. */
+  /** Returns the unconverted value, or for a union that of its branch. */
   public @Nullable Object value() {
     return value;
   }
@@ -84,7 +84,10 @@ public final class PlainView {
     return value instanceof Struct struct && !isDecimal(struct) ? field(struct, name) : null;
   }
 
-  /** Keys need not be text, and of two with the same text the last one counts. */
+  /**
+   * Looks up a map entry by the text of its key, which may be of any type. If two keys have the
+   * same text, the last one counts.
+   */
   private @Nullable PlainView entry(Map<?, ?> map, String name) {
     Schema typed = schema != null && schema.type() == Schema.Type.MAP ? schema : null;
     PlainView found = null;
@@ -97,7 +100,10 @@ public final class PlainView {
     return found;
   }
 
-  /** A later field replaces an earlier one; an additional member only replaces null. */
+  /**
+   * Looks up a Struct's member. A later field overrides an earlier one, but an additional member
+   * only replaces null.
+   */
   private static @Nullable PlainView field(Struct struct, String name) {
     Schema schema = struct.schema();
     PlainView found = null;

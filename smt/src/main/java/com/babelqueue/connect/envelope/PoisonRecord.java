@@ -8,8 +8,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dead letter that an SDK makes of a body that is no envelope (POI-4): an object with a {@code
- * dead_letter} block added, or any other body as the member {@code raw}. Immutable.
+ * The dead letter that an SDK creates for a body that is not an envelope (POI-4). A JSON object
+ * gets a {@code dead_letter} block, and any other body is wrapped in the member {@code raw}.
+ * Immutable.
  */
 public final class PoisonRecord {
   private static final String SPLICED = "spliced";
@@ -25,13 +26,13 @@ public final class PoisonRecord {
     this.encoding = encoding;
   }
 
-  /** Writes one. */
+  /** Creates the dead letter for a body. */
   public static PoisonRecord of(byte[] body, DeadLetter block) {
     String member = '"' + BLOCK + "\":" + block.toJson();
     Refusal refusal = SCANNER.scan(body).refusal();
     if (refusal == null || refusal.isAfterDecoding()) {
       JsonOutline outline = JsonOutline.of(body, EnvelopeScanner.DEFAULT_MAX_DEPTH);
-      // Strict parsers refuse the escape of half a surrogate pair.
+      // Strict parsers refuse an escaped unpaired surrogate, so such a body is wrapped.
       if (outline.find(BLOCK) == null
           && UTF_8.newEncoder().canEncode(JsonText.decode(body, 0, body.length))) {
         StringBuilder object = new StringBuilder(new String(body, UTF_8));
@@ -54,14 +55,14 @@ public final class PoisonRecord {
   }
 
   /**
-   * The value of {@link DeadLetterHeaders#ENCODING}: an object's own members may look like a
-   * wrapper.
+   * Returns the value for {@link DeadLetterHeaders#ENCODING}, which is needed because an object's
+   * own members may look like a wrapper.
    */
   public String encoding() {
     return encoding;
   }
 
-  /** The body that an SDK received; null if this is no such dead letter. */
+  /** Recovers the original body from an SDK's poison dead letter; null for any other envelope. */
   public static byte @Nullable [] original(Envelope letter) {
     if (!isPoison(letter) || letter.decodes()) {
       return null;
@@ -70,7 +71,10 @@ public final class PoisonRecord {
     return raw == null ? withoutBlock(letter) : raw;
   }
 
-  /** The same for a dead letter of a connector, whose header gives its {@link #encoding}. */
+  /**
+   * Recovers the original body from a connector's poison dead letter, whose header gives its {@link
+   * #encoding}; null for any other envelope.
+   */
   public static byte @Nullable [] original(Envelope letter, @Nullable String encoding) {
     if (!isPoison(letter)) {
       return null;
@@ -112,7 +116,7 @@ public final class PoisonRecord {
     if (start < block.keyStart() && body[start] != ',') {
       return letter.edit().removeDeadLetter().toBytes();
     }
-    // An edit would also take the white space before the comma.
+    // Splices directly, since an edit would also remove the white space before the comma.
     Splices splices = new Splices(body);
     splices.replace(start, block.valueEnd(), "");
     return splices.apply();

@@ -12,7 +12,8 @@ import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record's value as the bytes of an envelope, and a changed envelope as a value of the same kind.
+ * Converts a record's value to the bytes of an envelope, and a changed envelope back to a value of
+ * the same kind.
  *
  * <p>Bytes, {@link ByteBuffer} and String hold the bytes themselves. A schemaless Map or a {@link
  * Struct} is written as compact JSON: known keys in contract order, then the rest; Decimal as
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Time as milliseconds since midnight, bytes as base64 text. That form does not preserve number
  * lexemes the value no longer holds.
  *
- * <p>For one thread. Errors are {@link DataException}s that name record and type, never the value.
+ * <p>Not thread-safe. Errors are {@link DataException}s that name record and type, never the value.
  */
 public final class RecordBody {
   private static final String ATTEMPTS = "attempts";
@@ -154,7 +155,10 @@ public final class RecordBody {
             + ", not bytes or text");
   }
 
-  /** Made for errors only; the text would cost more than reading a small envelope. */
+  /**
+   * Describes the record for an error. It is built on demand, since the text costs more than
+   * reading a small envelope.
+   */
   private String location() {
     return RecordLocation.of(record);
   }

@@ -3,13 +3,12 @@ package com.babelqueue.connect.envelope;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.sink.SinkRecord;
 
-/** Names a record in messages and log lines, never its content. Stateless; for any thread. */
+/** Identifies a record in errors and log lines, without its content. Stateless. */
 public final class RecordLocation {
   private RecordLocation() {}
 
   /**
-   * For example {@code topic orders, partition 3, offset 1042}; parts that are not known are left
-   * out.
+   * Returns text such as {@code topic orders, partition 3, offset 1042}, omitting unknown parts.
    */
   public static String of(ConnectRecord<?> record) {
     StringBuilder location = new StringBuilder("topic ").append(record.topic());

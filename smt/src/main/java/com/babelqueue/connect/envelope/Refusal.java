@@ -3,22 +3,23 @@ package com.babelqueue.connect.envelope;
 import java.util.Locale;
 
 /**
- * Why a body is not an acceptable envelope: exactly one reason, the most fundamental one first
- * (rule ACC-3). The order of the constants is the order of precedence.
+ * The reasons why a body is not an acceptable envelope. A body gets exactly one, the first that
+ * applies in the order of the constants (rule ACC-3).
  *
  * <p>The {@linkplain #code() code} is a stable text for headers, metrics and logs. A body is either
- * refused with one of these or acceptable; a refusal is poison, which a retry cannot cure (POI-1).
+ * refused with one of these or acceptable; a refusal is poison, which a retry cannot fix (POI-1).
  */
 public enum Refusal {
   /**
-   * Not one complete JSON text: broken syntax, nothing at all, or content after the end (DEC-1).
+   * The body is not one complete JSON text: it is empty, has broken syntax, or has content after
+   * the end (DEC-1).
    */
   MALFORMED_JSON("the body is not one complete JSON text"),
-  /** JSON in shape, but its bytes are not UTF-8 (ENC-1). */
+  /** The body has JSON syntax, but is not valid UTF-8 (ENC-1). */
   INVALID_UTF8("the body is not valid UTF-8"),
-  /** Nested deeper than the scanner's limit; what follows the limit was not read. */
+  /** The body is nested deeper than the scanner's limit; the rest was not read. */
   TOO_DEEP("the body is nested deeper than the limit"),
-  /** JSON, but not an object at the top (DEC-1). */
+  /** The body is JSON, but not an object (DEC-1). */
   NOT_AN_OBJECT("the body is not a JSON object"),
   /** A key occurs twice. Releases before 1.2.0 refused such an envelope (DEC-3). */
   DUPLICATE_KEY("a contract key occurs more than once"),
@@ -48,7 +49,7 @@ public enum Refusal {
     return code;
   }
 
-  /** One human sentence without a full stop; it holds nothing of the body. */
+  /** Returns a readable sentence without a full stop, which never quotes the body. */
   public String description() {
     return description;
   }

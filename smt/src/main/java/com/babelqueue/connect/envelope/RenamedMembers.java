@@ -8,13 +8,13 @@ import java.util.Map;
 import org.apache.kafka.connect.data.Field;
 
 /**
- * The members of one object that find their field by an alias or a sanitized name. They wait for
- * the end of the object, since a member with a better name may follow. For one thread.
+ * Collects the members of one object that match a field by an alias or a sanitized name. They are
+ * held until the object ends, since a member with a better name may follow. Not thread-safe.
  */
 final class RenamedMembers {
   private record Member(int rank, String json) {}
 
-  /** By the index of the field, and then by the member's name, of which the last one counts. */
+  /** The members by field index and then by name. If a name is repeated, the last one counts. */
   private final Map<Integer, Map<String, Member>> members = new LinkedHashMap<>();
 
   void add(String name, Match match, String json) {
@@ -23,7 +23,7 @@ final class RenamedMembers {
         .put(name, new Member(match.rank(), json));
   }
 
-  /** How many members of different names found the field. */
+  /** Returns how many differently named members match the field. */
   int count(Field field) {
     return members.getOrDefault(field.index(), Map.of()).size();
   }

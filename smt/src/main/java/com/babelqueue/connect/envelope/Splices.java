@@ -24,7 +24,7 @@ final class Splices {
     splices.add(new Splice(at, at, text));
   }
 
-  /** Replaces a range, unless it already reads like that. */
+  /** Replaces a range, unless it already has that text. */
   void replace(int start, int end, String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     if (!Arrays.equals(body, start, end, bytes, 0, bytes.length)) {
@@ -33,10 +33,10 @@ final class Splices {
   }
 
   /**
-   * Removes members of one object with the commas they no longer need.
+   * Removes members of one object, with their commas.
    *
-   * <p>Neighbours go together: a run that is followed by a member is cut up to that member, a run
-   * at the end is cut from the end of the member before it, so the commas that stay are right.
+   * <p>Adjacent members are removed as a run. A run is cut up to the next member or, at the end of
+   * the object, from the end of the previous one, so that the remaining commas are right.
    */
   void remove(List<Member> members, Set<Member> removed) {
     int last = members.size() - 1;
@@ -64,7 +64,7 @@ final class Splices {
     if (splices.isEmpty()) {
       return body;
     }
-    // An insertion comes before a removal that begins at the same place.
+    // An insertion comes before a removal that begins at the same offset.
     splices.sort(Comparator.comparingInt(Splice::start).thenComparingInt(Splice::end));
     ByteArrayOutputStream out = new ByteArrayOutputStream(body.length + 256);
     int at = 0;

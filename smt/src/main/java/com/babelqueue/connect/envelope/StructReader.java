@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads JSON as the value of a Connect schema with its {@link JsonHints}. Errors are those of
- * {@link PayloadReader}. For one body.
+ * {@link PayloadReader}. An instance reads one body.
  */
 final class StructReader {
-  /** Where a value is in the body. Only an error pays for its text. */
+  /** The path of a value in the body. Its text is built only for an error. */
   record Pointer(@Nullable Pointer parent, Object step) {
     Pointer child(Object next) {
       return new Pointer(this, next);
@@ -38,12 +38,18 @@ final class StructReader {
   private final boolean needsUtf8;
   private final DroppedMembers dropped;
 
-  /** The size of a body limits the fields that it has, but not those that it leaves out. */
+  /**
+   * The limit of absent fields. A body's size limits the fields that it has, but not those that it
+   * omits.
+   */
   private final int maxAbsentFields;
 
   private long absentFields;
 
-  /** Null without an Avro schema, and within a default, which Avro reads by field names alone. */
+  /**
+   * The Avro aliases and unions. Null without an Avro schema, and while reading a default, which
+   * Avro matches by field names only.
+   */
   private @Nullable AvroMembers names;
 
   StructReader(
@@ -62,7 +68,7 @@ final class StructReader {
   }
 
   /**
-   * One JSON text.
+   * Reads one JSON text.
    *
    * @param at the path that errors name
    */
@@ -73,7 +79,7 @@ final class StructReader {
   }
 
   /**
-   * The object that the reader has just opened.
+   * Reads the object that the reader has just opened.
    *
    * @param closed whether it is refused if all its members are unknown
    */
@@ -142,7 +148,10 @@ final class StructReader {
     return additional == null || others.isEmpty() ? struct : struct.put(additional, others);
   }
 
-  /** A member that loses its field to a better name counts as one that the schema does not name. */
+  /**
+   * Fills the fields that members matched under another name. A member that loses its field to a
+   * better name counts as unknown.
+   */
   private void putRenamed(
       RenamedMembers renamed, Struct struct, boolean[] present, Pointer at, List<String> unknown)
       throws BrokenJson {
@@ -188,7 +197,10 @@ final class StructReader {
     return field.schema().defaultValue();
   }
 
-  /** A converter writes a default again each time. */
+  /**
+   * Returns what an absent field counts towards the limit: the length of a text, list or map
+   * default, since a converter writes it each time, and otherwise 1.
+   */
   private static int weight(@Nullable Object fallback) {
     return fallback instanceof String || fallback instanceof List || fallback instanceof Map
         ? Math.max(1, fallback.toString().length())
@@ -198,7 +210,7 @@ final class StructReader {
   private @Nullable Object value(JsonReader reader, Schema schema, Pointer at) throws BrokenJson {
     JsonType type = reader.type();
     if (type == JsonType.NULL) {
-      // Converters would put the default in its place.
+      // Converters would replace the null with the default.
       if (!schema.isOptional() || schema.defaultValue() != null) {
         throw misfit(at, "must not be null; add null to its type to allow that");
       }
@@ -240,7 +252,10 @@ final class StructReader {
     return firstBranch(reader, schema, at);
   }
 
-  /** So that a number is not rounded to a float where the union has a double too. */
+  /**
+   * Whether a branch holds the value without rounding, so that a number does not become a float if
+   * the union also has a double.
+   */
   private static boolean isExact(JsonReader reader, Field branch) {
     try {
       EXACT.read(reader, branch.schema());
@@ -251,8 +266,9 @@ final class StructReader {
   }
 
   /**
-   * The record or map that fits, and drops no member that another branch has. Two such records are
-   * an error, since a record's name has a meaning, such as Created or Deleted.
+   * Reads an object as the union's record or map that matches it and drops no member that another
+   * branch has. Two such records are an error, since a record's name has a meaning, such as Created
+   * or Deleted.
    */
   private Struct objectBranch(JsonReader reader, Schema union, List<Field> branches, Pointer at)
       throws BrokenJson, Misfit {
@@ -294,7 +310,10 @@ final class StructReader {
     throw new Misfit("matches no branch of its union; " + fault);
   }
 
-  /** At most one branch is for objects and one for lists, so only scalars are tried twice. */
+  /**
+   * Reads a value as the first branch that accepts it. At most one branch is for objects and one
+   * for lists, so only scalars are read twice.
+   */
   private Struct firstBranch(JsonReader reader, Schema schema, Pointer at)
       throws BrokenJson, Misfit {
     Misfit last = null;

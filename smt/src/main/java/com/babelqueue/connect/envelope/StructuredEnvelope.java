@@ -42,7 +42,7 @@ public final class StructuredEnvelope {
         }
       };
 
-  /** Whether a value is one of those that this class changes. */
+  /** Whether a value is a Map or Struct, which this class can change. */
   public static boolean isStructured(Object value) {
     return ObjectEdit.isObject(value);
   }
@@ -119,7 +119,10 @@ public final class StructuredEnvelope {
     return members;
   }
 
-  /** A field's value. Unlike {@link Struct#get} it leaves a null alone where null is allowed. */
+  /**
+   * Returns a field's value. Unlike {@link Struct#get}, it does not replace an optional field's
+   * null with the default.
+   */
   public static @Nullable Object valueOf(Struct struct, Field field) {
     return field.schema().isOptional() ? struct.getWithoutDefault(field.name()) : struct.get(field);
   }

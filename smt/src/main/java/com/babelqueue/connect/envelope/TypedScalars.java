@@ -16,13 +16,13 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a JSON string, number or boolean as the value of a Connect schema. Immutable; for any
- * thread.
- */
+/** Reads a JSON string, number or boolean as the value of a Connect schema. Immutable. */
 final class TypedScalars {
 
-  /** Why a value does not fit. The message follows the member's name and holds no data. */
+  /**
+   * Signals that a value does not match its schema. The message follows the member's name and holds
+   * no data.
+   */
   static final class Misfit extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -34,7 +34,10 @@ final class TypedScalars {
   private static final String ROUND = "inexact.numbers=round";
   private static final String TEXT = "inexact.numbers=text";
 
-  /** RFC 3339, and the offsets without a colon or minutes that PHP, Java and PostgreSQL write. */
+  /**
+   * Matches an RFC 3339 date-time, and also the offsets without a colon or minutes that PHP, Java
+   * and PostgreSQL write.
+   */
   static final Pattern DATE_TIME =
       Pattern.compile(
           "(\\d{4}-\\d\\d-\\d\\d)[Tt ](\\d\\d:\\d\\d:\\d\\d)(?:\\.(\\d{1,3})(\\d*+))?"
@@ -42,7 +45,7 @@ final class TypedScalars {
 
   private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
 
-  /** So many digits always fit a long. */
+  /** The number of digits that always fit into a long. */
   private static final int LONG_DIGITS = 18;
 
   private final boolean rounds;
@@ -53,7 +56,7 @@ final class TypedScalars {
     this.avro = new AvroScalars(rounds);
   }
 
-  /** Whether a schema is for this kind of JSON value, whatever the value is. */
+  /** Whether a schema accepts this JSON type, regardless of the value. */
   static boolean takes(Schema schema, JsonType type) {
     String avroType = JsonHints.of(schema, JsonHints.AVRO_TYPE);
     if (avroType != null) {
@@ -81,7 +84,7 @@ final class TypedScalars {
     return org.apache.kafka.connect.data.Date.LOGICAL_NAME.equals(schema.name());
   }
 
-  /** What a value of the wrong kind should have been. */
+  /** Describes the JSON type that a schema expects, for errors. */
   static String expected(Schema schema) {
     String avroType = JsonHints.of(schema, JsonHints.AVRO_TYPE);
     if (avroType != null) {
@@ -98,7 +101,7 @@ final class TypedScalars {
     };
   }
 
-  /** The value that the reader has just read, which the schema {@link #takes}. */
+  /** Converts the reader's current value, whose type {@link #takes} has accepted. */
   Object read(JsonReader reader, Schema schema) throws Misfit {
     String text = reader.type() == JsonType.STRING ? reader.text() : reader.lexeme();
     String avroType = JsonHints.of(schema, JsonHints.AVRO_TYPE);
@@ -197,7 +200,10 @@ final class TypedScalars {
     return Date.from(instant);
   }
 
-  /** A match of {@link #DATE_TIME}, without the digits after the milliseconds in its group 4. */
+  /**
+   * Converts a match of {@link #DATE_TIME}, ignoring the sub-millisecond digits in group 4. Returns
+   * null for an invalid date or time.
+   */
   static @Nullable Instant instant(Matcher parts) {
     String text = parts.group();
     String millis = parts.group(3) == null ? "000" : parts.group(3) + "00";

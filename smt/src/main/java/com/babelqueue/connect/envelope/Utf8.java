@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Strict UTF-8, which neither the JSON parser (it lets overlong forms and surrogates pass) nor
- * {@code new String} (it replaces) gives.
+ * Strict UTF-8 validation and decoding. The JSON parser accepts overlong forms and surrogates, and
+ * {@code new String} replaces invalid bytes.
  */
 public final class Utf8 {
   private static final VarHandle LONGS =
@@ -23,7 +23,10 @@ public final class Utf8 {
     return isValid(bytes, 0, bytes.length);
   }
 
-  /** Whether the bytes from one index up to before another are valid. Makes no copy. */
+  /**
+   * Whether the bytes from {@code from} (inclusive) to {@code to} (exclusive) are valid UTF-8.
+   * Makes no copy.
+   */
   public static boolean isValid(byte[] bytes, int from, int to) {
     int i = firstNonAscii(bytes, from, to);
     while (i < to) {
@@ -67,7 +70,7 @@ public final class Utf8 {
     return isValid(bytes) ? new String(bytes, StandardCharsets.UTF_8) : null;
   }
 
-  /** Eight bytes at once, the first of them lowest. */
+  /** Reads eight bytes as a little-endian long. */
   static long eightBytes(byte[] bytes, int from) {
     return (long) LONGS.get(bytes, from);
   }

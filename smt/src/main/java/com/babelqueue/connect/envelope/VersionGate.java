@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule that keeps messages of another schema version away before anything is decoded (GATE-1 to
+ * The rule that refuses messages of another schema version before their body is decoded (GATE-1 to
  * GATE-6, GATE-11, GATE-12).
  *
- * <p>It looks at the native version field only; a pass says nothing about the body (GATE-6).
- * Stateless; for any thread.
+ * <p>It checks only the native version field; a pass says nothing about the body (GATE-6).
+ * Stateless.
  */
 public final class VersionGate {
   private static final String SUPPORTED = "1";
@@ -35,7 +35,9 @@ public final class VersionGate {
     return isIntegralOne(value);
   }
 
-  /** Whether every one of repeated values passes; none at all is absent and passes (GATE-11). */
+  /**
+   * Whether all values of a repeated field pass. No values count as absent, which passes (GATE-11).
+   */
   public static boolean passesAll(Iterable<?> values) {
     for (Object value : values) {
       if (!passes(value)) {

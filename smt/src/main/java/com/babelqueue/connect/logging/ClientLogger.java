@@ -16,29 +16,36 @@ import org.slf4j.helpers.NOPLogger;
 import org.slf4j.spi.LocationAwareLogger;
 
 /**
- * The loggers of the brokers' clients: the build of the plugin jars puts this class in the place of
- * slf4j's {@code LoggerFactory}. With each attempt to connect clients tell several times, some as
- * an error, what the task says once. So all that they tell is for whoever looks for a fault, at
- * DEBUG, but for what nobody else can say. Escapes as {@link EscapingLogger} does. For any thread.
+ * The logger factory for the brokers' client libraries; the plugin jars' build substitutes it for
+ * slf4j's {@code LoggerFactory}. Clients log each connection attempt several times, some as errors,
+ * while the task reports it once. So their output is demoted to DEBUG, except for warnings of
+ * discarded messages, which only the client can report. Text is escaped as by {@link
+ * EscapingLogger}. Thread-safe.
  */
 public final class ClientLogger implements InvocationHandler {
   /**
-   * The worker's loggers as they are. The name of their factory must not be written here: the build
-   * would replace it too.
+   * The worker's real logger factory. Its class name must not appear here, since the build would
+   * replace that too.
    */
   static final ILoggerFactory WORKER = worker();
 
-  /** A message that a client gave up by itself: Pulsar's and Artemis' know such. */
+  /**
+   * Matches a log line that reports a discarded message, as Pulsar's and Artemis' clients write.
+   */
   private static final Pattern LOSS =
       Pattern.compile("(?i)discard|message was dropped|error on transform");
 
   private static final Set<String> GRAVE = Set.of("warn", "error");
 
-  /** Judges payloads, and alone knows which keywords of a schema mean nothing to it. */
+  /**
+   * The logger prefix of the JSON Schema validator. It is not demoted, since only it can report the
+   * schema keywords that it ignores.
+   */
   private static final String NO_CLIENT = "com.networknt.";
 
   /**
-   * AWS's signer and netty's wire log: at DEBUG they write whole requests, session token included.
+   * The loggers that are switched off. AWS's signer and Netty's wire log write whole requests at
+   * DEBUG, including the session token.
    */
   private static final Set<String> SILENCED =
       Set.of(
@@ -60,12 +67,12 @@ public final class ClientLogger implements InvocationHandler {
     }
   }
 
-  /** As slf4j has it. */
+  /** Replaces {@code LoggerFactory.getLogger(Class)}. */
   public static Logger getLogger(Class<?> user) {
     return getLogger(user.getName());
   }
 
-  /** As slf4j has it. */
+  /** Replaces {@code LoggerFactory.getLogger(String)}. */
   public static Logger getLogger(String name) {
     Logger logger = SILENCED.contains(name) ? NOPLogger.NOP_LOGGER : WORKER.getLogger(name);
     return name.startsWith(NO_CLIENT)
@@ -77,12 +84,15 @@ public final class ClientLogger implements InvocationHandler {
                 new ClientLogger(logger));
   }
 
-  /** As slf4j has it. */
+  /** Replaces {@code LoggerFactory.getILoggerFactory()}. */
   public static ILoggerFactory getILoggerFactory() {
     return ClientLogger::getLogger;
   }
 
-  /** Clients ask for each message whether a level is on, so these answers cost next to nothing. */
+  /**
+   * Handles a call to a client's logger. Clients check the level for each message, so those checks
+   * are kept cheap.
+   */
   @Override
   public @Nullable Object invoke(Object proxy, Method method, Object[] arguments)
       throws ReflectiveOperationException {

@@ -6,34 +6,37 @@ import org.apache.kafka.connect.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the exceptions that Connect is given. It logs them, shows them as the task's status and
- * writes them into the headers of dead letters, with all their causes, so messages are {@link
- * PrintableText} and causes print as such. Stateless; for any thread.
+ * Creates the exceptions that are thrown to Connect. Connect writes them with all their causes to
+ * the log, the task's status and the headers of dead letters, so messages and causes are escaped as
+ * {@link PrintableText}. Stateless.
  */
 public final class ConnectErrors {
-  /** Room for several foreign texts and for what to do about them, which often stands last. */
+  /**
+   * The length limit of a message. It fits several untrusted texts and the remedy, which often
+   * comes last.
+   */
   private static final int LONGEST = 4 * PrintableText.LONGEST;
 
   private ConnectErrors() {}
 
-  /** What fails the task. */
+  /** Returns an exception that fails the task. */
   public static ConnectException fatal(String message) {
     return fatal(message, null);
   }
 
   /**
-   * What fails the task.
+   * Returns an exception that fails the task.
    *
-   * @param cause null when there is none
+   * @param cause null if there is none
    */
   public static ConnectException fatal(String message, @Nullable Throwable cause) {
     return new ConnectException(printable(message), EscapedThrowable.of(cause));
   }
 
   /**
-   * What fails the task since nobody foresaw it.
+   * Wraps an unexpected exception in one that fails the task.
    *
-   * @param failure returned itself when it is Connect's own, which is foreseen
+   * @param failure returned unchanged if it is already a {@link ConnectException}
    */
   public static ConnectException unexpected(RuntimeException failure) {
     return failure instanceof ConnectException foreseen
@@ -41,24 +44,26 @@ public final class ConnectErrors {
         : fatal("The task failed unexpectedly", failure);
   }
 
-  /** What is a record's own fault; {@code errors.tolerance} decides about it. */
+  /**
+   * Returns an exception for a bad record, which is handled according to {@code errors.tolerance}.
+   */
   public static DataException data(String message) {
     return data(message, null);
   }
 
   /**
-   * What is a record's own fault; {@code errors.tolerance} decides about it.
+   * Returns an exception for a bad record, which is handled according to {@code errors.tolerance}.
    *
-   * @param cause null when there is none
+   * @param cause null if there is none
    */
   public static DataException data(String message, @Nullable Throwable cause) {
     return new DataException(printable(message), EscapedThrowable.of(cause));
   }
 
   /**
-   * What passes, so that Connect makes the same call again.
+   * Returns an exception for a transient failure, which makes Connect repeat the call.
    *
-   * @param cause null when there is none
+   * @param cause null if there is none
    */
   public static RetriableException retriable(String message, @Nullable Throwable cause) {
     return new RetriableException(printable(message), EscapedThrowable.of(cause));

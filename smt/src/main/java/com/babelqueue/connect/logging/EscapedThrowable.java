@@ -6,9 +6,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A throwable for people to read: class names, messages and stacks of the original and of its
- * causes, in {@link PrintableText}. Clients put what a broker said into their messages, and a
- * printed stack trace repeats them all.
+ * A copy of a throwable and its causes, with their stack traces, whose messages are escaped as
+ * {@link PrintableText}. Clients put a broker's text into their messages, and a printed stack trace
+ * repeats them all.
  */
 final class EscapedThrowable extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -17,12 +17,15 @@ final class EscapedThrowable extends RuntimeException {
     super(text, cause);
   }
 
-  /** The throwable itself where it prints as it should, else a copy. Null stays null. */
+  /**
+   * Returns the throwable itself if it needs no escaping, and otherwise an escaped copy. Null stays
+   * null.
+   */
   static @Nullable Throwable of(@Nullable Throwable original) {
     return isPrintable(original, seen()) ? original : copy(original, seen());
   }
 
-  /** Causes can go in circles. */
+  /** Returns a set for the throwables already visited, since causes can form a cycle. */
   private static Set<Throwable> seen() {
     return Collections.newSetFromMap(new IdentityHashMap<>());
   }
@@ -58,13 +61,13 @@ final class EscapedThrowable extends RuntimeException {
     return copy;
   }
 
-  /** Its own stack says nothing. */
+  /** Does nothing, since the original's stack trace is copied in. */
   @Override
   public synchronized Throwable fillInStackTrace() {
     return this;
   }
 
-  /** The original's class and message, which is all that the copy is there for. */
+  /** Returns the original's class name and message, without this class's name. */
   @Override
   @SuppressWarnings("OverrideThrowableToString")
   public String toString() {

@@ -8,60 +8,62 @@ import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.spi.LocationAwareLogger;
 
 /**
- * Logs with slf4j, every argument as {@link PrintableText}: one call is one line, apart from a
- * stack trace, whose messages are escaped too. Formats take {@code {}} for each argument, and a
- * throwable behind the last one, as with slf4j; nothing is formatted for a level that is off. For
- * any thread.
+ * An slf4j logger that escapes every argument as {@link PrintableText}. One call writes one line,
+ * apart from a stack trace, whose messages are escaped too. As in slf4j, a format has {@code {}}
+ * for each argument, a throwable may come last, and nothing is formatted for a disabled level.
+ * Thread-safe.
  */
 public final class EscapingLogger {
   private final Logger logger;
   private final String facade;
 
   /**
-   * @param facade the class behind whose calls a log's pattern is to look for the line that logged
+   * Wraps an slf4j logger.
+   *
+   * @param facade the name of the class whose caller the log reports as the source of a line
    */
   EscapingLogger(Logger logger, String facade) {
     this.logger = logger;
     this.facade = facade;
   }
 
-  /** The logger that has a class's name. */
+  /** Returns the logger named after a class. */
   public static EscapingLogger of(Class<?> user) {
     return of(user.getName());
   }
 
-  /** The logger of a name. */
+  /** Returns the logger with this name. */
   public static EscapingLogger of(String name) {
     return new EscapingLogger(ClientLogger.WORKER.getLogger(name), EscapingLogger.class.getName());
   }
 
-  /** For arguments that cost something to make. */
+  /** Whether DEBUG is enabled. Check it before building an expensive argument. */
   public boolean isDebugEnabled() {
     return logger.isDebugEnabled();
   }
 
-  /** For whoever looks for a fault. */
+  /** Logs a detail for troubleshooting. */
   public void debug(String format, @Nullable Object... arguments) {
     if (logger.isDebugEnabled()) {
       log(LocationAwareLogger.DEBUG_INT, logger::debug, format, arguments);
     }
   }
 
-  /** What an operator may want to know later. */
+  /** Logs an event that an operator may want to know about later. */
   public void info(String format, @Nullable Object... arguments) {
     if (logger.isInfoEnabled()) {
       log(LocationAwareLogger.INFO_INT, logger::info, format, arguments);
     }
   }
 
-  /** What an operator should look at. */
+  /** Logs a problem that an operator should check. */
   public void warn(String format, @Nullable Object... arguments) {
     if (logger.isWarnEnabled()) {
       log(LocationAwareLogger.WARN_INT, logger::warn, format, arguments);
     }
   }
 
-  /** What an operator has to mend. */
+  /** Logs a problem that an operator must fix. */
   public void error(String format, @Nullable Object... arguments) {
     if (logger.isErrorEnabled()) {
       log(LocationAwareLogger.ERROR_INT, logger::error, format, arguments);

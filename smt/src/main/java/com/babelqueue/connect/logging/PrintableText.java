@@ -4,15 +4,14 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Text that stays on its line and within bounds, whatever it was made of: names, ids and errors
- * that come from messages, records, brokers and clients cannot forge a log line, steer a terminal
- * or flood either. Stateless; for any thread.
+ * Escapes and truncates untrusted text, so that names, ids and errors from messages, records,
+ * brokers and clients cannot forge a log line, control a terminal or flood either. Stateless.
  */
 public final class PrintableText {
   /** The most characters of one text. */
   static final int LONGEST = 2_000;
 
-  /** Room for the sentence about what is missing. */
+  /** The characters reserved for the note that says how much was cut. */
   private static final int NOTE = 40;
 
   private static final HexFormat HEX = HexFormat.of();
@@ -20,10 +19,10 @@ public final class PrintableText {
   private PrintableText() {}
 
   /**
-   * The text of a value. A character without a shape of its own (controls, separators of lines and
-   * paragraphs, marks of direction, halves of a character) is escaped as in Java, with a backslash,
-   * u and four hex digits; what is longer than 2,000 characters is cut and says by how much. Text
-   * that needs neither is returned itself, so a second call changes nothing.
+   * Returns the printable text of a value. Invisible characters (controls, line and paragraph
+   * separators, direction marks, unpaired surrogates) are escaped as in Java, with a backslash, u
+   * and four hex digits. Text longer than 2,000 characters is cut, with a note of how much. Other
+   * text is returned unchanged, so a second call changes nothing.
    *
    * @param value null becomes {@code null}, as in any log line
    */
@@ -31,7 +30,7 @@ public final class PrintableText {
     return of(value, LONGEST);
   }
 
-  /** The same with another bound, in characters. */
+  /** Returns the printable text of a value with another length limit, in characters. */
   static String of(@Nullable Object value, int longest) {
     String text = String.valueOf(value);
     return text.length() <= longest && isPrintable(text) ? text : escape(text, longest);

@@ -1,7 +1,7 @@
 /**
- * What foreign text passes before a person reads it, in a log line, an error message or a name over
- * JMX: begin with {@link com.babelqueue.connect.logging.PrintableText}. Nothing shipped logs or
- * makes Connect's exceptions past {@link com.babelqueue.connect.logging.EscapingLogger} and {@link
+ * Escapes untrusted input before it reaches a log line, an error message or a JMX name. Start with
+ * {@link com.babelqueue.connect.logging.PrintableText}. All shipped code logs through {@link
+ * com.babelqueue.connect.logging.EscapingLogger}, and creates Connect's exceptions through {@link
  * com.babelqueue.connect.logging.ConnectErrors}.
  */
 @NullMarked

@@ -19,26 +19,27 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Headers;
 
 /**
- * Turns the headers with which a Connect worker explains a record of its dead-letter queue into the
- * {@code dead_letter} block of the contract (DL-1 to DL-3), so that every BabelQueue redrive
- * understands it.
+ * Converts the error headers of a record from Connect's dead-letter queue into the contract's
+ * {@code dead_letter} block (DL-1 to DL-3), so that every BabelQueue redrive understands it.
  *
- * <p>For a connector that reads the dead-letter queue. A record without such headers, and one whose
- * value is not an acceptable envelope, is passed on unchanged (DL-5). As in every dead letter of
- * this project the counter of the failed delivery is added in block, body and header (DL-2), the
- * forbidden keys are stripped (FORB-6) and {@code bq-original-topic} is set (KFK-8).
+ * <p>Use it in a connector that reads the dead-letter queue. A record without such headers, or
+ * whose value is not an acceptable envelope, passes unchanged (DL-5). As in all of this project's
+ * dead letters, the failed delivery is counted in block, body and header (DL-2), forbidden keys are
+ * removed (FORB-6) and {@code bq-original-topic} is set (KFK-8).
  *
- * <p>Idempotent with {@code connect.headers=remove}. For one thread at a time, as Connect calls it.
+ * <p>Idempotent with {@code connect.headers=remove}. Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Write the error headers of a record from Connect's dead-letter queue into the dead_letter block of"
           + " the BabelQueue envelope in its value.";
 
-  /** The stages in which a record fails for what it is, so that no attempt can help (POI-1). */
+  /**
+   * The stages in which a record fails because of its content, so that a retry cannot help (POI-1).
+   */
   private static final Set<String> POISON_STAGES =
       Set.of("KEY_CONVERTER", "VALUE_CONVERTER", "HEADER_CONVERTER", "TRANSFORMATION");
 
@@ -63,7 +64,7 @@ public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends Envelo
   private final StructuredEnvelope structured = new StructuredEnvelope();
   private boolean removesHeaders = true;
 
-  /** For Connect. */
+  /** Creates the transform with the system clock, as Connect does. */
   public AnnotateDeadLetter() {
     this(Clock.systemUTC());
   }
@@ -124,7 +125,10 @@ public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends Envelo
         before == Integer.MAX_VALUE ? before : before + 1);
   }
 
-  /** DL-3: the work topic of a parked record, else the consumed topic, which the worker names. */
+  /**
+   * Returns the original queue: a retried record's work topic, or else the consumed topic that the
+   * worker names (DL-3).
+   */
   private String originalQueue(R record, Envelope envelope) {
     String work = HeaderText.of(HeaderText.last(record.headers(), ContractHeaders.ORIGINAL_TOPIC));
     if (work != null && !AsciiWhitespace.isBlank(work)) {

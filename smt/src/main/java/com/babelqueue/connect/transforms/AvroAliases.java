@@ -10,8 +10,8 @@ import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other names of the fields and union branches of one {@link AvroSchema}. That fills it, on one
- * thread; afterwards it is only read.
+ * The aliases of the fields and union branches of one {@link AvroSchema}, which fills them in on
+ * one thread. Afterwards they are only read.
  */
 final class AvroAliases implements AvroMembers {
 
@@ -20,13 +20,19 @@ final class AvroAliases implements AvroMembers {
 
   private record Union(List<Schema> branches, Map<String, Schema> byWrapper) {}
 
-  /** By identity, since the schema of a union with one branch equals that of the branch. */
+  /**
+   * The unions by schema identity, since the schema of a union with one branch equals that of the
+   * branch.
+   */
   private final IdentityHashMap<Schema, Union> unions = new IdentityHashMap<>();
 
-  /** Sanitizing shortens no name, so a longer member finds no field. */
+  /**
+   * The length of the longest field name or alias. Sanitizing never shortens a name, so a longer
+   * member cannot match.
+   */
   private int longestName;
 
-  /** Of two fields with one alias, the first keeps it. */
+  /** Registers a field's aliases. If two fields share an alias, the first keeps it. */
   void addField(String record, String field, List<String> aliases) {
     longestName = Math.max(longestName, field.length());
     for (String alias : aliases) {
@@ -36,6 +42,8 @@ final class AvroAliases implements AvroMembers {
   }
 
   /**
+   * Registers a union.
+   *
    * @param byWrapper the branches by each name that a wrapper may have, with or without a namespace
    */
   void addUnion(Schema union, List<Schema> branches, Map<String, Schema> byWrapper) {
@@ -46,7 +54,10 @@ final class AvroAliases implements AvroMembers {
     return name.substring(name.lastIndexOf('.') + 1);
   }
 
-  /** An alias ranks before a sanitized name, and that before an alias that is a sanitized name. */
+  /**
+   * Matches a member by alias first, then by sanitized name, and last by an alias of the sanitized
+   * name.
+   */
   @Override
   public @Nullable Match match(Schema record, String member) {
     Map<String, String> aliases = fields.getOrDefault(record.name(), Map.of());

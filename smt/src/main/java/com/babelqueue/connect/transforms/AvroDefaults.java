@@ -15,15 +15,15 @@ import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * Rewrites the default of an Avro field as a body would have that value. Avro writes bytes and
- * decimals as one character for each byte, and rounds a float's digits. Stateless.
+ * Rewrites the default of an Avro field into the form that the value has in a body. Avro writes
+ * bytes and decimals as one character for each byte, and rounds a float's digits. Stateless.
  */
 final class AvroDefaults {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
   private AvroDefaults() {}
 
-  /** A default of the wrong kind stays as it is, for the reader to judge. */
+  /** Converts a default. One of the wrong JSON type is left unchanged, for the reader to refuse. */
   static JsonNode asInBody(JsonNode value, Schema type) {
     if (type.parameters() != null && "union".equals(type.parameters().get(JsonHints.AVRO_TYPE))) {
       return type.fields().stream()

@@ -8,14 +8,17 @@ import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * The names of {@link FullSchema}. Each depends on one name of the JSON Schema alone, so that a new
- * property renames nothing. Stateless.
+ * Derives valid Avro names for {@link FullSchema}. Each depends on only one name in the JSON
+ * Schema, so that a new property renames nothing. Stateless.
  */
 final class AvroNames {
 
   private AvroNames() {}
 
-  /** Latin letters lose their accents, other letters are spelled by code, the rest is {@code _}. */
+  /**
+   * Returns the field name for a member. Latin letters lose their accents, other non-ASCII
+   * characters become their code point, and invalid ones become {@code _}.
+   */
   static String field(String member) {
     StringBuilder name = new StringBuilder();
     for (int c : member.replace("ß", "ss").codePoints().toArray()) {
@@ -38,7 +41,7 @@ final class AvroNames {
         : List.of(field(member), StructSchemas.segment(member));
   }
 
-  /** As {@link #field}, for each part of a name with a namespace. */
+  /** Applies {@link #field} to each part of a name with a namespace. */
   static String fullName(String name) {
     return Arrays.stream(name.split("[:.]", -1))
         .map(AvroNames::field)

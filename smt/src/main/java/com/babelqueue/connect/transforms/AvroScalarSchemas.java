@@ -17,12 +17,18 @@ import org.apache.kafka.connect.data.Timestamp;
  */
 final class AvroScalarSchemas {
 
-  /** PostgreSQL's limit. A short number is padded to its scale and size, so both need one. */
+  /**
+   * The limit of a decimal's precision and fixed size, as in PostgreSQL. A short number is padded
+   * to its scale and size, so both need a limit.
+   */
   private static final int MOST_DIGITS = 1_000;
 
   private AvroScalarSchemas() {}
 
-  /** An unknown logical type, or one on the wrong type, is ignored, as Avro specifies. */
+  /**
+   * Maps a primitive type. A logical type that is unknown or on the wrong type is ignored, as Avro
+   * specifies.
+   */
   static Schema primitive(String type, JsonNode json, String path) {
     String logical = json.path("logicalType").asText();
     return switch (type + " " + logical) {
@@ -67,7 +73,10 @@ final class AvroScalarSchemas {
     return marked(type, "enum");
   }
 
-  /** A decimal stays bytes here: as a Decimal it would lose its name, and not be padded. */
+  /**
+   * Maps a fixed type. A decimal stays bytes, since as a Decimal it would lose its name and its
+   * padding.
+   */
   static Schema fixed(String name, JsonNode json, String path) {
     int size = json.path("size").isInt() ? json.path("size").intValue() : -1;
     if (size < 0) {

@@ -43,6 +43,8 @@ final class AvroSchema {
   private int nodes;
 
   /**
+   * Creates a converter for one schema file.
+   *
    * @param reader reads the defaults as it will read the bodies
    */
   AvroSchema(String unionName, PayloadReader reader) {
@@ -50,7 +52,10 @@ final class AvroSchema {
     this.reader = reader;
   }
 
-  /** By its type, since a JSON Schema works under any file name. */
+  /**
+   * Whether a file is an Avro schema. Its content decides first, since a JSON Schema may have any
+   * file name.
+   */
   static boolean isAvro(JsonNode file, String fileName) {
     if (file.isArray()) {
       return fileName.endsWith(".avsc")
@@ -62,7 +67,7 @@ final class AvroSchema {
         || (fileName.endsWith(".avsc") && !type.isEmpty() && !type.equals("object"));
   }
 
-  /** The Struct of a whole body. */
+  /** Returns the Struct schema of a whole body. */
   Schema root(JsonNode file) {
     if (file.isArray()) {
       throw new IllegalArgumentException(
@@ -79,7 +84,7 @@ final class AvroSchema {
     return root;
   }
 
-  /** Complete once {@link #root} has returned. */
+  /** Returns the aliases and unions, which are complete once {@link #root} has returned. */
   AvroMembers members() {
     return aliases;
   }
@@ -90,7 +95,10 @@ final class AvroSchema {
         (path.isEmpty() ? "has a record that " : "has the field " + path + ", which ") + fault);
   }
 
-  /** A name that is valid for a field, a symbol, or a type without its namespace. */
+  /**
+   * Returns the name, or throws if it is not valid for a field, a symbol, or a type without its
+   * namespace.
+   */
   static String checkedName(String name, String path) {
     if (!NAME.matcher(name).matches()) {
       throw refusal(path, "has a missing or invalid name or symbol; use letters, digits and _");
@@ -192,7 +200,8 @@ final class AvroSchema {
       aliases.addField(name, member, aliasesOf(field));
       JsonNode fallback = field.get("default");
       if (fallback != null && !(fallback.isNull() && type.isOptional())) {
-        // A hint, since converters would write a Connect default in place of null too.
+        // The default is stored as a hint, since converters would also replace null with a Connect
+        // default.
         record.parameter(JsonHints.DEFAULT + member, defaultJson(fallback, type, at));
       }
     }
@@ -236,7 +245,10 @@ final class AvroSchema {
     return own;
   }
 
-  /** Encoders differ: some leave out the namespace, and some add the logical type. */
+  /**
+   * Returns the names under which Avro's JSON encoding may wrap a branch. Some encoders omit the
+   * namespace, and some add the logical type.
+   */
   private List<String> wrappers(String branch, Schema type) {
     List<String> names = new ArrayList<>(List.of(branch, AvroAliases.withoutNamespace(branch)));
     Definition definition = defined.get(branch);
@@ -268,7 +280,10 @@ final class AvroSchema {
     BodySchema.checkSize(nodes, "use a schema with fewer");
   }
 
-  /** Names let a flat file describe more levels than a body may have. */
+  /**
+   * Refuses a schema that is nested deeper than a body may be, which named types allow even in a
+   * flat file.
+   */
   private static void checkDepth(Schema type, int depth) {
     if (depth > EnvelopeScanner.DEFAULT_MAX_DEPTH) {
       throw new IllegalArgumentException(

@@ -15,12 +15,16 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Connect schema of a JSON body, from a JSON Schema as generators write it, with the names that
- * Avro and Protobuf need: every Struct has one of its own, and none equals a field's. Immutable.
+ * The Connect schema of a JSON body, derived from a JSON Schema as generators write it. It has the
+ * names that Avro and Protobuf need: each Struct's name is unique, and differs from the field
+ * names. Immutable.
  */
 final class BodySchema {
 
-  /** Each reference is a copy, so a small file could describe billions of fields. */
+  /**
+   * The size limit of a schema. Each reference is expanded, so a small file could describe billions
+   * of fields.
+   */
   private static final int MOST_NODES = 100_000;
 
   private static final List<String> TYPES =
@@ -39,7 +43,9 @@ final class BodySchema {
   private final boolean closed;
 
   /**
-   * @param name of the outermost Struct
+   * Derives the schema.
+   *
+   * @param name the name of the outermost Struct
    * @param sanitize whether field names are made valid too
    * @throws IllegalArgumentException whose message completes "The file"
    */
@@ -67,7 +73,7 @@ final class BodySchema {
     }
   }
 
-  /** The refusal of two properties whose sanitized names are equal. */
+  /** Returns the error for two properties whose sanitized names are equal. */
   static IllegalArgumentException sameField(String field, String remedy) {
     return new IllegalArgumentException(
         "has two properties that both become the field "
@@ -82,17 +88,17 @@ final class BodySchema {
     return renamedMembers;
   }
 
-  /** Whether a body may have no other members than its properties. */
+  /** Whether the schema forbids members other than its properties. */
   boolean isClosed() {
     return closed;
   }
 
-  /** With the names that the body uses. */
+  /** Returns the schema with the field names that the body uses. */
   Schema asWritten() {
     return asWritten;
   }
 
-  /** A Struct of {@link #asWritten} under the names for converters. */
+  /** Copies a Struct of {@link #asWritten} into the schema with the names for converters. */
   Struct renamed(Struct struct) {
     return (Struct) Objects.requireNonNull(copy(struct, renamed));
   }
@@ -148,7 +154,7 @@ final class BodySchema {
     return (schema.isOptional() ? builder.optional() : builder).build();
   }
 
-  /** Spells out what {@link StructSchemas} does not read: references, and unions with null. */
+  /** Expands what {@link StructSchemas} does not read: references, and unions with null. */
   private static final class Inlining {
     private final SchemaReferences references;
 
@@ -158,7 +164,9 @@ final class BodySchema {
       this.references = references;
     }
 
-    /** A recursive reference has no fixed form, and stays JSON text. */
+    /**
+     * Expands a part of the schema. A recursive reference has no fixed form, and stays JSON text.
+     */
     Map<String, Object> of(@Nullable Object part) {
       checkSize(++nodes, FEWER_FIELDS);
       Map<String, Object> schema = new LinkedHashMap<>();
@@ -223,7 +231,10 @@ final class BodySchema {
           });
     }
 
-    /** An object stays a part of the file, since its place decides what its references mean. */
+    /**
+     * Converts scalars and lists to Java values. An object stays a node of the file, since its
+     * position determines how its references resolve.
+     */
     private static Object plain(JsonNode value) {
       return switch (value.getNodeType()) {
         case STRING -> value.asText();

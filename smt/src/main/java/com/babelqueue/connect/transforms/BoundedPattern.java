@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
- * A regular expression of a schema that gives up on a text which would take it for ever: some
- * patterns need twice the time for each further character. For any thread.
+ * A schema's regular expression with a limit on its work, since some patterns take twice as long
+ * for each further character. Thread-safe.
  */
 final class BoundedPattern implements RegularExpression {
   private static final long LOOKS = 1_000_000;
@@ -19,16 +19,16 @@ final class BoundedPattern implements RegularExpression {
   }
 
   /**
-   * Whether some part of a text fits.
+   * Whether the pattern matches any part of the text.
    *
-   * @throws IllegalStateException when that is not known after many looks at each character
+   * @throws IllegalStateException if matching exceeds the limit of character reads
    */
   @Override
   public boolean matches(String text) {
     return pattern.matcher(new Looks(text, 0, text.length(), new AtomicLong())).find();
   }
 
-  /** A text that counts how often it is looked at, its parts included. */
+  /** A text that counts its character reads, including those of its subsequences. */
   private record Looks(String text, int start, int end, AtomicLong count) implements CharSequence {
     @Override
     public char charAt(int index) {

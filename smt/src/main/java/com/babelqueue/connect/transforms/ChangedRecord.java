@@ -10,22 +10,22 @@ import org.apache.kafka.connect.header.Headers;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Copies of a record that differ from it in what a transform changes. Stateless. */
+/** Creates copies of a record with the parts that a transform changes. Stateless. */
 final class ChangedRecord {
   /**
-   * A topic of Kafka 4 refuses times more than an hour ahead by default, and its brokers' clocks
-   * may be behind this machine's.
+   * How far ahead of the clock a timestamp may be. Kafka 4 refuses more than an hour by default,
+   * and its brokers' clocks may be behind this machine's.
    */
   private static final long MAX_AHEAD_MILLIS = 3_540_000;
 
   private ChangedRecord() {}
 
   /**
-   * The timestamp for a record whose message names a time.
+   * Returns the timestamp for a record whose message carries a time.
    *
    * @param millis since the epoch, not negative
-   * @return that time, or the record's own timestamp instead of one that Kafka would refuse, since
-   *     the refusal fails a source's task, and again after each restart
+   * @return that time, or the record's own timestamp if Kafka would refuse it, since a refusal
+   *     fails a source's task, and again after each restart
    */
   static Long timestamp(ConnectRecord<?> record, long millis, Clock clock) {
     return millis - clock.millis() > MAX_AHEAD_MILLIS ? record.timestamp() : (Long) millis;
@@ -57,8 +57,8 @@ final class ChangedRecord {
   }
 
   /**
-   * A record that nobody is to work on, on the topic for such: with the reason in its headers and
-   * all else as it was, also behind the other transforms of the chain ({@link PutAsideHeaders}).
+   * Routes a record to a dead-letter topic, with the reason in its headers. All else is unchanged,
+   * and later transforms leave it so ({@link PutAsideHeaders}).
    *
    * @param reason a stable code
    * @param detail a sentence that holds nothing of the record's content

@@ -7,7 +7,7 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers with which a worker explains a record in its dead-letter queue, when {@code
+ * The headers that a worker adds to a record in its dead-letter queue if {@code
  * errors.deadletterqueue.context.headers.enable} is set (DeadLetterQueueReporter of Connect 3.9 to
  * 4.3). Stateless.
  */
@@ -15,7 +15,7 @@ final class ConnectErrorHeaders {
   /** The topic the failed record was consumed from. */
   static final String TOPIC = "__connect.errors.topic";
 
-  /** What the worker was doing: a constant of Connect's Stage. */
+  /** The stage that failed: a constant of Connect's Stage. */
   static final String STAGE = "__connect.errors.stage";
 
   /** Class name of the exception. */

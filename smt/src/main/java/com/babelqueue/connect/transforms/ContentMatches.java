@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> source or sink record
  */
 public final class ContentMatches<R extends ConnectRecord<R>> implements Predicate<R>, Versioned {
-  /** What the plugin lists of a worker say about this predicate. */
+  /** The summary of this predicate for the reference. */
   public static final String OVERVIEW_DOC =
       "True for records whose header, property, key or body field matches one of the given values."
           + " Always false for a dead letter that the same task has made. See docs/routing.md.";
@@ -44,7 +44,10 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
     NO_MATCH
   }
 
-  /** Parsing a longer number takes quadratic time, so it is compared as it is written. */
+  /**
+   * The longest number that is parsed. Parsing takes quadratic time, so a longer one is compared as
+   * written.
+   */
   private static final int LONGEST_NUMBER = 400;
 
   private static final Setting<String> CONTENT =
@@ -131,7 +134,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
     if (PutAsideHeaders.areOf(record)) {
       return false;
     }
-    // A tombstone may delete a record that matched, and has no field to tell.
+    // A tombstone has no body to test, and may delete a record that matched.
     if (record.value() == null
         && variables.values().stream().anyMatch(ContentVariable::readsBody)) {
       return false;
@@ -165,7 +168,10 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
         || patterns.stream().anyMatch(pattern -> pattern.matches(text));
   }
 
-  /** JSON's 5 is 5.0 in a double and 5.00 in a decimal. Other text stays as it is. */
+  /**
+   * Normalizes a number's text, since JSON's 5 is 5.0 in a double and 5.00 in a decimal. Other text
+   * is unchanged.
+   */
   private static String normalized(String number) {
     try {
       return number.length() > LONGEST_NUMBER

@@ -37,7 +37,10 @@ import org.jspecify.annotations.Nullable;
 /** Reads one template variable of {@link ContentMatches} from records. Immutable. */
 final class ContentVariable {
 
-  /** Properties are listed, since a filter on a misspelled one would drop every message. */
+  /**
+   * The allowed variables. Properties are listed by name, since a filter on a misspelled one would
+   * drop every message.
+   */
   static final Set<String> NAMES =
       Stream.concat(
               Stream.of("body.*", "header.*", "key", "key.*"),
@@ -74,6 +77,8 @@ final class ContentVariable {
   private final MemberPath path;
 
   /**
+   * Parses a variable.
+   *
    * @param variable one of {@link #NAMES}, such as {@code body.customer.id}
    */
   ContentVariable(String variable) {
@@ -89,9 +94,10 @@ final class ContentVariable {
   }
 
   /**
-   * Text, a number or a boolean; null when the record has none.
+   * Returns the variable's value in a record: text, a number or a boolean, or null if there is
+   * none.
    *
-   * @throws IllegalArgumentException when it cannot be read; the message completes "The content"
+   * @throws IllegalArgumentException if it cannot be read; the message completes "The content"
    */
   @Nullable Object valueIn(ConnectRecord<?> record) {
     return switch (family) {
@@ -211,7 +217,10 @@ final class ContentVariable {
     return path.mayEnd() ? scalar(plain) : null;
   }
 
-  /** The plain form resolves unions, and the members that ParseJson renamed. */
+  /**
+   * Follows a path in a Struct, using the plain view for unions and for members that ParseJson
+   * renamed.
+   */
   private static @Nullable Object inStruct(Struct struct, MemberPath path) {
     PlainView view = null;
     for (MemberPath.Choice choice : path.choices()) {

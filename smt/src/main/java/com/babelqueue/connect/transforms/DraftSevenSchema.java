@@ -20,16 +20,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON Schema of draft-07 with all of its keywords, judged by networknt's validator: for the
- * schemas that this project ships, and for payloads where {@link PayloadSchema} is not enough.
+ * A draft-07 JSON Schema with all its keywords, validated by networknt's library. It is used for
+ * this project's own schemas, and for payloads if {@link PayloadSchema} is not enough.
  *
- * <p>Fetches nothing from a network. Immutable; for any thread.
+ * <p>Fetches nothing from a network. Immutable.
  */
 final class DraftSevenSchema {
   private static final String META_SCHEMA = "http://json-schema.org/draft-07/schema#";
   private static final String PRODUCER = "producer-envelope.schema.json";
 
-  /** More than any double needs. */
+  /** The most zeros that a number may expand to, which is more than any double needs. */
   private static final int MAX_ZEROS = 400;
 
   private final Schema schema;
@@ -41,9 +41,9 @@ final class DraftSevenSchema {
   }
 
   /**
-   * The envelope as a producer writes it (ENV-1, META-1, DL-1): stricter than acceptance, for it
-   * asks for {@code job}, all five meta keys, a UUID as {@code trace_id} and {@code meta.id}, and a
-   * known {@code meta.lang}.
+   * Returns the schema of an envelope as a producer must write it (ENV-1, META-1, DL-1). It is
+   * stricter than acceptance: it requires {@code job}, all five meta keys, a UUID as {@code
+   * trace_id} and {@code meta.id}, and a known {@code meta.lang}.
    */
   static DraftSevenSchema producerEnvelope() {
     try (InputStream in = DraftSevenSchema.class.getResourceAsStream(PRODUCER)) {
@@ -53,16 +53,16 @@ final class DraftSevenSchema {
     }
   }
 
-  /** Any schema, its formats included. */
+  /** Compiles a schema whose formats are validated too. */
   static DraftSevenSchema of(JsonNode schema) {
     return new DraftSevenSchema(registry(true).getSchema(schema), false);
   }
 
   /**
-   * A user's schema of payloads. Formats count for nothing in it, as the standard allows.
+   * Compiles a user's payload schema. Its formats are ignored, as the standard allows.
    *
-   * @throws IllegalArgumentException when it refers to what is not in it; the message completes "a
-   *     schema that"
+   * @throws IllegalArgumentException if it has a reference to something outside it; the message
+   *     completes "a schema that"
    */
   static DraftSevenSchema ofPayload(JsonNode schema) {
     try {
@@ -77,8 +77,8 @@ final class DraftSevenSchema {
   }
 
   /**
-   * The schema of schemas. Formats count for nothing in it, since no keyword that has one is among
-   * those the contract knows (PSC-1).
+   * Returns the draft-07 meta-schema. Its formats are ignored, since no keyword that the contract
+   * knows has one (PSC-1).
    */
   static DraftSevenSchema ofSchemas() {
     return new DraftSevenSchema(registry(false).getSchema(SchemaLocation.of(META_SCHEMA)), false);
@@ -98,9 +98,9 @@ final class DraftSevenSchema {
   }
 
   /**
-   * The first violation that is found; null when the value is valid.
+   * Returns the first violation, or null if the value is valid.
    *
-   * @param value changed in how its numbers are held, not in what they are
+   * @param value its numbers may change their representation, but not their value
    */
   @Nullable SchemaViolation firstViolation(JsonNode value) {
     if (!isComparable(value)) {
@@ -110,8 +110,8 @@ final class DraftSevenSchema {
     try {
       errors = schema.validate(withIntegers(value));
     } catch (RuntimeException | StackOverflowError e) {
-      // What strangers send must not end the task: neither a pattern that never ends on their text
-      // nor a $ref that follows it too deep.
+      // Untrusted input must not fail the task, whether a pattern runs too long on it or a $ref
+      // recurses too deeply.
       return SchemaViolation.unplaced("it cannot be judged to its end");
     }
     if (errors.isEmpty()) {
@@ -124,8 +124,8 @@ final class DraftSevenSchema {
   }
 
   /**
-   * Where the value broke the rule; or where the rule stands in a schema of others, which may judge
-   * members that it has no names for.
+   * Returns the violation's path in the value. For a user's schema it returns the path in the
+   * schema instead, since such a schema may validate members that it does not name.
    */
   private String location(Error error) {
     if (!foreign) {
@@ -136,8 +136,8 @@ final class DraftSevenSchema {
   }
 
   /**
-   * Whole numbers that were written with a fraction or an exponent as integers, in place. Of others
-   * the validator compares the last 64 bits: {@code -9e99} would be no less than 0.
+   * Converts whole numbers that have a fraction or exponent to integers, in place. Otherwise the
+   * validator compares only their last 64 bits, so {@code -9e99} would not be less than 0.
    */
   private static JsonNode withIntegers(JsonNode value) {
     if (value.isBigDecimal()) {
@@ -154,7 +154,10 @@ final class DraftSevenSchema {
     return value;
   }
 
-  /** The validator writes numbers out to compare them, whatever their exponent. */
+  /**
+   * Whether all numbers are small enough to compare. The validator writes them out in full,
+   * whatever their exponent.
+   */
   private static boolean isComparable(JsonNode value) {
     if (value.isBigDecimal()) {
       return PlainNumbers.zeros(value.decimalValue()) <= MAX_ZEROS;

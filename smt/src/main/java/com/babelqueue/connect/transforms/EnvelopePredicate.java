@@ -12,8 +12,8 @@ import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.transforms.predicates.Predicate;
 
 /**
- * What predicates that look at the envelope share: false for a null value and for one that can hold
- * no envelope, so that a predicate never stops a task.
+ * The base of predicates that test the envelope. They are false for a null value and for one that
+ * cannot hold an envelope, so that a predicate never stops a task.
  *
  * <p>Configured once, then called by the one task thread that owns the chain.
  */
@@ -25,7 +25,7 @@ abstract class EnvelopePredicate<R extends ConnectRecord<R>> implements Predicat
     read(RecordTransform.parse(config(), settings));
   }
 
-  /** Takes the settings, where there are any. */
+  /** Reads the predicate's settings, if it has any. */
   void read(AbstractConfig config) {}
 
   @Override
@@ -42,7 +42,7 @@ abstract class EnvelopePredicate<R extends ConnectRecord<R>> implements Predicat
     return test(scanner.scan(body.bytes()));
   }
 
-  /** Decides on a scanned body, acceptable or not. */
+  /** Tests a scanned body, which need not be acceptable. */
   abstract boolean test(Envelope envelope);
 
   @Override

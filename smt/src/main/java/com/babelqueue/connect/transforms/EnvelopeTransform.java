@@ -15,15 +15,15 @@ import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.header.Headers;
 
 /**
- * What transforms that read the envelope share: the value becomes an envelope, and a setting
- * decides about one that is not acceptable (PRJ-3, POI-1).
+ * The base of transforms that read the envelope. It scans the value, and handles an unacceptable
+ * one according to the setting {@code unacceptable} (PRJ-3, POI-1).
  *
  * <p>Configured once, then called by the one task thread that owns the chain.
  */
 abstract class EnvelopeTransform<R extends ConnectRecord<R>> extends RecordTransform<R> {
   private static final EscapingLogger LOG = EscapingLogger.of(EnvelopeTransform.class);
 
-  /** What happens to a record whose value is not an acceptable envelope. */
+  /** The policy for a record whose value is not an acceptable envelope. */
   enum Unacceptable {
     SKIP,
     FAIL
@@ -92,7 +92,7 @@ abstract class EnvelopeTransform<R extends ConnectRecord<R>> extends RecordTrans
     return record;
   }
 
-  /** The record with what a transform may have changed. */
+  /** Copies a record with a new value, timestamp and headers. */
   static <R extends ConnectRecord<R>> R copy(
       R record, Object value, Long timestamp, Headers headers) {
     return record.newRecord(
@@ -111,7 +111,7 @@ abstract class EnvelopeTransform<R extends ConnectRecord<R>> extends RecordTrans
     return headerType;
   }
 
-  /** Takes the settings of the transform itself. */
+  /** Reads the subclass's own settings. */
   abstract void configure(AbstractConfig config);
 
   /** Transforms a record whose value is acceptable. */

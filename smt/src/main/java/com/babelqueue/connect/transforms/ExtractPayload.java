@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
  * Replaces an envelope by its {@code data}, for connectors that know nothing of envelopes, and
  * keeps the contract's fields as headers (PRJ-5).
  *
- * <p>Text and bytes are the data as it stands in the envelope. A Map or Struct holds Java numbers;
- * one that they cannot hold exactly is never changed in silence (NUM-1, NUM-4, NUM-5), see {@code
- * inexact.numbers}. For one thread at a time, as Connect calls it.
+ * <p>Text and bytes hold the data exactly as written. A Map or Struct holds Java numbers, and a
+ * number that does not fit is never changed silently (NUM-1, NUM-4, NUM-5); see {@code
+ * inexact.numbers}. Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTransform<R>
     implements Supplier<List<String>> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Replace the BabelQueue envelope in the record value by its data, as JSON text, a schemaless map or"
           + " a Struct, and keep the fields of the contract as headers.";

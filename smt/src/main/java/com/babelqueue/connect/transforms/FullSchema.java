@@ -42,6 +42,8 @@ final class FullSchema {
   private boolean closed;
 
   /**
+   * Creates a converter for one schema file.
+   *
    * @param sanitize whether field names are made valid for Avro
    * @param reader reads the defaults as it will read the bodies
    */
@@ -58,7 +60,7 @@ final class FullSchema {
     this.reader = reader;
   }
 
-  /** The Struct of a whole body. */
+  /** Returns the Struct schema of a whole body. */
   Schema root(String name) {
     List<ObjectNode> objects = ofType(choices.of(choices.root()), "object");
     if (propertyNames(objects).isEmpty() && additional(objects).isEmpty()) {
@@ -83,11 +85,11 @@ final class FullSchema {
   }
 
   /**
-   * Where a value stands.
+   * The position of a value in the schema.
    *
-   * @param name of a record there
-   * @param namespace of the records in it
-   * @param path in the body, for messages
+   * @param name the name of a record at this position
+   * @param namespace the namespace of the records nested in it
+   * @param path the path in the body, for messages
    */
   private record Place(String name, String namespace, String path) {
     Place child(String field, String member) {
@@ -104,7 +106,10 @@ final class FullSchema {
     return all.isEmpty() || !ofType(all, "null").isEmpty() || !ofType(all, "").isEmpty();
   }
 
-  /** Not yet optional. What has no fixed form is JSON text. */
+  /**
+   * Returns the type for a value's alternatives, not yet marked optional. A value without a fixed
+   * form is JSON text.
+   */
   private SchemaBuilder type(List<ObjectNode> all, Place place) {
     List<ObjectNode> objects = ofType(all, "object");
     boolean hasProperties = !propertyNames(objects).isEmpty();
@@ -134,7 +139,10 @@ final class FullSchema {
     return SchemaBuilder.string().name(PayloadReader.JSON.name());
   }
 
-  /** The items of a tuple differ by position, which no array of Connect can say. */
+  /**
+   * Returns the schema of an array's items. A tuple's items may be anything, since a Connect array
+   * cannot vary by position.
+   */
   private static JsonNode items(ObjectNode array) {
     JsonNode items = array.path("items");
     return items.isObject() && !array.has("prefixItems") ? items : BooleanNode.TRUE;
@@ -180,7 +188,7 @@ final class FullSchema {
   private SchemaBuilder record(List<ObjectNode> objects, Place place) {
     String name = place.name();
     while (!recordNames.add(name)) {
-      // Such as the siblings address and Address.
+      // Names can collide, such as those of the siblings address and Address.
       name += "_";
     }
     SchemaBuilder record = SchemaBuilder.struct().name(name);
@@ -207,7 +215,10 @@ final class FullSchema {
     return record;
   }
 
-  /** The alternatives share their fields, but each keeps its own defaults and members. */
+  /**
+   * Adds hints for the alternatives that a discriminator selects. They share their fields, but each
+   * keeps its own defaults and members.
+   */
   private void describeAlternatives(SchemaBuilder record, List<ObjectNode> objects) {
     for (String member : propertyNames(objects)) {
       Map<String, ObjectNode> alternatives = choices.byDiscriminator(objects, member);
@@ -266,7 +277,7 @@ final class FullSchema {
     if (value == null) {
       fallback = null;
     }
-    // Converters write a default in place of null, and Avro has none for an optional record.
+    // Converters replace null with the default, and Avro has no default for an optional record.
     boolean held = fallback != null && !nullable && holdsDefault(type, fallback);
     if (!required || nullable || (fallback != null && !held)) {
       type.optional();
@@ -287,7 +298,7 @@ final class FullSchema {
     record.field(field, type.build());
   }
 
-  /** Null unless every choice but null has the same one. */
+  /** Returns the default that all non-null alternatives share, or null if there is none. */
   private static @Nullable JsonNode commonDefault(List<ObjectNode> all) {
     List<JsonNode> defaults =
         all.stream()
@@ -311,7 +322,10 @@ final class FullSchema {
     };
   }
 
-  /** The value of a default; null if it does not fit its type, which JSON Schema allows. */
+  /**
+   * Returns the value of a default, or null if it does not match its type, which JSON Schema
+   * allows.
+   */
   private @Nullable Object defaultValue(JsonNode fallback, Schema type) {
     try {
       return reader.value(fallback.toString().getBytes(UTF_8), type, "");

@@ -8,7 +8,10 @@ import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.header.Headers;
 
-/** What a header is written as, which must fit the connector's header converter (CON-1). */
+/**
+ * The type of the header values that a transform writes, which must suit the connector's header
+ * converter (CON-1).
+ */
 enum HeaderType {
   /** Text, for {@code StringConverter}. */
   STRING,
@@ -25,15 +28,15 @@ enum HeaderType {
     return Setting.define(config, SETTING);
   }
 
-  /** What is configured; {@link #STRING} for a transform without the setting. */
+  /** Returns the configured type, or {@link #STRING} for a transform without the setting. */
   static HeaderType from(AbstractConfig config) {
     return config.values().containsKey(SETTING.key()) ? SETTING.of(config) : STRING;
   }
 
   /**
-   * The type that a record's headers have already, so that one more fits the same converter. Where
-   * they are no text and no bytes, text for a value that is text, since both then mostly have a
-   * StringConverter, and else bytes, which no converter fails on.
+   * Returns the type of a record's existing headers, so that a new one suits the same converter. If
+   * none is text or bytes, a text value suggests a StringConverter and gives text. Otherwise it is
+   * bytes, on which no converter fails.
    */
   static HeaderType like(ConnectRecord<?> record) {
     for (Header header : record.headers()) {
@@ -47,7 +50,7 @@ enum HeaderType {
     return record.value() instanceof String ? STRING : BYTES;
   }
 
-  /** Writes the only header of a name. */
+  /** Sets a header, replacing all others of that name. */
   void set(Headers headers, String name, String text) {
     add(headers.remove(name), name, text);
   }

@@ -7,14 +7,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds what {@link PayloadSchema} leaves out of a schema (PSC-1, PSC-2), so that nobody relies on
- * it. For one schema and thread.
+ * Finds the keywords of a schema that {@link PayloadSchema} ignores (PSC-1, PSC-2), so that nobody
+ * relies on them. An instance serves one schema and one thread.
  */
 final class IgnoredKeywords {
   /** Marks a field that is encrypted between producer and consumer (PSC-7). */
   static final String SENSITIVE = "x-gdpr-sensitive";
 
-  /** They refuse nothing in any dialect, or only beside a keyword that is reported itself. */
+  /**
+   * The keywords that are not reported. They restrict nothing in any dialect, or only together with
+   * a keyword that is reported.
+   */
   private static final Set<String> SILENT =
       Set.of(
           "$schema",
@@ -43,7 +46,9 @@ final class IgnoredKeywords {
 
   private IgnoredKeywords() {}
 
-  /** Each with its place in the schema, such as {@code pattern at /properties/name}. */
+  /**
+   * Returns each ignored keyword with its position, such as {@code pattern at /properties/name}.
+   */
   static List<String> of(JsonNode schema) {
     IgnoredKeywords ignored = new IgnoredKeywords();
     ignored.collect(schema, "");

@@ -12,11 +12,11 @@ import org.apache.kafka.connect.connector.ConnectRecord;
  * @param <R> source or sink record
  */
 public final class IsAcceptable<R extends ConnectRecord<R>> extends EnvelopePredicate<R> {
-  /** What the plugin lists of a worker say about this predicate. */
+  /** The summary of this predicate for the reference. */
   public static final String OVERVIEW_DOC =
       "True for records whose value is an acceptable BabelQueue envelope.";
 
-  /** There is nothing to set. */
+  /** The definition of the settings, which is empty. */
   public static final ConfigDef CONFIG_DEF = new ConfigDef();
 
   @Override

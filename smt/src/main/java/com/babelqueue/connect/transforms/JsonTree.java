@@ -10,17 +10,17 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 
 /**
- * Reads JSON that schemas judge: numbers keep every digit, of a repeated name the last counts
- * (DEC-3). Stateless; for any thread.
+ * Parses JSON for schema validation. Numbers keep every digit, and the last of a repeated name
+ * counts (DEC-3). Stateless.
  *
- * <p>Text may be as long as the body. A number of more than 1000 digits, or with an exponent beyond
- * an int, is an error instead: to compare it would cost more than any message is worth.
+ * <p>A string may be as long as the body. A number of more than 1000 digits, or with an exponent
+ * beyond an int, is an error, since comparing it would cost too much.
  */
 final class JsonTree {
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-          // Names that collide are slow, but no less a payload.
+          // Names with colliding hashes are slow to parse, but still a valid payload.
           .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
           .streamReadConstraints(
               StreamReadConstraints.builder()
@@ -37,17 +37,17 @@ final class JsonTree {
   private JsonTree() {}
 
   /**
-   * Reads a part of an array that holds one JSON value.
+   * Parses a range of bytes that holds one JSON value.
    *
    * @param end offset after the last byte
-   * @throws IOException when it is no JSON or has a number beyond these bounds; the message may
-   *     show some of the text, so it is for no log
+   * @throws IOException if it is not JSON or has a number beyond these limits; the message may
+   *     quote the text, so it must not be logged
    */
   static JsonNode read(byte[] json, int start, int end) throws IOException {
     try {
       return READER.readTree(json, start, end - start);
     } catch (NumberFormatException e) {
-      // Its message shows the number, and a cause would show the message.
+      // The cause is omitted because its message quotes the number.
       throw new IOException("a number has an exponent beyond an int");
     }
   }

@@ -12,12 +12,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mesh event as a BabelQueue envelope, and back (K-MESH-4, K-MESH-5). The same event always gives
- * the same bytes, so a redelivery keeps its identity across the two formats.
+ * Converts a mesh event to a BabelQueue envelope, and back (K-MESH-4, K-MESH-5). The same event
+ * always gives the same bytes, so a redelivery keeps its identity across the two formats.
  *
- * <p>What the envelope has no field for becomes an unknown key of {@code meta}: {@code mesh_node},
- * {@code mesh_schema}, and {@code mesh_time} and {@code mesh_causation_id} where the envelope's own
- * field does not give the text back. Immutable.
+ * <p>Data without an envelope field goes into extra keys of {@code meta}: {@code mesh_node}, {@code
+ * mesh_schema}, and {@code mesh_time} and {@code mesh_causation_id} if the envelope's own field
+ * cannot reproduce the text. Immutable.
  */
 final class MeshEnvelope {
   private static final String NODE = "mesh_node";
@@ -25,7 +25,9 @@ final class MeshEnvelope {
   private static final String TIME = "mesh_time";
   private static final String CAUSATION_ID = "mesh_causation_id";
 
-  /** Time and ids always come from the event, so the clock is never asked. */
+  /**
+   * The envelope writer. Its clock is never read, since time and ids always come from the event.
+   */
   private static final EnvelopeWriter WRITER = new EnvelopeWriter(Clock.systemUTC());
 
   private final @Nullable String wrapField;
@@ -33,9 +35,13 @@ final class MeshEnvelope {
   private final String lang;
 
   /**
-   * @param wrapField name under which a payload that is no object becomes one; null refuses it
-   * @param defaultNode {@code x-node} of an envelope without {@code mesh_node}; null refuses it
-   * @param lang {@code meta.lang} of envelopes made here
+   * Creates a converter.
+   *
+   * @param wrapField the member name that wraps a payload that is not an object; null refuses such
+   *     a payload
+   * @param defaultNode the {@code x-node} for an envelope without {@code mesh_node}; null refuses
+   *     such an envelope
+   * @param lang the {@code meta.lang} of the envelopes that it writes
    */
   MeshEnvelope(@Nullable String wrapField, @Nullable String defaultNode, String lang) {
     this.wrapField = wrapField;
@@ -81,7 +87,7 @@ final class MeshEnvelope {
     return ("{\"" + wrapField + "\":" + payload + "}").getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Reads an acceptable envelope. */
+  /** Converts an acceptable envelope to a mesh event. */
   MeshMessage read(Envelope envelope) throws MeshViolation {
     JsonMembers body = MeshMessage.members(envelope.body());
     byte[] written = body == null ? null : body.bytes("meta");
@@ -134,7 +140,7 @@ final class MeshEnvelope {
         .toString();
   }
 
-  /** The 32 digits of an identity in lower case; null when it is of another form. */
+  /** Returns an id as 32 lower-case hex digits, or null if it has another form. */
   private static @Nullable String plain(@Nullable String id) {
     String plain = id == null ? null : id.replace("-", "").toLowerCase(Locale.ROOT);
     return MeshHeaders.isEventId(plain) ? plain : null;

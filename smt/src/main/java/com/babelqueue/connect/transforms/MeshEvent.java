@@ -21,17 +21,17 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks mesh events, makes them of their structured form, and carries them between the mesh format
- * and the BabelQueue envelope (MESH-1 to MESH-10, K-MESH-1 to K-MESH-5).
+ * Validates mesh events, builds them from their structured form, and converts between the mesh
+ * format and the BabelQueue envelope (MESH-1 to MESH-10, K-MESH-1 to K-MESH-5).
  *
- * <p>Records with a null value pass, and those that have the form already that is to be made. A
- * value of bytes or text keeps its type; a Map or Struct that changes becomes bytes. For one thread
- * at a time, as Connect calls it.
+ * <p>Records with a null value, or already in the target form, pass unchanged. A value of bytes or
+ * text keeps its type; a Map or Struct that changes becomes bytes. Connect calls it from one thread
+ * at a time.
  *
  * @param <R> source or sink record
  */
 public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform<R> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Validate module-to-module mesh events (subject, headers and payload), project them from their"
           + " structured form, and convert them to and from the BabelQueue envelope.";
@@ -48,7 +48,7 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
   private MeshSettings settings;
   private boolean causationReported;
 
-  /** For Connect. */
+  /** Creates the transform with the system clock, as Connect does. */
   public MeshEvent() {
     this(Clock.systemUTC());
   }
@@ -83,8 +83,8 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
   }
 
   /**
-   * Whether a record is what this transform would make of another one: what a sink could not
-   * deliver comes back from a retry topic as it was sent there, behind the transform.
+   * Whether a record is already in this transform's output form. A record that a sink could not
+   * deliver returns from a retry topic already transformed.
    */
   private boolean hasTargetForm(R record) {
     try {
@@ -94,7 +94,7 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
           return false;
         }
         case TO_BABELQUEUE -> {
-          // With an event's id it is an event, of whatever form its payload is.
+          // A record with an event id header is an event, whatever its payload looks like.
           return record.headers().lastWithName(MeshHeaders.EVENT_ID) == null
               && acceptable(body).id() != null;
         }
@@ -126,7 +126,10 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
     return MeshMessage.of(MeshSubject.parse(subject), headers, body.bytes(), Map.of());
   }
 
-  /** Another form is allowed, but then it is no event's id (MESH-10). */
+  /**
+   * Warns once of a causation id that does not have the form of an event id, which is allowed
+   * (MESH-10).
+   */
   private void report(@Nullable String causationId) {
     if (causationId != null && !causationReported && !MeshHeaders.isEventId(causationId)) {
       causationReported = true;

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The structured form of a mesh event, in which the shared fixture gives it: one object with {@code
- * module}, {@code key}, {@code body}, {@code headers} and, if it likes, {@code node}. Stateless.
+ * Reads the structured form of a mesh event, as the shared fixture has it: one object with {@code
+ * module}, {@code key}, {@code body}, {@code headers} and optionally {@code node}. Stateless.
  */
 final class MeshFixture {
   private MeshFixture() {}

@@ -40,7 +40,7 @@ record MeshHeaders(
   static final String JSON = "application/json";
   private static final Pattern EVENT_ID_FORM = Pattern.compile("[0-9a-f]{32}");
 
-  /** Where the headers are looked up by their name; null for one that is absent. */
+  /** Looks up a header by name; returns null if it is absent. */
   @FunctionalInterface
   interface Lookup {
     @Nullable String find(String name) throws MeshViolation;
@@ -51,7 +51,7 @@ record MeshHeaders(
     schema = AsciiWhitespace.isBlank(schema) ? null : schema;
   }
 
-  /** Takes what is needed and checks every format. */
+  /** Reads the mesh headers and validates their formats. */
   static MeshHeaders of(Lookup lookup) throws MeshViolation {
     String contentType = required(lookup, CONTENT_TYPE);
     MeshHeaders headers =
@@ -65,7 +65,7 @@ record MeshHeaders(
     if (!isEventId(headers.eventId)) {
       throw new MeshViolation("has a header x-event-id that is not 32 lower-case hex digits");
     }
-    // Times before 1970 have no place in an envelope or a Kafka record.
+    // Neither an envelope nor a Kafka record can hold a time before 1970.
     if (headers.millis() < 0) {
       throw new MeshViolation("has a header x-time that is no RFC 3339 time since 1970");
     }
@@ -75,7 +75,9 @@ record MeshHeaders(
     return headers;
   }
 
-  /** The headers of a record: text or UTF-8 bytes, one of each name. */
+  /**
+   * Reads the mesh headers of a record. Each must be text or UTF-8 bytes, and occur at most once.
+   */
   static MeshHeaders of(Headers headers) throws MeshViolation {
     return of(name -> only(headers, name));
   }
@@ -92,7 +94,7 @@ record MeshHeaders(
     return text;
   }
 
-  /** The text of the one header of a name; null when there is none. */
+  /** Returns the text of a header that may occur only once, or null if it is absent. */
   static @Nullable String only(Headers headers, String name) throws MeshViolation {
     Iterator<Header> found = headers.allWithName(name);
     if (!found.hasNext()) {
@@ -104,7 +106,7 @@ record MeshHeaders(
     }
     boolean bytes = value instanceof byte[] || value instanceof java.nio.ByteBuffer;
     if (value != null && !bytes && !(value instanceof CharSequence)) {
-      // CON-1: a number has lost its leading zeros, a date its text.
+      // CON-1: a header that was parsed as a number or date has lost its original text.
       throw new MeshViolation(
           "has the header "
               + name
@@ -120,7 +122,7 @@ record MeshHeaders(
     return MeshTime.millis(time);
   }
 
-  /** Adds one of each, replacing what a record had under these names. */
+  /** Writes these headers, replacing any existing ones with the same names. */
   void writeTo(Headers headers, HeaderType type) {
     List<String> values = new ArrayList<>(List.of(eventId, source, node, time, JSON));
     for (int i = 0; i < values.size(); i++) {

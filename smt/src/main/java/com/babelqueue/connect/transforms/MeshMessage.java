@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One mesh event that may be passed on (MESH-6 to MESH-9). Immutable, but for the shared body. */
+/** A validated mesh event (MESH-6 to MESH-9). Immutable, except for the shared body array. */
 final class MeshMessage {
   private static final List<String> ENVELOPE_PARTS =
       List.of("module", "node", "key", "headers", "subject");
@@ -24,7 +24,7 @@ final class MeshMessage {
     this.others = others;
   }
 
-  /** An event whose parts were checked one by one and now must fit each other. */
+  /** Creates an event from individually validated parts, and checks that they are consistent. */
   static MeshMessage of(
       MeshSubject subject, MeshHeaders headers, byte[] body, Map<String, String> others)
       throws MeshViolation {
@@ -76,7 +76,9 @@ final class MeshMessage {
     return body;
   }
 
-  /** Headers that the format does not know, in their order; they are kept (MESH-8). */
+  /**
+   * Returns the headers that the format does not define, in their order; they are kept (MESH-8).
+   */
   Map<String, String> others() {
     return others;
   }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.ConfigException;
 final class MeshSettings {
   private static final Pattern MEMBER = Pattern.compile("[A-Za-z0-9_-]+");
 
-  /** What is done (K-MESH-3). */
+  /** The transform's operation (K-MESH-3). */
   enum Mode {
     VALIDATE,
     FROM_FIXTURE,
@@ -20,13 +20,13 @@ final class MeshSettings {
     FROM_BABELQUEUE
   }
 
-  /** Where the subject of an event stands (K-MESH-1). */
+  /** The location of an event's subject in a record (K-MESH-1). */
   enum SubjectIn {
     TOPIC,
     HEADER
   }
 
-  /** What the key of an event is made of (K-MESH-2). */
+  /** The source of an event's record key (K-MESH-2). */
   enum Key {
     NONE,
     KEEP,
@@ -93,7 +93,7 @@ final class MeshSettings {
   final RefusedRecords refused;
 
   /**
-   * Reads and checks.
+   * Reads and validates the settings.
    *
    * @throws ConfigException naming the setting at fault
    */

@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a mesh event belongs: {@code mesh.mod.<module>.event.<key>} (MESH-1 to MESH-3). Immutable.
+ * The subject of a mesh event: {@code mesh.mod.<module>.event.<key>} (MESH-1 to MESH-3). Immutable.
  *
  * @param module one token, without a dot
  * @param key one token or more, joined with dots
@@ -14,12 +14,15 @@ record MeshSubject(String module, String key) {
   private static final String EVENT = ".event.";
   private static final String URN = "urn:babel:";
 
-  /** What a topic's name is made of, since a subject has to be one (K-MESH-1). */
+  /**
+   * Matches one token. It allows only characters of topic names, since a subject must be one
+   * (K-MESH-1).
+   */
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]+");
 
   private static final int LONGEST_TOPIC = 249;
 
-  /** A subject of its two parts. */
+  /** Validates a module and a key, and returns their subject. */
   static MeshSubject of(@Nullable String module, @Nullable String key) throws MeshViolation {
     if (module == null || !TOKEN.matcher(module).matches()) {
       throw new MeshViolation("has a module that is not one token of letters, digits, _ and -");
@@ -34,7 +37,7 @@ record MeshSubject(String module, String key) {
     return subject;
   }
 
-  /** Reads by position, so a module or a part of a key may be called {@code event}. */
+  /** Parses a subject by position, so a module or a part of a key may be called {@code event}. */
   static MeshSubject parse(@Nullable String text) throws MeshViolation {
     if (text != null && text.startsWith(START)) {
       int end = text.indexOf('.', START.length());
@@ -63,12 +66,11 @@ record MeshSubject(String module, String key) {
     return true;
   }
 
-  /** The subject itself. */
   String text() {
     return START + module + EVENT + key;
   }
 
-  /** The identity of the envelope that carries the event. */
+  /** Returns the URN of the envelope that carries the event. */
   String urn() {
     return URN + module + ':' + key;
   }

@@ -12,13 +12,13 @@ import java.util.regex.Pattern;
 
 /** Times of mesh events: RFC 3339 text and milliseconds since the epoch (MESH-5). Stateless. */
 final class MeshTime {
-  /** RFC 3339 has as many digits as one likes, Java nine. */
+  /** Matches a fraction of more than nine digits, which RFC 3339 allows but Java cannot parse. */
   private static final Pattern BEYOND_NANOS = Pattern.compile("(\\.\\d{9})\\d+");
 
   private static final DateTimeFormatter RFC_3339 =
       new DateTimeFormatterBuilder()
           .parseCaseInsensitive()
-          // A pattern's uuuu takes years of nine digits, whose milliseconds no long holds.
+          // The pattern uuuu would accept nine-digit years, whose milliseconds overflow a long.
           .appendValue(ChronoField.YEAR, 4)
           .appendPattern("-MM-dd'T'HH:mm:ss")
           .optionalStart()

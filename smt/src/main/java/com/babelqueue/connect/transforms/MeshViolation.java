@@ -1,8 +1,8 @@
 package com.babelqueue.connect.transforms;
 
 /**
- * A record that is no mesh event, or that has no form in the other format; the message completes
- * "The record at … " and holds nothing of its content.
+ * Signals a record that is not a mesh event, or cannot be converted to the other format. The
+ * message completes "The record at … " and never quotes its content.
  */
 final class MeshViolation extends Exception {
   private static final long serialVersionUID = 1L;

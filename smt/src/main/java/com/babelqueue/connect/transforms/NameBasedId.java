@@ -8,7 +8,7 @@ import java.util.UUID;
 
 /** Version 5 UUIDs (RFC 9562): the same name always gives the same id. Stateless. */
 final class NameBasedId {
-  /** The space that ids of this project are made in; must never change. */
+  /** The UUID namespace of this project's ids. It must never change. */
   private static final UUID NAMESPACE = UUID.fromString("6f1d9a52-2c5e-5b0f-9d3c-8a7e41f0b6d4");
 
   private NameBasedId() {}

@@ -13,17 +13,17 @@ import org.apache.kafka.connect.data.Schema;
 
 /**
  * Gives an acceptable envelope the form that a producer must write: without the five forbidden keys
- * (FORB-3), with its identity in {@code job} only (ALIAS-5) and, when told, without insignificant
- * white space (ENC-1). Everything else stays as it was, unknown keys and number lexemes included
- * (UNK-1, NUM-5).
+ * (FORB-3), with its URN in {@code job} only (ALIAS-5) and, with {@code compact}, without
+ * insignificant white space (ENC-1). Everything else is unchanged, including unknown keys and
+ * number lexemes (UNK-1, NUM-5).
  *
- * <p>Idempotent: a record whose envelope has the form already is passed on as the same object. For
- * one thread at a time, as Connect calls it.
+ * <p>Idempotent: a record that is already normalized is returned as the same object. Connect calls
+ * it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class NormalizeEnvelope<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Remove the forbidden keys from the BabelQueue envelope in the record value and write its identity"
           + " as job only; everything else of the value stays as it is.";

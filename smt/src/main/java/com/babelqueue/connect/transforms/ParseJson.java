@@ -34,15 +34,15 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a JSON body into Connect data, so that converters and transforms that need fields work
- * behind it. Knows nothing of envelopes. For one thread at a time, as Connect calls it.
+ * Parses a JSON body into Connect data, for the converters and later transforms that need fields.
+ * It does not treat envelopes specially. Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform<R>
     implements Supplier<List<String>> {
 
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Turn a record value that is a JSON object, as bytes or text, into a map or, with a JSON Schema"
           + " or Avro schema, into a Struct for JSON, Avro and Protobuf converters.";
@@ -133,7 +133,10 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
                   + " record_too_large. Before you raise it, raise the producer's max.request.size"
                   + " and the topic's max.message.bytes, or the converted record fails the task.");
 
-  /** Avro spends a byte on each, so more would not fit a record of Kafka's default size. */
+  /**
+   * The limit of absent fields. Avro needs a byte for each, so more than the default would not fit
+   * into a record of Kafka's default size.
+   */
   static final Setting<Integer> MAX_ABSENT_FIELDS =
       Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))
           .low(
@@ -162,10 +165,13 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private PayloadReader reader;
   private int maxInflatedBytes;
 
-  /** Null without a schema file. */
+  /** Parses a body into a Struct; null if no schema is configured. */
   private @Nullable Function<byte[], Struct> structs;
 
-  /** Logged with the first record, since validation configures a transform too. */
+  /**
+   * The renamed members that are still to be logged. That waits for the first record, since
+   * validation configures a transform too.
+   */
   private Map<String, String> unloggedNames = Map.of();
 
   @Override
@@ -185,7 +191,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
             load(SchemaFile.tree(Path.of(file)), Path.of(file).getFileName().toString(), config);
       }
     } catch (IllegalArgumentException | StackOverflowError e) {
-      // Fewer references than the limit fill the stack too, if each leads through many objects.
+      // A chain of references within the limit can still overflow the stack, if each passes through
+      // many objects.
       String fault = e instanceof StackOverflowError ? SchemaFile.TOO_DEEP : e.getMessage();
       throw file == null
           ? new ConfigException(SCHEMA_JSON + " " + fault)
@@ -300,7 +307,10 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     return parse(record, json, record.headers().duplicate().remove(CONTENT_ENCODING));
   }
 
-  /** A refused record keeps its own body and headers. */
+  /**
+   * Parses the body, and gives the result these headers. A refused record keeps its original body
+   * and headers.
+   */
   private @Nullable R parse(R record, byte[] body, Headers headers) {
     byte[] json = body;
     try {

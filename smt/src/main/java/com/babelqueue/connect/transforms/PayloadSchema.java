@@ -10,24 +10,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One URN's payload schema: the part of draft-07 that the contract knows, exactly (PSC-1 to PSC-4,
- * PSC-6). Immutable; for any thread.
+ * One URN's payload schema, limited to exactly the part of draft-07 that the contract defines
+ * (PSC-1 to PSC-4, PSC-6). Immutable.
  *
- * <p>Of a schema count {@code const}, {@code enum} and a single {@code type}; with {@code object}
- * also {@code required}, {@code properties} and {@code additionalProperties: false}, with {@code
- * array} one schema as {@code items}, with {@code string} a {@code minLength} in code points, with
- * {@code integer} and {@code number} a {@code minimum}. All else, {@code maxLength}, {@code format}
- * and {@code $ref} included, is ignored, and so is a keyword without its type.
+ * <p>It applies {@code const}, {@code enum} and a single {@code type}; with {@code object} also
+ * {@code required}, {@code properties} and {@code additionalProperties: false}, with {@code array}
+ * one schema as {@code items}, with {@code string} a {@code minLength} in code points, with {@code
+ * integer} and {@code number} a {@code minimum}. All else, including {@code maxLength}, {@code
+ * format} and {@code $ref}, is ignored, and so is a keyword without its type.
  *
- * <p>What is marked {@code x-gdpr-sensitive} may be text of whatever type it is, since it is
- * encrypted under way (PSC-7).
+ * <p>A value marked {@code x-gdpr-sensitive} may be text whatever its type, since it is encrypted
+ * in transit (PSC-7).
  *
- * <p>networknt's validator does not judge payloads unless it is asked for. In version 2.0.8 it
- * finds {@code [1]} and {@code [1.0]} different as a {@code const} (PSC-6), looks at {@code type}
- * before {@code const} and {@code enum} (PSC-2), calls {@code 1e999999999} less than 1, and writes
- * that number out in full to compare it with an {@code enum}: eleven bytes of a payload would stop
- * a worker. It still says whether a file is a schema at all, see {@link
- * DraftSevenSchema#ofSchemas}.
+ * <p>networknt's validator checks payloads only on request. In version 2.0.8 it treats {@code [1]}
+ * and {@code [1.0]} as different in a {@code const} (PSC-6), checks {@code type} before {@code
+ * const} and {@code enum} (PSC-2), considers {@code 1e999999999} less than 1, and writes that
+ * number out in full to compare it with an {@code enum}, so eleven bytes of a payload would stop a
+ * worker. It still checks that a file is a valid schema; see {@link DraftSevenSchema#ofSchemas}.
  */
 final class PayloadSchema {
   private enum Type {
@@ -51,7 +50,9 @@ final class PayloadSchema {
       };
     }
 
-    /** 1.0 is an integer (PSC-3); never written out, whatever the exponent. */
+    /**
+     * Whether a number is whole, as 1.0 is (PSC-3). It is never expanded, whatever its exponent.
+     */
     private static boolean isWhole(JsonNode value) {
       if (!value.isNumber()) {
         return false;
@@ -77,7 +78,7 @@ final class PayloadSchema {
   /**
    * Compiles a schema.
    *
-   * @param schema valid by {@link DraftSevenSchema#ofSchemas}; of a boolean schema nothing counts
+   * @param schema valid by {@link DraftSevenSchema#ofSchemas}; a boolean schema is ignored
    */
   PayloadSchema(JsonNode schema) {
     sensitive = schema.path(IgnoredKeywords.SENSITIVE).booleanValue();

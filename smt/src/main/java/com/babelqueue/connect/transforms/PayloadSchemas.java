@@ -22,12 +22,11 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The payload schemas of a directory, by URN (PSC-5): each file {@code *.json} directly in it holds
- * one JSON Schema, and belongs to the URN in its {@code $id}; without one there, and where {@code
- * $id} is a URL, to the URN that the file is named after, in which {@code %3A} may stand for a
- * colon.
+ * The payload schemas of a directory, by URN (PSC-5). Each {@code *.json} file directly in it holds
+ * one JSON Schema for the URN in its {@code $id}. If that is absent or a URL, the file's name gives
+ * the URN, in which {@code %3A} may stand for a colon.
  *
- * <p>Read once, when a transform is configured. Immutable; for any thread.
+ * <p>Read once, when a transform is configured. Immutable.
  */
 final class PayloadSchemas {
   /** The setting that names the directory. */
@@ -39,7 +38,7 @@ final class PayloadSchemas {
 
   private final Map<String, byte[]> byUrn;
 
-  /** One sentence for each file that is taken for the schema of a name that is no URN. */
+  /** A warning for each file that has no {@code $id} and whose name is not a URN. */
   private final List<String> doubts;
 
   private PayloadSchemas(Map<String, byte[]> byUrn, List<String> doubts) {
@@ -101,13 +100,19 @@ final class PayloadSchemas {
     }
   }
 
-  /** macOS and editors leave hidden files beside the real ones, such as ._order.json. */
+  /**
+   * Whether a file is a schema, and not a hidden file that macOS or an editor left, such as
+   * ._order.json.
+   */
   private static boolean isSchema(Path file) {
     String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
     return name.endsWith(SUFFIX) && !name.startsWith("._") && !name.startsWith(".#");
   }
 
-  /** Without an empty fragment, which the standard says means nothing; empty without an id. */
+  /**
+   * Returns a schema's {@code $id}, or an empty string. A trailing {@code #} is removed, since the
+   * standard gives it no meaning.
+   */
   private static String id(byte[] json) {
     Object id = new PayloadReader(InexactNumbers.TEXT, true).map(json).get("$id");
     String text = id instanceof String given ? AsciiWhitespace.trim(given) : "";
@@ -123,7 +128,7 @@ final class PayloadSchemas {
     }
   }
 
-  /** Whether an id says where the schema can be fetched, as most do, and not whose it is. */
+  /** Whether an id is the schema's location, as most are, and not a message's URN. */
   private static boolean isAddress(String id) {
     return !id.startsWith("urn:")
         && (id.indexOf('/') >= 0 || id.startsWith("#") || id.endsWith(SUFFIX));
@@ -142,7 +147,7 @@ final class PayloadSchemas {
   static final class Validator implements StrictValidator {
     @Override
     public void ensureValid(String key, @Nullable Object value) {
-      // The directory is read when a transform is configured, and only where it is needed.
+      // The directory is read only when a transform that needs it is configured.
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.apache.kafka.connect.header.Headers;
  * @param <R> source or sink record
  */
 public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Set the six bq- headers of the BabelQueue contract and the record timestamp from the envelope in"
           + " the record value.";
@@ -70,7 +70,7 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
   private RecordTimestamp timestamp = RecordTimestamp.CREATED_AT;
   private AttemptsRule attemptsRule = AttemptsRule.NONE;
 
-  /** For Connect. */
+  /** Creates the transform with the system clock, as Connect does. */
   public ProjectHeaders() {
     this(Clock.systemUTC());
   }

@@ -17,17 +17,17 @@ import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.header.Headers;
 
 /**
- * Brings a broker's own delivery count and the envelope's counter together, by the rule of that
- * broker (KFK-4, SQS-5, ASB-3, PUL-3, ART-3, RMQ-4), and writes the result where it is wanted
+ * Combines a broker's delivery count and the envelope's counter by that broker's rule (KFK-4,
+ * SQS-5, ASB-3, PUL-3, ART-3, RMQ-4), and writes the result to the header, the body or both
  * (CON-4).
  *
- * <p>The count is read from a record header, so records of other connectors can be served too. For
- * one thread at a time, as Connect calls it.
+ * <p>The count is read from a record header, so it also works with other connectors' records.
+ * Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class ReconcileAttempts<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Reconcile the attempts counter of a BabelQueue envelope with the delivery count of the broker it"
           + " came from, which is read from a record header.";

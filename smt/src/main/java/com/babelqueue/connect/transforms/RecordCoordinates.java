@@ -11,23 +11,22 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An id for a record that stays the same when the record is read again. Stateless.
+ * Derives an id for a record that stays the same when the record is read again. Stateless.
  *
- * <p>A record that was read from Kafka is identified by topic, partition and offset, as they were
- * before any transform. Offsets of sources are positions from which to go on and may be shared by
- * several records, so key and value count too: two that agree in all of it are one. A source record
- * without an offset gets a random id, because an id that two messages share would make consumers
- * drop one of them (IDM-1).
+ * <p>A record from Kafka is identified by its original topic, partition and offset. Several source
+ * records may share a source offset, so their key and value count too. A source record without an
+ * offset gets a random id, because consumers would drop one of two messages with the same id
+ * (IDM-1).
  */
 final class RecordCoordinates {
   private RecordCoordinates() {}
 
   /**
-   * The id.
+   * Returns the record's id.
    *
-   * @param space tells clusters apart whose topics have the same names
+   * @param space distinguishes clusters whose topics have the same names
    * @param data the record's value as JSON
-   * @throws IllegalArgumentException when the key or the source's position has no JSON form
+   * @throws IllegalArgumentException if the key or the source's position has no JSON form
    */
   static UUID id(ConnectRecord<?> record, String space, String data) {
     if (record instanceof SinkRecord sink) {
@@ -39,7 +38,10 @@ final class RecordCoordinates {
         : UUID.randomUUID();
   }
 
-  /** A source may make the offset only when Connect stores it; a copy has what was there before. */
+  /**
+   * Returns a copy that has the record's initial offset. A source may compute the final one only
+   * when Connect stores it.
+   */
   private static SourceRecord asBuilt(SourceRecord record) {
     return record.newRecord(
         record.topic(), null, null, record.key(), null, record.value(), record.timestamp());

@@ -9,12 +9,11 @@ import org.apache.kafka.connect.data.SchemaAndValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where in a record a value is taken from, as a setting says it: {@code header:name}, {@code
- * field:path}, {@code key}, {@code key:path}, or a word of the setting's own. Immutable; for any
- * thread.
+ * The part of a record that a setting takes a value from: {@code header:name}, {@code field:path},
+ * {@code key}, {@code key:path}, or a keyword of that setting. Immutable.
  *
- * @param kind what stands before the colon
- * @param name what stands behind it; empty when there is no colon
+ * @param kind the text before the colon
+ * @param name the text after the colon; empty if there is none
  */
 record RecordSource(String kind, String name) {
   static final String HEADER = "header";
@@ -22,9 +21,9 @@ record RecordSource(String kind, String name) {
   static final String KEY = "key";
 
   /**
-   * Reads sources.
+   * Parses a list of sources.
    *
-   * @param words what the setting takes beside the sources themselves
+   * @param words the keywords that the setting also accepts
    * @throws ConfigException naming the setting
    */
   static List<RecordSource> parse(String setting, List<String> texts, Set<String> words) {
@@ -57,7 +56,9 @@ record RecordSource(String kind, String name) {
     return kind.equals(word);
   }
 
-  /** The value; null when the record has none, or when this is a word of the setting's own. */
+  /**
+   * Returns this source's value in a record; null if the record has none, or if this is a keyword.
+   */
   @Nullable SchemaAndValue value(RecordView record) {
     return switch (kind) {
       case HEADER -> record.header(name);
@@ -73,7 +74,7 @@ record RecordSource(String kind, String name) {
     return AsciiWhitespace.isBlank(text) ? null : text;
   }
 
-  /** Checks sources as a setting, one or a list. */
+  /** Returns a validator for a setting with one source or a list of them. */
   static ConfigDef.Validator validator(Set<String> words) {
     return ConfigDef.LambdaValidator.with(
         (setting, value) -> {

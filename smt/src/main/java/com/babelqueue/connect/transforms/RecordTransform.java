@@ -15,13 +15,16 @@ import org.apache.kafka.connect.transforms.Transformation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all transforms share: a null value passes, and so does a record that was put aside before
- * ({@link PutAsideHeaders}); a setting that is not known is an error.
+ * The base of all transforms. It passes on null values and records that were already dead-lettered
+ * ({@link PutAsideHeaders}), and refuses unknown settings.
  *
  * <p>Configured once, then called by the one task thread that owns the chain.
  */
 abstract class RecordTransform<R extends ConnectRecord<R>> implements Transformation<R>, Versioned {
-  /** What Connect itself reads of a transform's or predicate's settings, and hands on with them. */
+  /**
+   * The settings of a transform or predicate that Connect itself reads, and passes on with the
+   * others.
+   */
   private static final Set<String> CONNECTS_OWN =
       Set.of("type", "predicate", "negate", "plugin.version");
 
@@ -58,7 +61,7 @@ abstract class RecordTransform<R extends ConnectRecord<R>> implements Transforma
     return record.value() == null || PutAsideHeaders.areOf(record) ? record : transform(record);
   }
 
-  /** Takes the settings. */
+  /** Reads the transform's settings. */
   abstract void read(AbstractConfig config);
 
   /** Transforms a record that has a value; null drops it. */

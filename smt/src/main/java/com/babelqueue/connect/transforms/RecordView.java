@@ -31,7 +31,7 @@ final class RecordView {
   @Nullable SchemaAndValue header(String name) {
     Header header = record.headers().lastWithName(name);
     if (header == null) {
-      // People write a space after the colon of header:name.
+      // Tolerates a space after the colon of header:name.
       header = record.headers().lastWithName(name.strip());
     }
     return header == null ? null : present(header.schema(), header.value());
@@ -47,12 +47,12 @@ final class RecordView {
     return spaced(record.valueSchema(), record.value(), path);
   }
 
-  /** The same for the key. */
+  /** Returns a member of the key, as {@link #value} does for the value. */
   @Nullable SchemaAndValue key(String path) {
     return spaced(record.keySchema(), record.key(), path);
   }
 
-  /** People write a space after the colon of field:path too. */
+  /** Looks up a member, tolerating a space after the colon of field:path. */
   private static @Nullable SchemaAndValue spaced(
       @Nullable Schema schema, @Nullable Object value, String path) {
     SchemaAndValue found = member(schema, value, path);

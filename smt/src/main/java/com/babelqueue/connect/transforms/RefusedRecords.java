@@ -15,9 +15,8 @@ import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a validating transform does with a record that it refuses: fail, drop it, or route it to
- * another topic, with the reason in headers and nothing else of it changed (POI-2). Immutable; for
- * any thread.
+ * Handles the records that a validating transform refuses. It fails, drops them, or routes them to
+ * another topic with the reason in headers and nothing else changed (POI-2). Immutable.
  */
 final class RefusedRecords {
 
@@ -50,10 +49,12 @@ final class RefusedRecords {
   private final Behavior behavior;
   private final TopicTemplate routeTopic;
 
-  /** The reasons that the log has named. Owned by the transform's thread. */
+  /** The reasons that have been logged. Owned by the transform's thread. */
   private final Set<String> reported = new HashSet<>();
 
   /**
+   * Reads the settings.
+   *
    * @param config parsed with a definition that {@link #define} added the keys to
    * @throws ConfigException naming the setting at fault
    */
@@ -67,19 +68,19 @@ final class RefusedRecords {
     }
   }
 
-  /** Adds the two keys. */
+  /** Adds {@code behavior} and {@code route.topic} to a definition. */
   static ConfigDef define(ConfigDef def) {
     return Setting.define(def, BEHAVIOR, ROUTE_TOPIC);
   }
 
   /**
-   * Disposes of a record.
+   * Handles a refused record according to {@code behavior}.
    *
-   * @param code a stable text for the reason
-   * @param reason completes "The record at … " and names no content of it
-   * @return the record on its other topic, or null when it is dropped
-   * @throws DataException when refused records are to fail, or would be routed to their own topic,
-   *     where they would pass for good ones
+   * @param code the reason's stable code
+   * @param reason completes "The record at … " and never quotes its content
+   * @return the routed record, or null if it is dropped
+   * @throws DataException if the behavior is to fail, or the record would be routed to its own
+   *     topic, where it would pass for a valid one
    */
   <R extends ConnectRecord<R>> @Nullable R refuse(R record, String code, String reason) {
     if (behavior == Behavior.FAIL) {

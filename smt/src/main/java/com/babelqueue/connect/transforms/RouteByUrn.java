@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> source or sink record
  */
 public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Set the topic of a record from the URN of the BabelQueue envelope in its value, by a list of URN"
           + " patterns and topic templates.";
@@ -147,7 +147,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
 
   @Override
   R apply(R record, RecordBody body, Envelope envelope) {
-    // What is acceptable has an identity.
+    // An acceptable envelope has a URN.
     for (UrnRoute route : routes.of(Objects.requireNonNull(envelope.urn()))) {
       String topic = UrnRoute.render(route.topic(), record.topic(), envelope);
       if (topic != null) {
@@ -163,7 +163,9 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
   }
 
   /**
-   * @param topic null when the message lacks what the template names
+   * Routes a record to a rendered topic, if that is legal and allowed.
+   *
+   * @param topic null if a variable of the template has no value
    */
   private R routed(R record, TopicTemplate template, @Nullable String topic) {
     if (topic == null) {
@@ -189,7 +191,10 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
     return ChangedRecord.topic(record, legal);
   }
 
-  /** Connect has an errors.* way out for the records of sinks only. */
+  /**
+   * Dead-letters a source's record. A sink's record raises an error instead, since Connect's
+   * dead-letter queue exists only for sinks.
+   */
   private R refused(R record, String reason, String fault) {
     if (record instanceof SinkRecord) {
       throw RefusedRecords.failure(record, fault);

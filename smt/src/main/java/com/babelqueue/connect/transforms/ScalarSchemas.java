@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScalarSchemas {
 
-  /** Of a decimal without {@code multipleOf}; BigQuery's NUMERIC has the same. */
+  /** The scale of a decimal without {@code multipleOf}, the same as BigQuery's NUMERIC. */
   private static final int DEFAULT_SCALE = 9;
 
-  /** In the order in which a union tries them: the exact before the approximate. */
+  /** The scalar types, in the order in which a union tries them: exact before approximate. */
   private enum Kind {
     STRING,
     BOOLEAN,
@@ -38,9 +38,10 @@ final class ScalarSchemas {
   private ScalarSchemas() {}
 
   /**
-   * Types that can stand in one Avro union, which has each underlying type once at most.
+   * Returns the choices' scalar types for one Avro union, which may have each underlying type only
+   * once.
    *
-   * @return a list of the caller's own; null when no union can tell the choices apart
+   * @return a new mutable list; null if no union can distinguish the choices
    */
   static @Nullable List<SchemaBuilder> of(List<ObjectNode> choices, boolean numbersAsText) {
     Set<Kind> kinds = EnumSet.noneOf(Kind.class);

@@ -22,7 +22,10 @@ final class SchemaChoices {
 
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-  /** References are copies and combinators multiply, so a small file could describe billions. */
+  /**
+   * The limit of expansion steps. References are copied and combinators multiply, so a small file
+   * could describe billions of choices.
+   */
   private static final int MOST_STEPS = 300_000;
 
   private static final List<String> TYPES =
@@ -36,7 +39,9 @@ final class SchemaChoices {
     this.references = references;
   }
 
-  /** The file's schema with a copy in place of each reference. A recursive one allows any value. */
+  /**
+   * Returns the file's schema with each reference inlined. A recursive reference allows any value.
+   */
   JsonNode root() {
     return inlined(references.root());
   }
@@ -75,7 +80,7 @@ final class SchemaChoices {
     return copy;
   }
 
-  /** A schema of one combinator. */
+  /** Builds a schema that joins the parts with one combinator. */
   static JsonNode combined(String combinator, List<JsonNode> parts) {
     ObjectNode schema = NODES.objectNode();
     schema.putArray(combinator).addAll(parts.stream().distinct().toList());
@@ -96,8 +101,8 @@ final class SchemaChoices {
   }
 
   /**
-   * The objects by the texts that their {@code const} or {@code enum} allows for a member. Empty
-   * unless that tells all of them apart.
+   * Maps each text that {@code const} or {@code enum} allows for a member to its object. The map is
+   * empty unless that member distinguishes all the objects.
    */
   Map<String, ObjectNode> byDiscriminator(List<ObjectNode> objects, String member) {
     Map<String, ObjectNode> alternatives = new LinkedHashMap<>();
@@ -195,7 +200,7 @@ final class SchemaChoices {
     return choices;
   }
 
-  /** Null when no value has both types. */
+  /** Returns the intersection of two choices, or null if no value has both types. */
   private @Nullable ObjectNode both(ObjectNode first, ObjectNode second) {
     ObjectNode both = copy(first);
     for (Map.Entry<String, JsonNode> entry : second.properties()) {

@@ -31,7 +31,7 @@ final class SchemaFile {
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
 
-  /** Completes "The file". */
+  /** The error text for a schema that is too deep; it completes "The file". */
   static final String TOO_DEEP =
       "is nested too deeply; use fewer levels, and at most "
           + SchemaReferences.LONGEST_CHAIN
@@ -39,13 +39,13 @@ final class SchemaFile {
 
   private SchemaFile() {}
 
-  /** The refusal of a file with a default that cannot be read, for the reader's reason. */
+  /** Returns the error for a file with an invalid default, including the reader's reason. */
   static IllegalArgumentException wrongDefault(IllegalArgumentException cause) {
     return new IllegalArgumentException(
         "has a default that " + cause.getMessage() + ". Correct or remove that default", cause);
   }
 
-  /** Refuses any other JSON than an object. */
+  /** Returns the JSON, or throws if it is not an object. */
   static JsonNode asJsonSchema(JsonNode json) {
     if (!json.isObject()) {
       throw new IllegalArgumentException("is not a JSON Schema: it must hold one JSON object");
@@ -66,7 +66,7 @@ final class SchemaFile {
     }
   }
 
-  /** Any JSON in the file as a tree, whose numbers keep their digits. */
+  /** Parses a file with any JSON into a tree, whose numbers keep their digits. */
   static JsonNode tree(Path file) {
     try {
       return tree(TextEncoding.decode(Files.readAllBytes(file)));
@@ -78,7 +78,7 @@ final class SchemaFile {
     }
   }
 
-  /** The same for a schema in a setting. */
+  /** Parses JSON text, such as a schema in a setting, into a tree. */
   static JsonNode tree(String text) {
     try {
       return LENIENT.readTree(text);
@@ -93,7 +93,10 @@ final class SchemaFile {
     }
   }
 
-  /** Jackson's own message quotes the file, and a setting can name any file of the worker. */
+  /**
+   * Describes a parse error without Jackson's message, which quotes the file. A setting can name
+   * any file of the worker.
+   */
   private static String cause(JsonProcessingException e) {
     if (e instanceof JsonEOFException) {
       return "it ends too early; close every quote, brace and bracket";

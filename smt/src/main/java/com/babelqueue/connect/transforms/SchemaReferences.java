@@ -26,7 +26,7 @@ final class SchemaReferences {
 
   static final int LONGEST_CHAIN = 1_000;
 
-  /** Their values are data, in which an {@code id} identifies no schema. */
+  /** The keywords whose values are data, in which an {@code id} identifies no schema. */
   private static final Set<String> DATA = Set.of("default", "const", "enum", "example", "examples");
 
   private static final Set<String> DEFINITIONS = Set.of("$defs", "definitions");
@@ -50,11 +50,13 @@ final class SchemaReferences {
   private final Map<URI, Resource> resources = new HashMap<>();
   private final IdentityHashMap<JsonNode, Resource> scopes = new IdentityHashMap<>();
 
-  /** The file and the targets being followed. */
+  /** The root schema and the reference targets that are being followed. */
   private final Set<JsonNode> open = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /**
-   * @param fileName by which a schema without an {@code $id} may refer to itself
+   * Indexes a schema file.
+   *
+   * @param fileName the name by which a schema without an {@code $id} may refer to itself
    */
   SchemaReferences(JsonNode root, String fileName) {
     file =
@@ -64,7 +66,7 @@ final class SchemaReferences {
     index(root, file, false, true);
   }
 
-  /** The whole file. */
+  /** Returns the file's root schema. */
   JsonNode root() {
     return file.schema();
   }
@@ -94,6 +96,8 @@ final class SchemaReferences {
   }
 
   /**
+   * Records the addresses, anchors and reference scopes in a schema and its subschemas.
+   *
    * @param plainId whether {@code id} counts as {@code $id}, as it does up to draft 4
    */
   private void index(JsonNode schema, Resource outer, boolean bundled, boolean plainId) {
@@ -151,7 +155,7 @@ final class SchemaReferences {
               + " as JSON text");
     }
     if (parts[0].isEmpty() && fragment.isEmpty() && !scope.bundled()) {
-      // The reference stands inside its own target, so it is as recursive as one to the file.
+      // The reference is inside its own target, so it is recursive like a reference to the file.
       return root();
     }
     // Many files give their parts an $id, and still write their pointers from the top of the file.
@@ -167,14 +171,20 @@ final class SchemaReferences {
             + ", but no schema at that place; correct the $ref, or add the definition");
   }
 
-  /** Where the ids are relative, a bundler writes each address as seen from the top of the file. */
+  /**
+   * Finds the resource at an address, also trying the enclosing scopes. With relative ids, a
+   * bundler writes addresses relative to the top of the file.
+   */
   private @Nullable Resource resourceAt(String address, Resource scope) {
     Resource resource = resources.get(resolve(scope.address(), address));
     Resource outer = scope.outer();
     return resource != null || outer == null ? resource : resourceAt(address, outer);
   }
 
-  /** A fragment is percent-encoded, but some generators write a % in a name as it is. */
+  /**
+   * Resolves a fragment, first percent-decoded and then literally, since some generators do not
+   * encode a % in a name.
+   */
   private static JsonNode find(Resource resource, String fragment) {
     for (String name : List.of(decoded(fragment), fragment)) {
       JsonNode target =
@@ -196,7 +206,10 @@ final class SchemaReferences {
     }
   }
 
-  /** An address that is no URI still equals itself, so that it refuses no file. */
+  /**
+   * Resolves an address against a base. One that is not a valid URI is encoded, so that it still
+   * matches itself and the file is not refused.
+   */
   private static URI resolve(URI base, String address) {
     // Java 17 leaves out the slash between a host without a path and a relative address.
     URI folder = "".equals(base.getPath()) ? base.resolve("/") : base;

@@ -16,16 +16,16 @@ import org.apache.kafka.connect.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps records of another schema version away, by their version header alone: the value is never
- * looked at (GATE-1 to GATE-7, GATE-11, GATE-12).
+ * Refuses records of another schema version by their version header alone, without reading the
+ * value (GATE-1 to GATE-7, GATE-11, GATE-12).
  *
- * <p>Belongs first in a chain. Records with a null value pass. For one thread at a time, as Connect
- * calls it.
+ * <p>Put it first in a chain. Records with a null value pass. Connect calls it from one thread at a
+ * time.
  *
  * @param <R> source or sink record
  */
 public final class SchemaVersionGate<R extends ConnectRecord<R>> extends RecordTransform<R> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Fail on, drop or route to another topic the records whose schema version header is present, not"
           + " blank and not 1, before their value is decoded.";
@@ -74,7 +74,10 @@ public final class SchemaVersionGate<R extends ConnectRecord<R>> extends RecordT
     return versions;
   }
 
-  /** A number says that text was parsed on the way, which hides what the gate must see (CON-1). */
+  /**
+   * Warns once if a version arrives as a number. A header converter may have parsed it, which hides
+   * the text that the gate must check (CON-1).
+   */
   private void reportRetyping(List<Object> versions) {
     if (!retypingReported && versions.stream().anyMatch(Number.class::isInstance)) {
       retypingReported = true;

@@ -11,21 +11,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives Connect schemas from the JSON Schema subset of the contract (PSC-1).
  *
- * <p>An object with {@code properties} is a Struct, fields in the order of the file, optional
+ * <p>An object with {@code properties} is a Struct, with fields in file order that are optional
  * unless {@code required}; a list with {@code items} is an array; string, boolean, integer and
- * number are STRING, BOOLEAN, INT64 and FLOAT64. What has no such type, but an {@code enum} or
- * {@code const} of texts only, is STRING. All else has no fixed form: it becomes an optional text
- * that holds the value as JSON.
+ * number are STRING, BOOLEAN, INT64 and FLOAT64. An untyped {@code enum} or {@code const} of texts
+ * only is STRING. Anything else has no fixed form, and becomes optional text that holds the value
+ * as JSON.
  *
- * <p>A type that may be null besides gives the same field, but optional. What is marked {@code
- * x-gdpr-sensitive} is text whatever its type, since it is encrypted under way (PSC-7). Immutable;
- * for any thread.
+ * <p>A nullable type gives the same field, but optional. A value marked {@code x-gdpr-sensitive} is
+ * text whatever its type, since it is encrypted in transit (PSC-7). Immutable.
  */
 final class StructSchemas {
   private final boolean numbersAsText;
 
   /**
-   * @param numbersAsText whether a number is a text of its digits
+   * Creates a converter.
+   *
+   * @param numbersAsText whether numbers become strings of their digits
    */
   StructSchemas(boolean numbersAsText) {
     this.numbersAsText = numbersAsText;
@@ -89,7 +90,7 @@ final class StructSchemas {
     return (present ? builder : builder.optional()).build();
   }
 
-  /** The type, also of a value that may be null besides; null when there is no single one. */
+  /** Returns a schema's only type apart from null, or null if it has no single one. */
   private static @Nullable String type(Map<String, Object> schema) {
     Object type = schema.get("type");
     if (type instanceof List<?> types && types.size() == 2 && types.contains("null")) {
@@ -134,7 +135,9 @@ final class StructSchemas {
     return schema.get("const") instanceof String;
   }
 
-  /** A name that Avro takes too: dots between parts of letters, digits and underscores. */
+  /**
+   * Converts a URN to a valid Avro name: parts of letters, digits and underscores, joined by dots.
+   */
   private static String name(String urn) {
     StringBuilder name = new StringBuilder();
     for (String part : urn.split("[:.]", -1)) {
@@ -143,7 +146,9 @@ final class StructSchemas {
     return name.toString();
   }
 
-  /** A name of letters, digits and underscores that does not begin with a digit. */
+  /**
+   * Sanitizes text into a name of letters, digits and underscores that does not begin with a digit.
+   */
   static String segment(String text) {
     StringBuilder segment = new StringBuilder();
     text.codePoints().forEach(c -> segment.append(isNamePart(c) ? Character.toString(c) : "_"));

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> source or sink record
  */
 public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<R> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Replace a record value of bytes or text by a Struct whose fields hold that body and chosen headers.";
 

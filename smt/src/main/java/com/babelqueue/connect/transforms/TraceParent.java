@@ -27,7 +27,8 @@ final class TraceParent {
   }
 
   /**
-   * Version, 32 digits that are not all zero, 16 such digits, flags; only version 00 ends there.
+   * Whether the text is a valid traceparent: version, 32 and 16 hex digits that are not all zero,
+   * and flags. Versions other than 00 may have more fields.
    */
   private static boolean isValid(String text) {
     if (text.length() < LENGTH || text.startsWith("ff")) {

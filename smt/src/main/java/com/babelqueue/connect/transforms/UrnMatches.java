@@ -12,16 +12,16 @@ import org.apache.kafka.connect.connector.ConnectRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * True for a record whose message has one of some URNs: the body's identity, trimmed (ALIAS-1 to
- * ALIAS-4, PRJ-4), whether or not the envelope is acceptable otherwise.
+ * True for a record whose envelope has one of the given URNs, whether or not it is otherwise
+ * acceptable. The URN is the body's, trimmed (ALIAS-1 to ALIAS-4, PRJ-4).
  *
- * <p>Patterns know a star only: a regular expression over text that strangers send could take for
- * ever. For one thread at a time, as Connect calls it.
+ * <p>The only wildcard is a star, since a regular expression could take for ever on untrusted
+ * input. Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class UrnMatches<R extends ConnectRecord<R>> extends EnvelopePredicate<R> {
-  /** What the plugin lists of a worker say about this predicate. */
+  /** The summary of this predicate for the reference. */
   public static final String OVERVIEW_DOC =
       "True for records whose BabelQueue envelope has a URN that matches one of the given patterns.";
 

@@ -9,16 +9,16 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which topic the messages of some URNs go to. Immutable; for any thread.
+ * A route from a URN pattern to a topic. Immutable.
  *
- * @param urns pattern of the URNs
- * @param topic template of the topic
+ * @param urns the pattern of the URNs
+ * @param topic the template of the topic
  */
 record UrnRoute(WildcardPattern urns, TopicTemplate topic) {
   static final Set<String> VARIABLES =
       Set.of("topic", "urn", "urn.context", "urn.name", "meta.queue");
 
-  /** Those of {@link #VARIABLES} that no message fills. */
+  /** The {@link #VARIABLES} whose values do not come from the message. */
   static final Set<String> OWN_VARIABLES = Set.of("topic");
 
   private static final String SEPARATOR = "=";
@@ -45,7 +45,7 @@ record UrnRoute(WildcardPattern urns, TopicTemplate topic) {
         TopicTemplate.parse(setting, text.substring(separator + 1).strip(), VARIABLES));
   }
 
-  /** The topic for a message of this route; null when the template names what it lacks. */
+  /** Renders a topic template for a message; returns null if a variable has no value. */
   static @Nullable String render(TopicTemplate template, String topic, Envelope envelope) {
     return template.render(
         variable ->

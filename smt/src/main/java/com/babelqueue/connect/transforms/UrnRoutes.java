@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the routes of a URN, at the same price however many there are: most messages have one of a
- * few URNs, so what was found is remembered. For one thread at a time.
+ * Finds the routes that match a URN. Most messages have one of a few URNs, so results are cached
+ * and the cost does not grow with the number of routes. Not thread-safe.
  */
 final class UrnRoutes {
   private static final int REMEMBERED = 1_000;
 
-  /** Whoever writes messages chooses URNs; longer ones are looked for each time. */
+  /** The longest URN that is cached, since producers choose the URNs. */
   private static final int LONGEST = 500;
 
   private final List<UrnRoute> routes;
@@ -31,12 +31,12 @@ final class UrnRoutes {
     this.routes = List.copyOf(routes);
   }
 
-  /** Whether a topic takes more than these variables. */
+  /** Whether any route's topic uses a variable other than these. */
   boolean takeMoreThan(Set<String> variables) {
     return routes.stream().map(UrnRoute::topic).anyMatch(topic -> topic.takesMoreThan(variables));
   }
 
-  /** Those whose pattern fits, in the order of the setting. */
+  /** Returns the routes whose pattern matches, in the order of the setting. */
   List<UrnRoute> of(String urn) {
     return urn.length() > LONGEST ? lookFor(urn) : found.computeIfAbsent(urn, this::lookFor);
   }

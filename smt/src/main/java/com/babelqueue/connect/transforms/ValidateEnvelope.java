@@ -9,15 +9,15 @@ import org.apache.kafka.connect.connector.ConnectRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets only records pass whose value is an acceptable envelope (A1 to A6) and, when told so, one
- * that a producer may write (ENV-1, META-1). Changes nothing.
+ * Passes only records whose value is an acceptable envelope (A1 to A6) and, with {@code
+ * schema=producer}, one that a producer may write (ENV-1, META-1). Valid records are unchanged.
  *
- * <p>For one thread at a time, as Connect calls it.
+ * <p>Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class ValidateEnvelope<R extends ConnectRecord<R>> extends ValidatingTransform<R> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Fail on, drop or route to another topic the records whose value is not an acceptable BabelQueue"
           + " envelope or, with schema=producer, not one that the producer's JSON Schema allows.";

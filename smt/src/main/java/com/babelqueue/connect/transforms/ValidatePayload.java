@@ -16,16 +16,16 @@ import org.apache.kafka.connect.connector.ConnectRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets only records pass whose {@code data} is valid by the schema of the message's URN, see {@link
- * PayloadSchema}. A URN without a schema passes (PSC-5). Changes nothing.
+ * Passes only records whose {@code data} is valid by the schema of the message's URN; see {@link
+ * PayloadSchema}. A URN without a schema passes (PSC-5). Valid records are unchanged.
  *
- * <p>The schemas are read once, when the transform is configured. For one thread at a time, as
- * Connect calls it.
+ * <p>The schemas are read once, when the transform is configured. Connect calls it from one thread
+ * at a time.
  *
  * @param <R> source or sink record
  */
 public final class ValidatePayload<R extends ConnectRecord<R>> extends ValidatingTransform<R> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Fail on, drop or route to another topic the records whose BabelQueue envelope is not acceptable or"
           + " has data that the JSON Schema of its URN refuses.";
@@ -59,7 +59,7 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(Setting.define(new ConfigDef(), DIRECTORY, KEYWORDS));
 
-  /** By URN; filled by {@link #configure}, then only read. */
+  /** The validator of each URN; filled by {@link #configure}, then only read. */
   private final Map<String, Function<JsonNode, SchemaViolation>> schemas = new HashMap<>();
 
   @Override

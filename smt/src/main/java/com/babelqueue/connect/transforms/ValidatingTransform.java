@@ -10,14 +10,14 @@ import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What transforms that judge an envelope share: a record passes as it is or is refused, see {@link
- * RefusedRecords}. An envelope that is not acceptable, or a value that can hold none, is refused by
- * each of them (POI-1); a null value passes.
+ * The base of transforms that validate an envelope: a record passes unchanged or is refused; see
+ * {@link RefusedRecords}. All of them refuse an unacceptable envelope, and a value that cannot hold
+ * one (POI-1); a null value passes.
  *
  * <p>Configured once, then called by the one task thread that owns the chain.
  */
 abstract class ValidatingTransform<R extends ConnectRecord<R>> extends RecordTransform<R> {
-  /** The reason of whatever a schema refuses. */
+  /** The reason code of a record that a schema refuses. */
   private static final String SCHEMA_VIOLATION = "schema_violation";
 
   /**
@@ -63,14 +63,14 @@ abstract class ValidatingTransform<R extends ConnectRecord<R>> extends RecordTra
     return fault == null ? null : new Fault(SCHEMA_VIOLATION, fault);
   }
 
-  /** Takes the settings of the transform itself. */
+  /** Reads the subclass's own settings. */
   abstract void configure(AbstractConfig config);
 
   /**
-   * What is wrong with an acceptable envelope.
+   * Validates an acceptable envelope further.
    *
-   * @return text that completes "The record at … " and holds nothing of the envelope but its URN;
-   *     null when nothing is wrong
+   * @return text that completes "The record at … " and quotes nothing of the envelope but its URN;
+   *     null if it is valid
    */
   abstract @Nullable String faultOf(Envelope envelope);
 }

@@ -18,18 +18,18 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a canonical envelope of any record: a new message with {@code attempts} 0 (META-1 to
- * META-4), whose id stays the same when the record is read again, so that consumers see a
- * redelivery for what it is (IDM-1). {@code meta.created_at} is the record's timestamp, or now.
+ * Wraps any record in a canonical envelope: a new message with {@code attempts} 0 (META-1 to
+ * META-4). Its id stays the same when the record is read again, so that consumers recognize a
+ * redelivery (IDM-1). {@code meta.created_at} is the record's timestamp, or now.
  *
- * <p>Key and headers stay as they are, but for those of the contract, which spoke of another
- * message; {@link ProjectHeaders} after this writes them anew. Idempotent with {@code
- * envelopes=pass}. For one thread at a time, as Connect calls it.
+ * <p>Key and headers are unchanged, except that the contract's headers are removed, since they
+ * described another message; a later {@link ProjectHeaders} writes new ones. Idempotent with {@code
+ * envelopes=pass}. Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransform<R> {
-  /** What the plugin lists of a worker say about this transform. */
+  /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Make a BabelQueue envelope of any record, with URN, id, trace and data from settings, headers, key"
           + " or fields.";
@@ -42,7 +42,7 @@ public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransfo
   private final EnvelopeWriter writer;
   private WrapSettings settings;
 
-  /** For Connect. */
+  /** Creates the transform with the system clock, as Connect does. */
   public WrapPayload() {
     this(Clock.systemUTC());
   }
@@ -119,7 +119,10 @@ public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransfo
         .toBytes();
   }
 
-  /** What the headers said of an envelope was of another message. */
+  /**
+   * Returns the record with the envelope as its value, and without the contract's headers, which
+   * described another message.
+   */
   private R changed(R record, byte[] envelope) {
     Headers headers = record.headers().duplicate();
     ContractHeaders.removeAll(headers);
@@ -134,7 +137,10 @@ public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransfo
     return stamped ? record.timestamp() : clock.millis();
   }
 
-  /** The text of the first source that has one; coordinates end the search. */
+  /**
+   * Returns the text of the first source that has one. The keyword {@code coordinates} ends the
+   * search with null.
+   */
   private static @Nullable String first(List<RecordSource> sources, RecordView view) {
     for (RecordSource source : sources) {
       if (source.is(WrapSettings.COORDINATES)) {

@@ -11,7 +11,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/** What a user says about {@link WrapPayload}. Immutable; for any thread. */
+/** The validated settings of {@link WrapPayload}. Immutable. */
 final class WrapSettings {
   static final String COORDINATES = "coordinates";
   static final String TRACEPARENT = "traceparent";
@@ -146,6 +146,8 @@ final class WrapSettings {
   private final NameTemplate queue;
 
   /**
+   * Reads and validates the settings.
+   *
    * @throws ConfigException naming the setting at fault
    */
   WrapSettings(AbstractConfig config) {
@@ -167,7 +169,7 @@ final class WrapSettings {
     output = OUTPUT.of(config);
   }
 
-  /** The URN that is set; null when none is. */
+  /** Renders the setting {@code urn} for a topic; null if it is not set. */
   @Nullable String urn(String topic) {
     return urn == null ? null : urn.render(topic);
   }

@@ -30,16 +30,16 @@ import org.bouncycastle.openssl.PEMParser;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of Pulsar's end-to-end encryption by the names that messages give them, each in a PEM
- * file. Files are read again whenever the client asks, so one that was replaced counts; one that is
- * gone or damaged for a moment is what it was before.
+ * The keys for Pulsar's end-to-end encryption, each in a PEM file, by the key names that messages
+ * carry. A file is read again whenever the client asks for its key, so a replacement takes effect.
+ * While a file is missing or damaged, its last valid content is used.
  *
- * <p>For any thread.
+ * <p>Thread-safe.
  */
 public final class EncryptionKeys implements CryptoKeyReader {
   private static final long serialVersionUID = 1L;
 
-  /** What a source decrypts with. */
+  /** The private keys with which a source decrypts. */
   public static final Setting<List<String>> PRIVATE =
       files("pulsar.decryption.keys")
           .medium(
@@ -48,7 +48,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
                   + " orders=/etc/keys/orders.pem. A message that none of them decrypts is handled"
                   + " according to poison.policy, with the headers needed to decrypt it elsewhere.");
 
-  /** What a sink encrypts for. */
+  /** The public keys with which a sink encrypts. */
   public static final Setting<List<String>> PUBLIC =
       files("pulsar.encryption.keys")
           .medium(
@@ -65,7 +65,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
   private final Map<String, byte[]> known = new ConcurrentHashMap<>();
 
   /**
-   * Reads no file yet.
+   * Parses the setting, without reading any file yet.
    *
    * @param setting {@link #PRIVATE} or {@link #PUBLIC}
    */
@@ -96,7 +96,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
     return files;
   }
 
-  /** Whether there are none. */
+  /** Whether no key is configured. */
   public boolean isEmpty() {
     return files.isEmpty();
   }
@@ -115,7 +115,10 @@ public final class EncryptionKeys implements CryptoKeyReader {
     }
   }
 
-  /** What stands in the file, or stood there; nothing for a name that the settings do not know. */
+  /**
+   * Returns the current or last valid content of a key's file, or no bytes if the key is not
+   * configured or was never readable.
+   */
   private byte[] key(String name) {
     byte[] read = files.containsKey(name) ? read(files.get(name)) : null;
     if (read != null) {
@@ -124,7 +127,9 @@ public final class EncryptionKeys implements CryptoKeyReader {
     return known.getOrDefault(name, NONE);
   }
 
-  /** Null where there is no key of this kind. */
+  /**
+   * Returns a PEM file's content, or null if it is unreadable or has no key of the setting's kind.
+   */
   private byte @Nullable [] read(String file) {
     try {
       byte[] read =
@@ -145,7 +150,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
     }
   }
 
-  /** Has a producer encrypt, where there are keys. */
+  /** Enables encryption on a producer, if keys are configured. */
   public void encrypt(ProducerBuilder<byte[]> producer) {
     if (!isEmpty()) {
       producer.cryptoKeyReader(this);
@@ -154,8 +159,8 @@ public final class EncryptionKeys implements CryptoKeyReader {
   }
 
   /**
-   * Has a consumer decrypt, where there are keys. Only a message that is still encrypted has an
-   * encryption context then.
+   * Enables decryption on a consumer, if keys are configured. A message then has an encryption
+   * context only if it is still encrypted.
    */
   public void decrypt(ConsumerBuilder<byte[]> consumer) {
     if (!isEmpty()) {

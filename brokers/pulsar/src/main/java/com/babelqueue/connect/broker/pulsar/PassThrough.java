@@ -11,14 +11,15 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 
 /**
- * The client's own settings that pass through to its own loader under a prefix: those that have no
- * setting of ours and break none of our promises, and no others, so that a mistyped one is noticed
- * (the loader ignores what it does not know) and no password travels outside a password setting.
+ * The Pulsar client settings that are passed to its {@code loadConf} from under a prefix. Only
+ * those are allowed that have no connector setting and break no delivery guarantee. So a typo is
+ * noticed, which {@code loadConf} would ignore, and no password is given outside a password
+ * setting.
  *
- * <p>Immutable; for any thread.
+ * <p>Immutable and thread-safe.
  */
 public final class PassThrough {
-  /** For {@code ClientBuilder.loadConf}. */
+  /** The settings for {@code ClientBuilder.loadConf}. */
   public static final PassThrough CLIENT =
       new PassThrough(
           "pulsar.client.",
@@ -56,7 +57,7 @@ public final class PassThrough {
               "dnsLookupBindPort",
               "description"));
 
-  /** For {@code ConsumerBuilder.loadConf}. */
+  /** The settings for {@code ConsumerBuilder.loadConf}. */
   public static final PassThrough CONSUMER =
       new PassThrough(
           "pulsar.consumer.",
@@ -71,7 +72,7 @@ public final class PassThrough {
               "maxPendingChunkedMessage",
               "expireTimeOfIncompleteChunkedMessageMillis"));
 
-  /** For {@code ProducerBuilder.loadConf}. */
+  /** The settings for {@code ProducerBuilder.loadConf}. */
   public static final PassThrough PRODUCER =
       new PassThrough(
           "pulsar.producer.",
@@ -94,12 +95,12 @@ public final class PassThrough {
     this.names = new TreeSet<>(names);
   }
 
-  /** The prefix, with its dot. */
+  /** Returns the prefix, including its trailing dot. */
   public String prefix() {
     return prefix;
   }
 
-  /** What to hand to the loader, without the prefix. */
+  /** Returns the settings to pass to {@code loadConf}, without the prefix. */
   public Map<String, Object> of(AbstractConfig config) {
     Map<String, Object> passed = new TreeMap<>();
     config
@@ -108,7 +109,7 @@ public final class PassThrough {
     return passed;
   }
 
-  /** The keys that were given and whose names behind the prefix begin so. */
+  /** Returns the configured keys whose name after the prefix starts with {@code beginning}. */
   List<String> given(AbstractConfig config, String beginning) {
     return of(config).keySet().stream()
         .filter(name -> name.startsWith(beginning))
@@ -117,9 +118,9 @@ public final class PassThrough {
   }
 
   /**
-   * Reports the keys that do not pass or that the loader does not take.
+   * Reports the keys that are not allowed, or whose value the client refuses.
    *
-   * @param problems takes the key at fault and a message
+   * @param problems receives the key at fault and a message
    */
   public void check(AbstractConfig config, BiConsumer<String, String> problems) {
     of(config)
@@ -135,7 +136,7 @@ public final class PassThrough {
               try {
                 load(Map.of(name, value));
               } catch (RuntimeException e) {
-                // The client's own text quotes the value.
+                // The exception's message is omitted because it quotes the value.
                 problems.accept(key, key + " is not a value that the client takes");
               }
             });
@@ -146,7 +147,7 @@ public final class PassThrough {
       PulsarClient.builder().loadConf(passed);
       return;
     }
-    // A client that never connects, since only a client hands out the other builders.
+    // Only a client can create producer and consumer builders. This one never connects.
     try (PulsarClient client = PulsarClient.builder().serviceUrl("pulsar://127.0.0.1:1").build()) {
       if (equals(PRODUCER)) {
         client.newProducer().loadConf(passed);

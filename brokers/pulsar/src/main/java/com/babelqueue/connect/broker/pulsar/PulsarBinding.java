@@ -19,14 +19,16 @@ import org.apache.pulsar.common.api.EncryptionContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Pulsar binding of the contract (PRJ-5): which properties carry which field, and what Pulsar
- * says about a message beside them. Stateless.
+ * The contract's Pulsar binding (PRJ-5). It names the properties that carry envelope fields, and
+ * reads Pulsar's own metadata of a message. Stateless.
  */
 public final class PulsarBinding {
-  /** The property that the version gate looks at (PUL-5). */
+  /** The property that the version gate checks (PUL-5). */
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
-  /** What the runtimes need to know; {@code bq-attempts} is no input (PUL-3). */
+  /**
+   * The binding that the runtimes use. They do not read attempts from {@code bq-attempts} (PUL-3).
+   */
   public static final BrokerBinding BINDING =
       new BrokerBinding(
           "pulsar",
@@ -42,7 +44,7 @@ public final class PulsarBinding {
           true,
           PulsarProperties.FIELDS);
 
-  /** Header that says how to decrypt a body, which came as it was stored. */
+  /** The header that says how to decrypt a body that is still encrypted. */
   static final String ENCRYPTION = "pulsar.content.encoding";
 
   /** Header that says how the bytes of a dead letter were stored. */
@@ -51,8 +53,8 @@ public final class PulsarBinding {
   private PulsarBinding() {}
 
   /**
-   * A message's properties, contract ones included, in the order of their names. Whoever gets a
-   * body that is still encrypted needs one more, {@value #ENCRYPTION}.
+   * Returns a message's properties as headers, sorted by name and including the contract's. If the
+   * body is still encrypted, {@value #ENCRYPTION} is added.
    */
   public static List<NativeHeader> headers(Message<?> message) {
     List<NativeHeader> headers = new ArrayList<>();
@@ -63,18 +65,18 @@ public final class PulsarBinding {
   }
 
   /**
-   * Pulsar's own metadata of a message under names that begin with {@code pulsar.}: times in ms and
-   * sequence numbers as {@code Long}, the redelivery count as {@code Integer}, ordering key and
-   * schema version as bytes, everything else as text. What a message lacks is left out.
+   * Returns Pulsar's metadata of a message as headers whose names begin with {@code pulsar.}. Times
+   * (in ms) and sequence numbers are {@code Long}, the redelivery count is {@code Integer}, the
+   * ordering key and schema version are bytes, and the rest is text. Absent values are omitted.
    *
-   * @param id the message's own, or that of all its chunks
+   * @param id the message's id, or the combined id of its chunks
    */
   public static List<NativeHeader> metadata(Message<?> message, MessageId id) {
     List<NativeHeader> metadata = new ArrayList<>();
     add(metadata, "pulsar.message.id", id.toString());
     add(metadata, "pulsar.topic", message.getTopicName());
     add(metadata, "pulsar.publish.time", message.getPublishTime());
-    // Zero is how the client says that there is none (PUL-1 sets none).
+    // The client returns 0 if there is no event time (PUL-1 sets none).
     add(metadata, "pulsar.event.time", message.getEventTime() == 0 ? null : message.getEventTime());
     add(metadata, "pulsar.producer.name", message.getProducerName());
     add(metadata, "pulsar.sequence.id", message.getSequenceId());
@@ -91,8 +93,8 @@ public final class PulsarBinding {
   }
 
   /**
-   * All that the client's decryption takes, written as the query of a URL: {@code param} and each
-   * {@code key.<name>} as Base64 for URLs, {@code meta.<name>.<entry>} for what was said of a key.
+   * Formats the inputs of the client's decryption as a URL query. {@code param} and each {@code
+   * key.<name>} are URL-safe Base64, and {@code meta.<name>.<entry>} holds a key's metadata.
    */
   private static String text(EncryptionContext encryption) {
     List<String> parts = new ArrayList<>();
@@ -128,22 +130,25 @@ public final class PulsarBinding {
     return bytes == null ? "" : Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /** The text that the version gate looks at; null when absent (GATE-2). */
+  /** Returns the value that the version gate checks, or null if it is absent (GATE-2). */
   public static @Nullable String versionField(Message<?> message) {
     return message.getProperty(SCHEMA_VERSION);
   }
 
-  /** How often the message was delivered before; what attempts are reconciled with (PUL-3). */
+  /** Returns the redelivery count, with which attempts are reconciled (PUL-3). */
   public static int redeliveries(Message<?> message) {
     return message.getRedeliveryCount();
   }
 
-  /** The message key, in Base64 where it was set as bytes; null where there is none. */
+  /** Returns the message key, in Base64 if it was set as bytes, or null if there is none. */
   public static @Nullable String group(Message<?> message) {
     return message.hasKey() ? message.getKey() : null;
   }
 
-  /** The bytes of a key that was set as bytes; null for any other, and for malformed Base64. */
+  /**
+   * Returns the bytes of a key that was set as bytes. Returns null for any other key, and for
+   * malformed Base64.
+   */
   public static byte @Nullable [] binaryKey(Message<?> message) {
     try {
       return message.hasKey() && message.hasBase64EncodedKey() ? message.getKeyBytes() : null;

@@ -20,7 +20,7 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens and closes clients, and waits for their answers within a bound.
+ * Opens and closes Pulsar clients, and waits for their responses with a timeout.
  *
  * <p>Used by one thread at a time.
  */
@@ -33,9 +33,11 @@ public final class PulsarClients {
   private final PulsarFailures failures;
 
   /**
-   * @param topicsKey the setting that names the topics, to blame when one is missing
-   * @param subscriptionTypeKey the setting to blame when a subscription is taken; null for an end
-   *     that has none
+   * Creates the client factory of one connector.
+   *
+   * @param topicsKey the setting that names the topics, blamed if one is missing
+   * @param subscriptionTypeKey the setting to blame if a subscription is in use; null for a
+   *     connector without a subscription
    */
   public PulsarClients(
       PulsarSettings settings, String topicsKey, @Nullable String subscriptionTypeKey) {
@@ -63,7 +65,7 @@ public final class PulsarClients {
   }
 
   /**
-   * The same, for topics that must not be made: see {@link ExistingTopicsClient}.
+   * Builds a client that must not create topics: see {@link ExistingTopicsClient}.
    *
    * @throws BrokerException as {@link #open()}
    */
@@ -72,7 +74,7 @@ public final class PulsarClients {
   }
 
   /**
-   * The same, for a subclass of the client.
+   * Builds a client with the given factory, which may create a subclass of the client.
    *
    * @throws BrokerException as {@link #open()}
    */
@@ -95,7 +97,10 @@ public final class PulsarClients {
     }
   }
 
-  /** The client would ask while it connects, and report any failure as a closed connection. */
+  /**
+   * Fetches the OAuth 2 token in advance. The client would fetch it while connecting, and report
+   * any failure as a closed connection.
+   */
   private static void fetchToken(PulsarClient client, Authentication authentication)
       throws PulsarClientException {
     try {
@@ -108,11 +113,11 @@ public final class PulsarClients {
   }
 
   /**
-   * Looks whether topics exist, without making them. All are asked for at once.
+   * Looks up the partitions of all topics in parallel, without creating any topic.
    *
-   * @param limit for each answer
-   * @return for each the names of its partitions; only its own where it has none
-   * @throws BrokerException naming the topics' setting when one is missing
+   * @param limit the timeout for each response
+   * @return each topic's partition names, or its own name if it is not partitioned
+   * @throws BrokerException naming the topics' setting if a topic is missing
    */
   public List<List<String>> partitions(PulsarClient client, List<String> topics, Duration limit)
       throws BrokerException {
@@ -126,16 +131,17 @@ public final class PulsarClients {
   }
 
   /**
-   * Asks the cluster anything at all about the namespace of a pattern, which lists no topics.
+   * Checks the connection for a topic pattern by looking up a dummy topic in its namespace. It does
+   * not list topics.
    *
-   * @throws BrokerException when the cluster cannot be reached or refuses the login
+   * @throws BrokerException if the cluster is unreachable or authentication fails
    */
   public void reach(PulsarClient client, String pattern, Duration limit) throws BrokerException {
     String namespace = pattern.substring(0, pattern.lastIndexOf('/') + 1);
     try {
       partitions(client, List.of(namespace + "babelqueue-connection-check"), limit);
     } catch (BrokerException e) {
-      // That this topic is missing, or that this login may not ask for it, is an answer.
+      // A missing topic or a missing permission still proves that the cluster responds.
       if (!failures.isTopicsKey(e.setting())
           && !(e.getCause() instanceof PulsarClientException.AuthorizationException)) {
         throw e;
@@ -144,11 +150,10 @@ public final class PulsarClients {
   }
 
   /**
-   * Waits for an answer.
+   * Waits for a response.
    *
-   * @param doing what was asked, for the message
-   * @throws BrokerException as the failure table says; an outage when the time is up or the thread
-   *     is interrupted
+   * @param doing the operation, for the error message
+   * @throws BrokerException as classified by the failure table; an outage on a timeout or interrupt
    */
   public <T> T await(Future<T> answer, Duration limit, String doing) throws BrokerException {
     try {
@@ -191,10 +196,9 @@ public final class PulsarClients {
     }
   }
 
-  /** Makes a client of its settings. */
+  /** Creates a client from a configured builder. */
   @FunctionalInterface
   public interface Building {
-    /** Builds it. */
     PulsarClient build(ClientBuilder builder) throws PulsarClientException;
   }
 }

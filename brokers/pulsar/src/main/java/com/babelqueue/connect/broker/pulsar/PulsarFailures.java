@@ -10,15 +10,19 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pulsar's failure table: which failures time can cure, and which setting to change for the others.
+ * Pulsar's failure table, which tells transient failures from misconfigurations and names the
+ * setting to change.
  *
- * <p>Once the settings have been seen to work, what could be the cluster's own trouble (a
- * certificate that has expired, a subscription still held by our last session) is an outage.
- * Messages carry what the broker said only where it speaks of topics and subscriptions. For any
- * thread. What concerns one message or one topic of many is told apart by {@link SendRefusal}.
+ * <p>Once the settings have worked, a failure that may be the cluster's (an expired certificate, a
+ * subscription still held by the previous session) is an outage. Error messages quote the broker
+ * only about topics and subscriptions. {@link SendRefusal} classifies failures that affect only one
+ * message or topic. Thread-safe.
  */
 public final class PulsarFailures {
-  /** How the OAuth 2 plugin ends a refusal: with its code of RFC 6749, section 5.2, or Auth0's. */
+  /**
+   * Matches the error code at the end of the OAuth 2 plugin's refusal: one of RFC 6749, section
+   * 5.2, or Auth0's.
+   */
   private static final Pattern OAUTH2_REFUSAL =
       Pattern.compile(
           "\\((invalid_\\w+|unauthorized_client|unsupported_grant_type|access_denied)\\)$");
@@ -36,7 +40,7 @@ public final class PulsarFailures {
     this.subscriptionTypeKey = subscriptionTypeKey;
   }
 
-  /** Whether a judgement blames the topics. */
+  /** Whether the blamed setting is the one that names the topics. */
   boolean isTopicsKey(@Nullable String setting) {
     return topicsKey.equals(setting);
   }
@@ -47,10 +51,10 @@ public final class PulsarFailures {
   }
 
   /**
-   * Judges a failed call.
+   * Classifies a failed call.
    *
-   * @param doing what was attempted
-   * @param failure the client's exception; null when the client gave none
+   * @param doing the operation that was attempted
+   * @param failure the client's exception; null if the client gave none
    */
   public BrokerException judge(String doing, @Nullable Throwable failure) {
     for (Throwable cause : Causes.of(failure)) {
@@ -114,7 +118,10 @@ public final class PulsarFailures {
     return Optional.empty();
   }
 
-  /** The OAuth 2 plugin throws one type for everything, without a cause, so only its text tells. */
+  /**
+   * Classifies an authentication failure by its text, since the OAuth 2 plugin throws one exception
+   * type for everything, without a cause.
+   */
   private Optional<BrokerException> judgeLogin(
       String doing, String said, @Nullable Throwable failure) {
     String key = settings.credentialKey();

@@ -14,14 +14,14 @@ import org.apache.pulsar.client.api.TypedMessageBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dresses a message up as the contract says: the writing side of {@link PulsarBinding} (PRJ-5).
- * Properties are text; what the envelope lacks is left out, attempts never are (PRJ-2). There is no
- * event time (PUL-1). Stateless.
+ * Projects an envelope onto a Pulsar message as the contract specifies: the writing side of {@link
+ * PulsarBinding} (PRJ-5). Properties are text. Fields that the envelope lacks are omitted, but
+ * attempts are always written (PRJ-2). No event time is set (PUL-1). Stateless.
  */
 public final class PulsarProjection {
   /**
-   * What Pulsar's clients note on the way to a retry or dead-letter topic. A consumer would take a
-   * copied retry count for this message's own.
+   * The properties that Pulsar's clients add when they send to a retry or dead-letter topic. A
+   * consumer would mistake a copied retry count for this message's.
    */
   private static final Set<String> RETRY =
       Set.of(
@@ -33,23 +33,22 @@ public final class PulsarProjection {
           "ORIGIN_MESSAGE_ID",
           "ORIGIN_MESSAGE_IDY_TIME");
 
-  /** What Pulsar's functions note about their input. */
+  /** The properties in which Pulsar Functions record their input. */
   private static final Set<String> FUNCTION = Set.of("__pfn_input_topic__", "__pfn_input_msg_id__");
 
-  /** Begins the properties by which brokers deduplicate replicated messages. */
+  /** The prefix of the properties by which brokers deduplicate replicated messages. */
   private static final String REPLICATION = "__MSG_PROP_";
 
   private PulsarProjection() {}
 
   /**
-   * The properties of a message.
+   * Returns the properties of a message, including the contract's.
    *
-   * @param envelope null for a body that travels without projection (PRJ-3)
+   * @param envelope null for a body that is sent without projection (PRJ-3)
    * @param attempts the reconciled counter, the same as in the body
-   * @param headers what travels beside the contract; those with a name of the contract's are left
-   *     out (HDR-3), and so are Pulsar's own bookkeeping and {@code byte[]} values, since a
-   *     property is text
-   * @param delay how long the message waits; null for no delay
+   * @param headers the other headers. Those with a contract name are omitted (HDR-3), as are
+   *     Pulsar's bookkeeping and {@code byte[]} values, since a property is text
+   * @param delay the delivery delay; null for none
    */
   public static Map<String, String> properties(
       @Nullable Envelope envelope,
@@ -67,7 +66,9 @@ public final class PulsarProjection {
     return properties;
   }
 
-  /** The properties of an ordinary message: its headers of text, but for Pulsar's bookkeeping. */
+  /**
+   * Returns the properties of an ordinary message: its text headers, except Pulsar's bookkeeping.
+   */
   public static Map<String, String> properties(List<NativeHeader> headers) {
     Map<String, String> properties = new TreeMap<>();
     for (NativeHeader header : headers) {
@@ -77,7 +78,8 @@ public final class PulsarProjection {
         properties.put(header.name(), text);
       }
     }
-    // The clients always write both. Without them, a name such as DELAY_TIME is the sender's own.
+    // Pulsar's retries always carry both. Without them, a name such as DELAY_TIME is the
+    // application's.
     if (properties.containsKey("REAL_TOPIC")
         && (properties.containsKey("ORIGIN_MESSAGE_ID")
             || properties.containsKey("ORIGIN_MESSAGE_IDY_TIME"))) {
@@ -87,10 +89,10 @@ public final class PulsarProjection {
   }
 
   /**
-   * Gives a message its key: as text where the bytes are text, which is what every SDK shows, else
-   * as bytes, which SDKs show in Base64. An empty key is a key.
+   * Sets a message's key: as text if the bytes are text, so that every SDK shows it, and otherwise
+   * as bytes, which SDKs show in Base64. An empty key is set too.
    *
-   * @param key null for a message without one
+   * @param key null for a message without a key
    */
   public static void key(TypedMessageBuilder<byte[]> message, byte @Nullable [] key) {
     if (key == null) {
@@ -105,8 +107,8 @@ public final class PulsarProjection {
   }
 
   /**
-   * Delays a message; one of 0 or less is none (DLY-1). Only shared and key-shared subscriptions
-   * wait for it.
+   * Sets a message's delivery delay, unless it is zero or negative (DLY-1). Only shared and
+   * key-shared subscriptions honour it.
    *
    * @param delay null for no delay
    */
@@ -116,7 +118,7 @@ public final class PulsarProjection {
     }
   }
 
-  /** Whether a message is to wait at all. */
+  /** Whether a delay is present and positive. */
   public static boolean isDelay(@Nullable Duration delay) {
     return delay != null && !delay.isZero() && !delay.isNegative();
   }

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps Pulsar's event time, key and ordering key to an ordinary message's properties and back.
- * Stateless; for any thread.
+ * Stateless.
  */
 public final class PulsarProperties {
 
-  /** What a message holds. */
+  /** The message properties that Pulsar has native fields for. */
   public static final NativeFields FIELDS =
       NativeFields.builder()
           .fields(time -> eventTime((Instant) time), MessageProperty.TIMESTAMP)
@@ -32,7 +32,9 @@ public final class PulsarProperties {
 
   private PulsarProperties() {}
 
-  /** Pulsar takes positive milliseconds only. */
+  /**
+   * Truncates a time to milliseconds. Returns null unless they are positive, as Pulsar requires.
+   */
   private static @Nullable Instant eventTime(Instant time) {
     return time.isAfter(Instant.EPOCH) && time.isBefore(LATEST)
         ? instant(time.toEpochMilli())
@@ -67,10 +69,10 @@ public final class PulsarProperties {
   }
 
   /**
-   * Sets the body and the fields of a message.
+   * Sets the body and the native fields of a message.
    *
-   * @param fitted as {@link #FIELDS} has made them
-   * @param recordKey becomes the key of a message without a group; null for none
+   * @param fitted the properties as converted by {@link #FIELDS}
+   * @param recordKey the key for a message without a group; null for none
    */
   public static void write(
       TypedMessageBuilder<byte[]> message,

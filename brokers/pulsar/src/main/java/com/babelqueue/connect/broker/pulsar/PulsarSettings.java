@@ -29,9 +29,9 @@ import org.apache.pulsar.client.api.PulsarClientException.UnsupportedAuthenticat
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to reach a Pulsar cluster: the settings that a source and a sink share.
+ * The Pulsar connection settings that the source and the sink share.
  *
- * <p>For any thread.
+ * <p>Thread-safe.
  */
 public final class PulsarSettings {
   public static final Setting<String> SERVICE_URL =
@@ -41,7 +41,7 @@ public final class PulsarSettings {
               "The cluster's URL, such as pulsar://host:6650 or, with TLS, "
                   + "pulsar+ssl://host:6651. Separate several hosts with commas.");
 
-  /** The reference's entry for the client's own settings. */
+  /** The reference page's entry for the settings that are passed to Pulsar's client. */
   public static final Setting<String> CLIENT_SETTINGS =
       Setting.text(PassThrough.CLIENT.prefix() + "*")
           .low(
@@ -72,7 +72,9 @@ public final class PulsarSettings {
   /** The shared TLS keys under this broker's prefix. */
   private static final TlsSettings TLS = new TlsSettings("pulsar.");
 
-  /** Settings of the client's own with which it shakes hands, or connects, in another way. */
+  /**
+   * The pass-through settings that change how the client connects or performs its TLS handshake.
+   */
   private static final Set<String> OWN_TLS =
       Set.of(
           "tlsTrustCertsFilePath",
@@ -80,7 +82,10 @@ public final class PulsarSettings {
           "tlsAllowInsecureConnection",
           "proxyServiceUrl");
 
-  /** Below the bound of a validation; the client's own 30 s would hold up a task for as long. */
+  /**
+   * The client's operation timeout, which is below a validation's. The default of 30 s would block
+   * a task for that long.
+   */
   private static final int OPERATION_TIMEOUT_MS = 4_000;
 
   private static final int CONNECTION_TIMEOUT_MS = 3_000;
@@ -88,10 +93,14 @@ public final class PulsarSettings {
   private final AbstractConfig config;
   private final TlsClient tls;
 
-  /** Whether the address has responded as Pulsar does; set by any thread that connects. */
+  /**
+   * Whether the address has responded in the expected protocol; set by any thread that connects.
+   */
   private volatile boolean protocolFound;
 
   /**
+   * Wraps a parsed configuration.
+   *
    * @param config parsed with a definition that {@link #define} added the keys to
    */
   public PulsarSettings(AbstractConfig config) {
@@ -109,9 +118,9 @@ public final class PulsarSettings {
   }
 
   /**
-   * Reports what single-key validators cannot see.
+   * Reports the problems that validators of single keys cannot detect.
    *
-   * @param problems takes the key at fault and a message
+   * @param problems receives the key at fault and a message
    */
   public void check(BiConsumer<String, String> problems) {
     boolean plugged = AUTH_PLUGIN.of(config) != null;
@@ -157,7 +166,10 @@ public final class PulsarSettings {
     return String.valueOf(AUTH_PLUGIN.of(config)).endsWith(".AuthenticationOAuth2");
   }
 
-  /** Null without an SNI proxy. The client ignores one without TLS or proxyProtocol. */
+  /**
+   * Returns the SNI proxy's URL, or null if there is none. The client ignores a proxy without TLS
+   * or {@code proxyProtocol}.
+   */
   @Nullable String proxyUrl() {
     Map<String, ?> client = PassThrough.CLIENT.of(config);
     String url = String.valueOf(client.get("proxyServiceUrl"));
@@ -166,15 +178,15 @@ public final class PulsarSettings {
         : null;
   }
 
-  /** The TLS of these settings. */
   TlsClient tls() {
     return tls;
   }
 
   /**
-   * Looks whether the brokers are there, which the client would ask several times a second.
+   * Checks that a broker is reachable before the client starts, since the client would retry
+   * several times a second.
    *
-   * @return a URL for each listed host, beginning with one that takes connections
+   * @return a URL for each listed host, beginning with one that accepts connections
    * @throws BrokerException an outage
    */
   List<String> tryAddresses() throws BrokerException {
@@ -187,7 +199,7 @@ public final class PulsarSettings {
       PortCheck.check(PROXY_URL, ServiceUrl.addresses(proxy));
     } else if (!PassThrough.CLIENT.of(config).containsKey("proxyServiceUrl")) {
       Collections.rotate(addresses, -PortCheck.firstOpen(SERVICE_URL.key(), addresses));
-      // With TLS, the handshake comes first and says more.
+      // With TLS, tryTls checks the protocol after the handshake, whose errors are more specific.
       if (!tls.isOn()) {
         tryProtocol(addresses, url.matches("(?i)http.*") ? WireProtocol.HTTP : WireProtocol.PULSAR);
       }
@@ -205,13 +217,12 @@ public final class PulsarSettings {
   }
 
   /**
-   * Shakes hands with the first host before the client does, which only says "Connection already
-   * closed" when that fails, and would try again for ever. It is stricter than the client, which
-   * for an address of digits takes whatever name that resolves back to: the certificate must be one
-   * of the host as the URL names it.
+   * Tests the TLS handshake with the first host. On a failed handshake the client only says
+   * "Connection already closed", and retries for ever. This check is stricter: the certificate must
+   * match the host as written in the URL, whereas the client accepts the reverse DNS name of an IP
+   * address.
    *
-   * @throws BrokerException naming the setting at fault; whatever passes by itself is left to the
-   *     client to meet
+   * @throws BrokerException naming the setting at fault; transient failures are left to the client
    */
   void tryTls() throws BrokerException {
     List<InetSocketAddress> addresses = ServiceUrl.addresses(SERVICE_URL.of(config));
@@ -223,7 +234,7 @@ public final class PulsarSettings {
     try {
       tls.tryHandshake(addresses.get(0).getHostString(), addresses.get(0).getPort());
     } catch (BrokerException e) {
-      // A plugin may bring a certificate of its own.
+      // An authentication plugin may supply its own client certificate.
       if (AUTH_PLUGIN.of(config) == null || !tls.keyStore().locationKey().equals(e.setting())) {
         throw e;
       }
@@ -232,7 +243,7 @@ public final class PulsarSettings {
   }
 
   /**
-   * A builder with everything these settings say.
+   * Returns a client builder with all these settings applied.
    *
    * @throws ConfigException naming the key that the client refuses
    */
@@ -244,8 +255,9 @@ public final class PulsarSettings {
             .connectionTimeout(CONNECTION_TIMEOUT_MS, TimeUnit.MILLISECONDS)
             .ioThreads(1)
             .listenerThreads(1)
-            // The runtime has metrics of its own; the client's would be log lines. It bounds bytes
-            // in flight too, so that a limit of the client's could only make sends fail.
+            // The client's statistics would only be log lines, and the runtime has metrics. The
+            // runtime also limits the bytes in flight, so a client memory limit could only make
+            // sends fail.
             .loadConf(Map.of("statsIntervalSeconds", 0, "memoryLimitBytes", 0))
             .loadConf(PassThrough.CLIENT.of(config))
             .serviceUrl(SERVICE_URL.of(config).strip());
@@ -282,7 +294,7 @@ public final class PulsarSettings {
     }
   }
 
-  /** Null when nobody logs in. */
+  /** Creates the configured authentication, or returns null if there is none. */
   @Nullable Authentication authentication() {
     if (AUTH_TOKEN.of(config) != null) {
       return AuthenticationFactory.token(AUTH_TOKEN.of(config).value());

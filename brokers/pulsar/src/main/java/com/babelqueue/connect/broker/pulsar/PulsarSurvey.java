@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.jspecify.annotations.Nullable;
 
-/** Describes topics for both directions. For one thread. */
+/** Describes Pulsar topics for the {@link QueueSurvey} of a source or sink. Not thread-safe. */
 public final class PulsarSurvey implements AutoCloseable {
   private static final String SUBSCRIPTIONS =
       "subscriptions and consumers (needs " + TopicStats.ADMIN_URL.key();
@@ -44,10 +44,10 @@ public final class PulsarSurvey implements AutoCloseable {
   }
 
   /**
-   * Adds the topics, and looks for similar names of the missing ones.
+   * Adds the topics to the survey, and suggests similar names for the missing ones.
    *
-   * @param creates whether the connector creates a topic that is missing
-   * @param subscribe adds the subscription that the connector makes, where the others are known
+   * @param creates whether the connector creates a missing topic
+   * @param subscribe adds the connector's subscription to a topic whose subscriptions are known
    */
   public void describe(List<String> names, boolean creates, Consumer<QueueFacts> subscribe) {
     Map<String, String> spellings = new HashMap<>();

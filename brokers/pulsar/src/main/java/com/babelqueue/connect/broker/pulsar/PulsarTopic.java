@@ -19,7 +19,7 @@ public record PulsarTopic(String name) {
 
   private static final Pattern PARTITION = Pattern.compile("-partition-[0-9]+$");
 
-  /** Tenant, namespace and local name. */
+  /** The number of parts in a full name: tenant, namespace and local name. */
   private static final int FULL_PARTS = 3;
 
   public static final Validator LIST =
@@ -71,13 +71,13 @@ public record PulsarTopic(String name) {
     return name.substring(name.lastIndexOf('/') + 1);
   }
 
-  /** As {@code tenant/namespace}. */
+  /** Returns the namespace as {@code tenant/namespace}. */
   String namespace() {
     String full = fullName();
     return full.substring(PERSISTENT.length(), full.lastIndexOf('/'));
   }
 
-  /** The shortest name that a setting takes for it. */
+  /** Returns the shortest name by which a setting can refer to this topic. */
   public String shortName() {
     String path = fullName().substring(PERSISTENT.length());
     return path.startsWith(DEFAULT_NAMESPACE) ? queue() : path;

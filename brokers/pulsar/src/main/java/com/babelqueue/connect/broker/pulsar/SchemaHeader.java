@@ -44,7 +44,10 @@ public final class SchemaHeader {
   private static final String GZIP = "gzip";
   private static final String PROPERTIES = "properties";
 
-  /** Each record has the header, and other brokers allow a few tens of KiB for all headers. */
+  /**
+   * The longest definition, in bytes, that is not compressed. Every record carries the header, and
+   * other brokers allow only a few tens of KiB for all headers.
+   */
   private static final int LONGEST_PLAIN = 4 * 1024;
 
   /** Pulsar's default limit for a command, and so for a definition. */
@@ -52,7 +55,7 @@ public final class SchemaHeader {
 
   private SchemaHeader() {}
 
-  /** The header's value; null for plain bytes, which need none. */
+  /** Returns the header value for a schema, or null for plain bytes, which need no header. */
   public static @Nullable String write(SchemaInfo schema) {
     if (!isSchema(schema.getType())) {
       return null;
@@ -75,8 +78,8 @@ public final class SchemaHeader {
   }
 
   /**
-   * The value that describes a message's body; null where there is none, or where the body is still
-   * encrypted or compressed.
+   * Returns the value of the schema header. Returns null if it is absent, or if the body is still
+   * encrypted or compressed, so that the schema does not describe it.
    */
   public static @Nullable String describing(List<NativeHeader> headers) {
     Object value = NativeHeader.valueOf(headers, HEADER.name());
@@ -88,9 +91,9 @@ public final class SchemaHeader {
   }
 
   /**
-   * The inverse of {@link #write}.
+   * Parses a value from {@link #write}.
    *
-   * @throws IllegalArgumentException with a sentence for a dead letter, which never quotes the
+   * @throws IllegalArgumentException with a message for the dead letter, which never quotes the
    *     value
    */
   public static SchemaInfo read(String value) {
@@ -110,7 +113,7 @@ public final class SchemaHeader {
           .properties(properties(members.object(PROPERTIES)))
           .build();
     } catch (IllegalArgumentException | IOException e) {
-      // Without the cause, which may quote the value.
+      // The cause is omitted because it may quote the value.
       throw new IllegalArgumentException(
           "header " + HEADER.name() + " is not a schema in the form that the Pulsar source writes");
     }

@@ -7,36 +7,36 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a failed send or a refused producer says about one message or one topic, where it is no
- * matter of the whole connection; a part of the failure table. Everything else is for {@link
- * PulsarFailures#judge}.
+ * The reasons why a send or a producer is refused that affect only one message or topic. This is
+ * part of the failure table; {@link PulsarFailures#judge} classifies failures of the whole
+ * connection.
  */
 public enum SendRefusal {
-  /** The message, or the batch that it was in, is larger than the cluster takes. */
+  /** The message or its batch exceeds the cluster's size limit. */
   TOO_LARGE,
 
-  /** The message asks for a longer delay than the cluster keeps (DLY-2). */
+  /** The message's delay exceeds the cluster's maximum (DLY-2). */
   DELAY,
 
-  /** There is no such topic, its name is none, or it takes no messages like these any more. */
+  /** The topic is missing or terminated, has an invalid name, or has an incompatible schema. */
   DESTINATION,
 
-  /** The login may not send to the topic. */
+  /** The client lacks the permission to send to the topic. */
   FORBIDDEN,
 
   /**
-   * The topic's backlog is full, it has all the producers it may have, or an exclusive one; this
-   * passes.
+   * The topic's backlog quota or producer limit is reached, or it has an exclusive producer. This
+   * is transient.
    */
   QUOTA,
 
-  /** The topic's policies forbid it for another reason. */
+  /** The topic's policies forbid the send or the producer for another reason. */
   NOT_ALLOWED;
 
   /**
-   * Looks a failure up, its causes included.
+   * Classifies a failure, including its causes.
    *
-   * @param failure what the client or {@link PulsarClients#await} gave
+   * @param failure the exception from the client or from {@link PulsarClients#await}
    * @return empty for a failure of the whole connection
    */
   public static Optional<SendRefusal> of(Throwable failure) {
@@ -70,7 +70,10 @@ public enum SendRefusal {
         : null;
   }
 
-  /** The cluster has one code for all its policies, and tells them apart in words only. */
+  /**
+   * Classifies a policy violation by its text, since the cluster has one error code for all
+   * policies.
+   */
   private static SendRefusal ofPolicy(String said) {
     if (said.contains("message size")) {
       return TOO_LARGE;
@@ -78,7 +81,9 @@ public enum SendRefusal {
     return said.contains("delay") ? DELAY : NOT_ALLOWED;
   }
 
-  /** Whether a failure is the topic's own. */
+  /**
+   * Whether the topic is at fault: missing, terminated, misnamed or with an incompatible schema.
+   */
   static boolean isOfTopic(Throwable cause) {
     return cause instanceof PulsarClientException.TopicDoesNotExistException
         || cause instanceof PulsarClientException.NotFoundException

@@ -15,8 +15,8 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Says what a service URL must look like: a scheme that the client knows and one or more hosts, and
- * no user, since Pulsar's addresses hold none and this setting is shown in the clear.
+ * Validates and parses a service URL. It needs a scheme that the client knows and one or more
+ * hosts. It must not name a user, since Pulsar's URLs have none and this setting is not masked.
  */
 final class ServiceUrl {
   private static final Set<String> TLS_SCHEMES = Set.of("pulsar+ssl", "https");

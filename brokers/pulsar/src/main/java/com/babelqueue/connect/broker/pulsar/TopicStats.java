@@ -26,8 +26,8 @@ import org.apache.pulsar.client.api.AuthenticationDataProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads backlogs and consumers from Pulsar's admin API, since its client cannot ask for them. For
- * one thread.
+ * Reads backlogs and consumers from Pulsar's admin API, since its client cannot ask for them. Not
+ * thread-safe.
  */
 public final class TopicStats implements AutoCloseable {
   public static final Setting<String> ADMIN_URL =
@@ -49,7 +49,7 @@ public final class TopicStats implements AutoCloseable {
 
   private final @Nullable Authentication login;
 
-  /** The resource that last had each topic's statistics. */
+  /** The admin resource (plain or partitioned) that last returned statistics, by topic path. */
   private final Map<String, String> resources = new HashMap<>();
 
   private boolean started;
@@ -84,7 +84,8 @@ public final class TopicStats implements AutoCloseable {
       throw BrokerException.misconfigured(ADMIN_URL.key(), "gives no JSON", e);
     }
     Map<String, Subscription> found = new TreeMap<>();
-    // The sum of the partitions lacks the type, and lists a consumer once for each partition.
+    // Sums the partitions here, since Pulsar's aggregate lacks the type and lists a consumer once
+    // for each partition.
     for (JsonNode part : stats.has("partitions") ? stats.path("partitions") : List.of(stats)) {
       for (Map.Entry<String, JsonNode> entry : part.path("subscriptions").properties()) {
         JsonNode said = entry.getValue();
@@ -113,7 +114,7 @@ public final class TopicStats implements AutoCloseable {
           known == null ? List.of(PLAIN, PARTITIONED + perPartition) : List.of(known)) {
         HttpURLConnection call = call(URI.create(url).resolve("/admin/v2/" + path + resource));
         if (call.getResponseCode() == 307) {
-          // The topic's owner is another broker, and Java would follow without the credentials.
+          // Another broker owns the topic. Java would follow the redirect without the credentials.
           URI owner = URI.create(call.getHeaderField("Location"));
           call = url.startsWith(owner.getScheme() + ":") ? call(owner) : call;
         }

@@ -16,14 +16,15 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Service Bus connection string. The SDK refuses much without a cause that can be shown, so it
- * gets only what was checked here. Errors never repeat any of the string, since it holds a key.
+ * A validated Service Bus connection string. The SDK refuses many malformed strings without a cause
+ * that can be shown, so it gets only the parts that were checked here. Errors never quote the
+ * string, since it holds a key.
  */
 final class ConnectionString {
-  /** Where Service Bus speaks AMQP. */
+  /** Service Bus's AMQP port. */
   static final int PORT = 5671;
 
-  /** Where its emulator does. */
+  /** The emulator's AMQP port. */
   private static final int EMULATOR_PORT = 5672;
 
   private static final int HTTPS_PORT = 443;
@@ -35,7 +36,7 @@ final class ConnectionString {
   private static final String KEY = "sharedaccesskey";
   private static final String SIGNATURE = "sharedaccesssignature";
 
-  /** Known to the older SDKs for .NET only; read here, and kept from the SDK. */
+  /** A part that only the older .NET SDKs know. It is read here and not passed to the SDK. */
   private static final String TRANSPORT = "transporttype";
 
   private static final Set<String> FOR_THE_SDK =
@@ -46,7 +47,7 @@ final class ConnectionString {
           "amqptcp", AmqpTransportType.AMQP,
           "amqpwebsockets", AmqpTransportType.AMQP_WEB_SOCKETS);
 
-  /** What to do about other parts that those SDKs know. */
+  /** The remedies for other parts of those .NET SDKs, which are not supported. */
   private static final Map<String, String> REMEDIES =
       Map.of(
           "operationtimeout",
@@ -63,8 +64,10 @@ final class ConnectionString {
   }
 
   /**
+   * Parses and validates a connection string.
+   *
    * @param setting the key to blame
-   * @throws ConfigException when it is not of the form that the portal shows
+   * @throws ConfigException if it is not of the form that the Azure portal shows
    */
   static ConnectionString parse(String setting, Password password) {
     String whole = password.value().replace("\uFEFF", "").strip();
@@ -139,7 +142,7 @@ final class ConnectionString {
             + " Endpoint=sb://NAMESPACE.servicebus.windows.net/;SharedAccessKeyName=NAME;SharedAccessKey=KEY");
   }
 
-  /** Where its namespace is, unresolved. */
+  /** Returns the namespace's unresolved address. */
   InetSocketAddress address(AmqpTransportType transport) {
     URI endpoint = URI.create(parts.get(ENDPOINT));
     int usual = isOfEmulator() ? EMULATOR_PORT : port(transport);
@@ -155,18 +158,21 @@ final class ConnectionString {
     return Boolean.parseBoolean(parts.get(EMULATOR));
   }
 
-  /** The one entity that its key is good for; empty where it is good for the whole namespace. */
+  /**
+   * Returns the only entity that the key is valid for, or empty if it is valid for the whole
+   * namespace.
+   */
   Optional<String> entityPath() {
     return Optional.ofNullable(parts.get(ENTITY_PATH)).filter(path -> !path.isEmpty());
   }
 
-  /** Empty where it names none. */
+  /** Returns the transport that {@code TransportType} selects, if present. */
   Optional<AmqpTransportType> transport() {
     return Optional.ofNullable(parts.get(TRANSPORT))
         .map(name -> TRANSPORTS.get(name.toLowerCase(Locale.ROOT)));
   }
 
-  /** What the SDK is given. */
+  /** Returns the string to pass to the SDK. */
   String text() {
     return text;
   }

@@ -16,16 +16,16 @@ import java.util.Optional;
 import reactor.core.publisher.Mono;
 
 /**
- * Asks the management API how many messages entities have, which needs the Manage permission. For
- * one thread.
+ * Reads the message counts of entities from the management API, which needs the Manage permission.
+ * Not thread-safe.
  */
 public final class EntityCounts {
   private final ServiceBusAdministrationAsyncClient client;
   private final Duration limit;
 
   /**
-   * Whether the response to the present request lacks the counts, as that of a throttled namespace
-   * does. The SDK reports 0 then. A topic has counts, but the SDK fails on it when asked for a
+   * Whether the current response has no usable counts. A throttled namespace omits them, and the
+   * SDK then reports 0. A topic's response has counts, but the SDK fails on it when asked for a
    * queue. Written by the HTTP client's thread.
    */
   private volatile boolean uncounted;
@@ -39,7 +39,10 @@ public final class EntityCounts {
             .buildAsyncClient();
   }
 
-  /** The counts that the service gave, with locked and deferred messages. */
+  /**
+   * Returns the counts by entity path, including locked and deferred messages. Entities for which
+   * the service gave no count are omitted.
+   */
   public Map<String, Long> of(List<EntityPath> entities) {
     Map<String, Long> counts = new HashMap<>();
     for (EntityPath entity : entities) {
@@ -54,7 +57,8 @@ public final class EntityCounts {
   }
 
   /**
-   * Adds what waits in queues and subscriptions. Service Bus tells no consumers.
+   * Adds the message counts of queues and subscriptions to a survey. Service Bus does not report
+   * consumers.
    *
    * @param mayBeTopics whether to look for topics too, and add their subscriptions
    */

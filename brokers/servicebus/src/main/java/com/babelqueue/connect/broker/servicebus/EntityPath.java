@@ -12,17 +12,17 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What messages are received from, a queue or a subscription of a topic, or sent to, a queue or a
- * topic.
+ * The path of a Service Bus entity: a queue or subscription to receive from, or a queue or topic to
+ * send to.
  *
- * @param name the queue, or the topic
+ * @param name the queue or the topic
  * @param subscription null for a queue, and for a topic that is sent to
- * @param deadLetters whether its dead letters are meant, which lie in a queue of their own
+ * @param deadLetters whether the path names the entity's dead-letter queue
  */
 public record EntityPath(String name, @Nullable String subscription, boolean deadLetters) {
   private static final String DEAD_LETTERS = "/$DeadLetterQueue";
 
-  /** Service Bus allows slashes inside names; a name neither begins nor ends with one. */
+  /** Matches a valid entity name, which may contain slashes but cannot begin or end with one. */
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._/~-]{0,258}[A-Za-z0-9_-])?");
 
@@ -35,12 +35,12 @@ public record EntityPath(String name, @Nullable String subscription, boolean dea
           EntityPath::check);
 
   /**
-   * Reads a path.
+   * Parses a path.
    *
    * @param setting the key to blame
-   * @param path {@code queue} or {@code topic/subscriptions/name}, for its dead letters with {@code
-   *     /$DeadLetterQueue} behind it
-   * @throws ConfigException when it is neither
+   * @param path {@code queue} or {@code topic/subscriptions/name}, followed by {@code
+   *     /$DeadLetterQueue} for the dead-letter queue
+   * @throws ConfigException if it has neither form
    */
   public static EntityPath parse(String setting, String path) {
     int end = Math.max(0, path.length() - DEAD_LETTERS.length());
@@ -75,7 +75,7 @@ public record EntityPath(String name, @Nullable String subscription, boolean dea
         + (deadLetters ? DEAD_LETTERS : "");
   }
 
-  /** Checks a list of paths: at least one, each readable, none twice. */
+  /** Checks that a list of paths is not empty, and has no invalid or duplicate entry. */
   private static void check(String setting, List<String> paths) {
     if (paths.isEmpty()) {
       throw new ConfigException(setting + ": at least one queue or subscription is needed");
@@ -83,7 +83,7 @@ public record EntityPath(String name, @Nullable String subscription, boolean dea
     Set<String> seen = new HashSet<>();
     for (String path : paths) {
       EntityPath entity = parse(setting, path);
-      // Names of entities differ in more than case.
+      // Entity names are case-insensitive.
       if (!seen.add(entity.toString().toLowerCase(Locale.ROOT))) {
         throw new ConfigException(setting + ": " + entity + " is given twice");
       }

@@ -22,8 +22,9 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who logs in at Microsoft Entra: an application with a secret or a certificate of its own, so that
- * connectors of one worker may differ, else whoever the worker's machine is. For any thread.
+ * Authentication with Microsoft Entra. It uses an application's secret or certificate if one is
+ * configured, so that connectors on one worker can have different identities, and otherwise the
+ * identity of the worker's machine. Thread-safe.
  */
 final class EntraLogin {
   private static final Setting<String> TENANT =
@@ -58,7 +59,7 @@ final class EntraLogin {
               "Authority",
               "The Microsoft Entra endpoint, such as https://login.microsoftonline.us. By default the environment variable AZURE_AUTHORITY_HOST, else that of the namespace's cloud: Azure China, Azure Government or the public one.");
 
-  /** By the end of a namespace's host name. */
+  /** The authority hosts of the national clouds, by the suffix of a namespace's host name. */
   private static final Map<String, String> CLOUDS =
       Map.of(
           ".chinacloudapi.cn",
@@ -72,10 +73,13 @@ final class EntraLogin {
 
   private final AbstractConfig config;
 
-  /** Null before its first use; guarded by this. */
+  /** The cached credential, or null before its first use. Guarded by this. */
   private @Nullable TokenCredential credential;
 
-  /** The version of the settings and the certificate file's time that it was built from. */
+  /**
+   * The settings' credentials version and the certificate file's modification time when {@link
+   * #credential} was built.
+   */
   private List<Long> builtFrom = List.of();
 
   EntraLogin(AbstractConfig config) {
@@ -94,9 +98,9 @@ final class EntraLogin {
   }
 
   /**
-   * Reports what no single key shows.
+   * Reports the problems that validators of single keys cannot detect.
    *
-   * @param inUse whether Microsoft Entra is asked at all
+   * @param inUse whether the connector authenticates with Microsoft Entra
    */
   void check(boolean inUse, BiConsumer<String, String> problems) {
     for (Setting<?> setting :
@@ -140,7 +144,8 @@ final class EntraLogin {
   }
 
   /**
-   * Always the same one, since it keeps tokens over reconnects, when who hands them out is away.
+   * Returns the credential, which is rebuilt only if the settings' credentials or the certificate
+   * file change. It caches tokens, so a reconnect works while the token service is unavailable.
    */
   synchronized TokenCredential credential() {
     TokenCredential known = credential;
@@ -157,7 +162,10 @@ final class EntraLogin {
     return known;
   }
 
-  /** The key to blame for a refusal; empty where the environment alone says who logs in. */
+  /**
+   * Returns the setting to blame for refused credentials, or empty if the identity comes from the
+   * environment alone.
+   */
   Optional<String> proof() {
     return Stream.of(SECRET, CERTIFICATE, MANAGED_IDENTITY)
         .filter(setting -> text(setting).isPresent())
@@ -165,7 +173,7 @@ final class EntraLogin {
         .findFirst();
   }
 
-  /** The key that a refusal's error code points at, where that is not the secret. */
+  /** Returns the tenant or client id setting, if the refusal's error code points at one. */
   static Optional<String> keyOfCode(String refusal) {
     return CODES.entrySet().stream()
         .filter(code -> refusal.contains(code.getKey()))
@@ -173,7 +181,7 @@ final class EntraLogin {
         .findFirst();
   }
 
-  /** Where tokens come from. */
+  /** Returns the URL of the Microsoft Entra endpoint that issues tokens. */
   String authority() {
     String namespace = text(ServiceBusSettings.NAMESPACE).orElse("").toLowerCase(Locale.ROOT);
     return text(AUTHORITY)

@@ -20,8 +20,8 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Opens the proxy's tunnel and the TLS session that the SDK is about to open. The SDK retries a
- * refusal of either until its time is up, and then reports only that. Immutable; for any thread.
+ * Tests the proxy tunnel and the TLS handshake before the SDK connects. The SDK retries a refusal
+ * of either until it times out, and then reports only the timeout. Immutable.
  *
  * @param setting the key that holds the namespace's address
  * @param verifies whether the SDK verifies the certificate, which it does not for an emulator
@@ -32,7 +32,9 @@ record HandshakeCheck(
   private static final int MAX_HEAD_BYTES = 16 * 1024;
 
   /**
-   * @param limit for each response
+   * Runs the check.
+   *
+   * @param limit the timeout for each response
    * @throws BrokerException for a refusal or an unknown host; any other failure is left to the SDK
    */
   void run(Duration limit) throws BrokerException {
@@ -91,7 +93,7 @@ record HandshakeCheck(
     }
   }
 
-  /** Reads no further than the response's head. */
+  /** Returns the HTTP status of the proxy's response, reading no further than its headers. */
   private static int status(DataInputStream in) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.length() < MAX_HEAD_BYTES && head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
@@ -114,7 +116,7 @@ record HandshakeCheck(
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       tls.setSSLParameters(parameters);
       tls.startHandshake();
-      // Closing would wait that long for the server to close as well.
+      // Otherwise closing would wait the whole timeout for the server to close too.
       tls.setSoTimeout(1);
     } catch (NoSuchAlgorithmException e) {
       throw new IOException(e);

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * The proxy of one connector, for all that it says to Azure: AMQP over web sockets, the management
- * and Microsoft Entra. Without one the SDK follows the worker's own settings. For any thread.
+ * A connector's HTTP proxy for all traffic to Azure: AMQP over web sockets, the management API and
+ * Microsoft Entra. If none is set, the SDK uses the worker's proxy settings. Thread-safe.
  */
 final class HttpProxy {
   static final Setting<String> ADDRESS =
@@ -57,7 +57,7 @@ final class HttpProxy {
     String address = ADDRESS.of(config);
     Password secret = PASSWORD.of(config);
     this.url = address == null || address.isBlank() ? null : URI.create(address);
-    // A form leaves its fields empty.
+    // UIs submit an empty string for a field that is not set.
     String user = USERNAME.of(config);
     this.username = user == null || user.isEmpty() ? null : user;
     this.password = secret == null || secret.value().isEmpty() ? null : secret.value();
@@ -69,7 +69,7 @@ final class HttpProxy {
         .addWith(Map.of(ADDRESS, "."), USERNAME, PASSWORD);
   }
 
-  /** Reports what no single key shows. */
+  /** Reports the problems that validators of single keys cannot detect. */
   void check(AmqpTransportType transport, BiConsumer<String, String> problems) {
     if (url == null && username != null) {
       problems.accept(USERNAME.key(), "has no effect without " + ADDRESS);
@@ -85,7 +85,7 @@ final class HttpProxy {
     }
   }
 
-  /** Looked up anew with each call; empty without a proxy. */
+  /** Returns the proxy's address, resolved again at each call, or empty without a proxy. */
   Optional<InetSocketAddress> address() {
     return Optional.ofNullable(url)
         .map(
@@ -116,7 +116,7 @@ final class HttpProxy {
         .map(user -> OAuth2Login.basic(user, String.valueOf(password)));
   }
 
-  /** Whether the SDK takes a proxy of the worker's for web sockets to this address. */
+  /** Whether the SDK uses the worker's proxy for web sockets to this address. */
   boolean isOfWorker(InetSocketAddress to) {
     if (url != null) {
       return false;
@@ -137,7 +137,9 @@ final class HttpProxy {
   }
 
   /**
-   * @param remedy follows the advice to check the user and the password; may be empty
+   * Returns the failure for refused proxy authentication (HTTP 407).
+   *
+   * @param remedy text to append to the advice to check the user and the password; may be empty
    */
   static BrokerException refusedLogin(String remedy, @Nullable Throwable cause) {
     return BrokerException.misconfigured(
@@ -150,8 +152,8 @@ final class HttpProxy {
   }
 
   /**
-   * Sets the header itself, which the JDK gives to the proxy only. A client that knows the password
-   * drops each request's own Authorization header (JDK-8326949).
+   * An HTTP client that sets Proxy-Authorization itself, which the JDK sends only to the proxy. A
+   * JDK client that is given the password drops each request's Authorization header (JDK-8326949).
    */
   private static final class Authenticated implements HttpClient {
     private final HttpClient client;

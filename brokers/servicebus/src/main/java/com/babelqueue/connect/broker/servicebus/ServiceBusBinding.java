@@ -21,14 +21,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Service Bus binding of the contract: which application properties and message fields carry
- * what (ASB-1 to ASB-5). Stateless; for any thread.
+ * The contract's Service Bus binding: which application properties and message fields carry the
+ * envelope's fields (ASB-1 to ASB-5). Stateless.
  */
 public final class ServiceBusBinding {
-  /** The application property that the version gate looks at. */
+  /** The application property that the version gate checks. */
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
-  /** What the runtimes need to know: the four names of the binding, ASB-3's rule, and the gate. */
+  /**
+   * The binding that the runtimes use: the four contract properties, ASB-3's attempts rule and the
+   * version gate.
+   */
   public static final BrokerBinding BINDING =
       new BrokerBinding(
           "servicebus",
@@ -42,9 +45,9 @@ public final class ServiceBusBinding {
   private ServiceBusBinding() {}
 
   /**
-   * The bytes of a body. A data section is taken as it is, of several the SDK gives the first. A
-   * body that is an AMQP value or sequence becomes the UTF-8 text of it, which for anything but a
-   * string makes no envelope and keeps what can be kept.
+   * Returns the bytes of a message's body. A data section is returned unchanged; the SDK returns
+   * only the first of several. An AMQP value or sequence becomes UTF-8 text unless it is binary,
+   * which keeps as much as possible although a map or list is no envelope.
    */
   public static byte[] body(ServiceBusReceivedMessage message) {
     AmqpMessageBody body = message.getRawAmqpMessage().getBody();
@@ -73,8 +76,8 @@ public final class ServiceBusBinding {
   }
 
   /**
-   * A message's application properties, contract ones included, in the order of their names, since
-   * the SDK keeps none, and in plain types.
+   * Returns a message's application properties in plain types, including the contract's. They are
+   * sorted by name, since the SDK keeps no order.
    */
   public static List<NativeHeader> headers(ServiceBusReceivedMessage message) {
     Map<String, Object> properties = message.getApplicationProperties();
@@ -85,9 +88,9 @@ public final class ServiceBusBinding {
   }
 
   /**
-   * What Service Bus says about a message beside its application properties, under names that begin
-   * with {@code servicebus.}: times as {@code Instant}, numbers as {@code Long}, everything else as
-   * text. What a message lacks is left out.
+   * Returns Service Bus's metadata of a message as headers whose names begin with {@code
+   * servicebus.}. Times are {@code Instant}, numbers are {@code Long}, and the rest is text. Absent
+   * values are omitted.
    */
   public static List<NativeHeader> metadata(ServiceBusReceivedMessage message) {
     List<NativeHeader> metadata = new ArrayList<>();
@@ -113,7 +116,7 @@ public final class ServiceBusBinding {
     return metadata;
   }
 
-  /** The message id as text. The SDK's own has Java's escapes for an id that is bytes. */
+  /** Returns the message id as text. The SDK's getter renders a binary id with Java escapes. */
   public static @Nullable String messageId(ServiceBusReceivedMessage message) {
     return text(SdkInternals.messageId(message));
   }
@@ -127,21 +130,22 @@ public final class ServiceBusBinding {
     MetadataHeaders.add(metadata, PREFIX + name, AmqpValues.plain(value));
   }
 
-  /** The typed value that the version gate looks at; null when absent (GATE-2, GATE-5). */
+  /**
+   * Returns the typed value that the version gate checks, or null if it is absent (GATE-2, GATE-5).
+   */
   public static @Nullable Object versionField(ServiceBusReceivedMessage message) {
     return AmqpValues.plain(message.getApplicationProperties().get(SCHEMA_VERSION));
   }
 
   /**
-   * How often Service Bus has delivered the message, this time included, which is the contract's
-   * DeliveryCount (ASB-3). AMQP's header counts the deliveries before, and the SDK for Java hands
-   * that out as it is.
+   * Returns the number of deliveries including this one, which is the contract's DeliveryCount
+   * (ASB-3). AMQP's header counts only earlier deliveries, and the Java SDK returns it unchanged.
    */
   public static int deliveryCount(ServiceBusReceivedMessage message) {
     return (int) Math.min(Integer.MAX_VALUE, message.getDeliveryCount() + 1);
   }
 
-  /** The session, or the partition key where there is none; null without either. */
+  /** Returns the session id, or else the partition key, or null if the message has neither. */
   public static @Nullable String group(ServiceBusReceivedMessage message) {
     return message.getSessionId() == null ? message.getPartitionKey() : message.getSessionId();
   }

@@ -27,29 +27,35 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Builds the SDK's clients from the settings, all on one connection.
  *
- * <p>The clients never settle or renew by themselves: the SDK's own lock renewal ends with its
- * callback, while a message here stays locked until Kafka has it. The connection is made by the
- * first use and closed with the last client. For one thread at a time.
+ * <p>The clients never settle messages or renew locks automatically: the SDK's renewal ends with
+ * its callback, but a message must stay locked until Kafka has it. The connection opens at the
+ * first use and closes with the last client. Used by one thread at a time.
  */
 public final class ServiceBusClients {
   /**
-   * One, so that a lost link comes back quietly. Beyond that the runtimes try again with a backoff
-   * of their own and say so in the log.
+   * The number of SDK retries: one, so that a lost link is reopened silently. After that the
+   * runtimes retry with their own backoff, and log it.
    */
   private static final int RETRIES = 1;
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-  /** The SDK adds four seconds to the delay of some retries and breaks when that is above this. */
+  /**
+   * The longest retry delay. The SDK adds four seconds to some delays, and fails if the sum exceeds
+   * this.
+   */
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(10);
 
-  /** No application's session has this name. */
+  /** The session id with which {@link #hasSessions} probes. No application uses it. */
   private static final String CHECK_SESSION = "babelqueue-connection-check";
 
-  /** How much later than it was asked to Service Bus may end a wait for a session. */
+  /** How much later than requested Service Bus may end a wait for a session. */
   public static final Duration SESSION_WAIT_MARGIN = Duration.ofMinutes(1);
 
-  /** The response that opens a link may come behind the messages of other links. */
+  /**
+   * The link timeout, as a multiple of the operation timeout. The response that opens a link may be
+   * queued behind other links' messages.
+   */
   private static final int TIMEOUTS_OF_A_LINK = 4;
 
   private final ServiceBusClientBuilder builder;
@@ -75,10 +81,10 @@ public final class ServiceBusClients {
   }
 
   /**
-   * The same for sending. The SDK repeats nothing then: it would wait over four seconds first, and
-   * could repeat a send that has arrived.
+   * Prepares clients for sending, without SDK retries. The SDK would first wait over four seconds,
+   * and could repeat a send that has arrived.
    *
-   * @param timeout for one send
+   * @param timeout the timeout of one send
    */
   public static ServiceBusClients forSending(ServiceBusSettings settings, Duration timeout)
       throws BrokerException {
@@ -106,7 +112,7 @@ public final class ServiceBusClients {
       return new ServiceBusClients(
           builder.credential(settings.namespace().orElse(""), settings.credential()), timeout);
     } catch (IllegalArgumentException e) {
-      // Its own text may quote the connection string.
+      // The exception's message may quote the connection string.
       throw BrokerException.misconfigured(
           settings.addressKey(),
           "the SDK cannot read it (" + e.getClass().getSimpleName() + ")",
@@ -115,7 +121,7 @@ public final class ServiceBusClients {
   }
 
   /**
-   * Asks for all queues of the namespace, over HTTPS. The SDK's exceptions are for {@link
+   * Lists the namespace's queues over HTTPS. The caller classifies the SDK's exceptions with {@link
    * ServiceBusFailures}.
    */
   public static List<QueueProperties> queues(ServiceBusSettings settings) {
@@ -125,8 +131,8 @@ public final class ServiceBusClients {
   /**
    * Asks whether a queue or topic has duplicate detection, over HTTPS.
    *
-   * @param limit for the answer
-   * @return empty where nobody tells, such as without the right Manage
+   * @param limit the timeout for the response
+   * @return empty if that cannot be determined, such as without the Manage permission
    */
   public static Optional<Boolean> detectsDuplicates(
       ServiceBusSettings settings, EntityPath entity, Duration limit) {
@@ -155,7 +161,7 @@ public final class ServiceBusClients {
       URI there = URI.create(url);
       builder.addPolicy(
           (context, next) -> {
-            // The SDK speaks TLS to port 443, whatever it is told.
+            // Rewrites the URL, since the SDK always uses TLS and port 443.
             UrlBuilder to = UrlBuilder.parse(context.getHttpRequest().getUrl());
             to.setScheme(there.getScheme())
                 .setHost(there.getHost())
@@ -173,9 +179,9 @@ public final class ServiceBusClients {
   }
 
   /**
-   * A sender to a queue or a topic, which Service Bus does not tell apart here.
+   * Builds a sender to a queue or a topic; Service Bus does not distinguish them for sending.
    *
-   * @param entity its name
+   * @param entity the name of the queue or topic
    */
   public ServiceBusSenderAsyncClient sender(String entity) {
     return ManagementChannels.closedWithConnection(
@@ -186,9 +192,9 @@ public final class ServiceBusClients {
   }
 
   /**
-   * A receiver of an entity without sessions, in peek-lock mode.
+   * Builds a peek-lock receiver for an entity without sessions.
    *
-   * @param prefetch messages to receive beyond those asked for; 0 receives none unasked
+   * @param prefetch how many messages to receive beyond those requested; 0 for none
    */
   public ServiceBusReceiverAsyncClient receiver(EntityPath entity, int prefetch) {
     ServiceBusReceiverClientBuilder receiver =
@@ -208,7 +214,7 @@ public final class ServiceBusClients {
   }
 
   /**
-   * Accepts sessions of an entity that has them, in peek-lock mode.
+   * Builds a peek-lock client that accepts an entity's sessions.
    *
    * @param prefetch as for {@link #receiver}
    */
@@ -235,9 +241,10 @@ public final class ServiceBusClients {
   }
 
   /**
-   * Finds out whether an entity has sessions, which only an attempt to hold one tells.
+   * Determines whether an entity has sessions by trying to accept one, since nothing else reveals
+   * it.
    *
-   * @return empty where nobody knows, such as without the right to receive
+   * @return empty if that cannot be determined, such as without the permission to receive
    */
   public Mono<Boolean> hasSessions(EntityPath entity) {
     if (entity.deadLetters()) {
@@ -248,7 +255,7 @@ public final class ServiceBusClients {
         acceptor ->
             acceptor
                 .acceptSession(CHECK_SESSION)
-                // Closing waits, which the SDK's own threads must not.
+                // Closing blocks, which is not allowed on the SDK's threads.
                 .publishOn(Schedulers.boundedElastic())
                 .doOnNext(ServiceBusReceiverAsyncClient::close)
                 .map(held -> true)

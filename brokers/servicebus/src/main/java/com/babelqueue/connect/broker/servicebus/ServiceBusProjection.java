@@ -22,25 +22,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Service Bus messages of envelopes, which is the writing side of the binding (PRJ-5), and of
+ * Builds Service Bus messages from envelopes, as the writing side of the binding (PRJ-5), and from
  * ordinary messages ({@link ServiceBusProperties}).
  *
- * <p>Numbers are AMQP numbers (ASB-1): the version an {@code int}, which is how the SDKs for Java
- * and .NET write their ordinary integer and what every reader has to take like any other width
- * (GATE-5); the time of creation and the delay a {@code long}, since they do not fit into less.
- * What is blank or zero is left out (PRJ-2), attempts are never projected. Headers beside the
- * contract are strings, in Base64 where they are no text, and lose against the contract's names
+ * <p>Numbers are AMQP numbers (ASB-1). The version is an {@code int}, the usual integer of the Java
+ * and .NET SDKs, and readers must accept any width (GATE-5). The creation time and the delay need a
+ * {@code long}. Blank and zero values are omitted (PRJ-2), and attempts are never projected. Other
+ * headers are strings, in Base64 if they are not text, and cannot override the contract's names
  * (HDR-3, ASB-5).
  *
- * <p>Immutable; for any thread.
+ * <p>Immutable.
  */
 public final class ServiceBusProjection {
   private static final String CONTENT_TYPE = "application/json";
 
   /**
-   * The properties in which Service Bus notes why a message is a dead letter. On a live one they
-   * would say that it is one. All else that it keeps for itself lies in annotations, where no
-   * header gets to.
+   * The properties in which Service Bus records why it dead-lettered a message. They are not sent,
+   * since they would mark a live message as a dead letter. Its other bookkeeping is in annotations,
+   * which no header can set.
    */
   private static final Set<String> DEAD_LETTER_NOTES =
       Set.of("DeadLetterReason", "DeadLetterErrorDescription");
@@ -51,10 +50,10 @@ public final class ServiceBusProjection {
   /** Service Bus's limit of all fields and application properties together, in bytes. */
   private static final int MAX_HEADER_BYTES = 64 * 1024;
 
-  /** What AMQP needs at most to tell type and length of a name and its value. */
+  /** The most bytes that AMQP needs to encode the type and length of a name or a value. */
   private static final int OVERHEAD = 10;
 
-  /** The last year of the type that Service Bus keeps times in. */
+  /** The last year that Service Bus's time type can represent. */
   private static final int LAST_YEAR = 9999;
 
   private final @Nullable ServiceBusMessage message;
@@ -70,10 +69,10 @@ public final class ServiceBusProjection {
   }
 
   /**
-   * Makes a message without sending it.
+   * Builds a message without sending it.
    *
    * @param body the body's bytes; not copied
-   * @param fields what goes with them
+   * @param fields the rest of the message
    */
   public static ServiceBusProjection of(byte[] body, Fields fields) {
     ServiceBusMessage message =
@@ -104,17 +103,17 @@ public final class ServiceBusProjection {
     return new ServiceBusProjection(unfit == null ? message : null, unfit, headerBytes);
   }
 
-  /** What to send; null when Service Bus can never take it. */
+  /** Returns the message to send, or null if Service Bus can never accept it. */
   public @Nullable ServiceBusMessage message() {
     return message;
   }
 
-  /** The bytes of its fields and application properties, at most. */
+  /** Returns an upper bound for the bytes of the message's fields and application properties. */
   public int headerBytes() {
     return headerBytes;
   }
 
-  /** Why Service Bus can never take it; null when it can. */
+  /** Returns why Service Bus can never accept the message, or null if it can. */
   public @Nullable Unfit unfit() {
     return unfit;
   }
@@ -133,7 +132,7 @@ public final class ServiceBusProjection {
       }
     }
     if (!binary.isEmpty()) {
-      // In the format babelqueue the runtime has not made the headers fit the broker.
+      // In the format babelqueue, the runtime has not yet converted binary headers for this broker.
       ServiceBusProperties.FIELDS
           .write(new MessageHead(MessageProperties.NONE, binary))
           .headers()
@@ -163,7 +162,10 @@ public final class ServiceBusProjection {
     }
   }
 
-  /** A delay of 0 or less is a plain publish (DLY-1). */
+  /**
+   * Schedules a delayed message; a delay of 0 or less is a plain publish (DLY-1). Returns why the
+   * delay is impossible, or null.
+   */
   private static @Nullable Unfit schedule(ServiceBusMessage message, Fields fields) {
     Duration delay = fields.delay();
     if (delay == null || delay.isZero() || delay.isNegative()) {
@@ -179,8 +181,8 @@ public final class ServiceBusProjection {
   }
 
   /**
-   * AMQP's text is UTF-8, which has no half characters; JSON's escapes do. The AMQP library writes
-   * them all the same, and the broker ends the connection.
+   * Checks all text for unpaired surrogates, which JSON escapes can express but UTF-8 cannot. The
+   * AMQP library would write them anyway, and the broker would close the connection.
    */
   private static @Nullable Unfit checkText(ServiceBusMessage message) {
     Map<String, Object> texts = new LinkedHashMap<>();
@@ -251,18 +253,20 @@ public final class ServiceBusProjection {
   }
 
   /**
-   * What a message is made of, beside its body.
+   * The parts of a message other than its body.
    *
-   * @param envelope what to project from; null for a raw body (PRJ-3)
-   * @param headers what travels beside the contract, sorted
-   * @param properties written over what the envelope projects; the four fields below win over them
-   * @param raw whether it is an ordinary message, which gets no default and keeps all header names
+   * @param envelope the envelope to project; null for a raw body (PRJ-3)
+   * @param headers the headers outside the contract, sorted
+   * @param properties override what the envelope projects, and are overridden by the four fields
+   *     below
+   * @param raw whether it is an ordinary message, which gets no default content type and keeps all
+   *     header names
    * @param sessionId null or blank for no session
-   * @param partitionKey null or blank for none; has no effect beside a session id, which it would
+   * @param partitionKey null or blank for none; ignored if there is a session id, which it would
    *     have to equal
    * @param to null for none
    * @param replyTo null for none
-   * @param delay how long Service Bus is to hold the message back; null for no delay
+   * @param delay how long Service Bus delays the message; null for no delay
    * @param now when the delay begins
    */
   public record Fields(
@@ -278,10 +282,10 @@ public final class ServiceBusProjection {
       Instant now) {}
 
   /**
-   * Why a message can never be taken.
+   * The reason why Service Bus can never accept a message.
    *
    * @param reason a short stable code
-   * @param detail for people; names fields and limits, never values
+   * @param detail a readable explanation that names fields and limits, never values
    */
   public record Unfit(String reason, String detail) {}
 }

@@ -33,11 +33,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps the fields, application properties and body of a Service Bus message to those of an ordinary
- * message and back. AMQP's priority and durability are not among them, since Service Bus ignores
- * both and does not promise to keep them. Stateless; for any thread.
+ * message and back. AMQP's priority and durability are not mapped, since Service Bus ignores both
+ * and does not promise to keep them. Stateless.
  */
 public final class ServiceBusProperties {
-  /** In ms. AMQP has 32 bits for it, and the highest value stands for no limit. */
+  /** The time to live, in ms, that means no limit: the highest value of AMQP's 32-bit field. */
   public static final long UNLIMITED_TTL = 0xFFFF_FFFFL;
 
   private static final AmqpValues VALUES = AmqpValues.DOT_NET;
@@ -45,17 +45,17 @@ public final class ServiceBusProperties {
   /** Service Bus's limit of a message id, a session id and a partition key, in characters. */
   private static final int MAX_ID_LENGTH = 128;
 
-  /** AMQP takes ASCII only for content type and encoding. */
+  /** Matches a valid content type or encoding, for which AMQP allows only ASCII. */
   private static final Pattern SYMBOL = Pattern.compile("[ -~]{1,255}");
 
   /**
-   * A data section, which the SDKs send by default, is read as a body of no particular kind. A null
-   * body is sent as an empty one, since the SDK for Java cannot receive it.
+   * The body kinds that are sent as such. A data section, the SDKs' default, has no particular
+   * kind. A null body is sent as an empty one, since the Java SDK cannot receive it.
    */
   private static final Set<BodyKind> KINDS =
       Set.of(BodyKind.TEXT, BodyKind.MAP, BodyKind.LIST, BodyKind.SEQUENCE, BodyKind.VALUE);
 
-  /** What a message holds. */
+  /** The message properties that Service Bus has native fields for. */
   public static final NativeFields FIELDS =
       NativeFields.builder()
           .fields(
@@ -90,7 +90,10 @@ public final class ServiceBusProperties {
     return SYMBOL.matcher(text).matches();
   }
 
-  /** What goes by an id is the same with the digest of one that is too long. */
+  /**
+   * Returns the id, or its digest if it is too long. Equal ids have equal digests, so features that
+   * compare ids still work.
+   */
   static String id(String id) {
     return id.length() > MAX_ID_LENGTH ? DigestedId.of(id) : id;
   }
@@ -139,7 +142,10 @@ public final class ServiceBusProperties {
     return new MessageHead(properties.build(), headers);
   }
 
-  /** AMQP allows text, bytes, a UUID or an unsigned long; a list or map becomes its JSON. */
+  /**
+   * Converts an AMQP id to its typed value. AMQP allows text, bytes, a UUID or an unsigned long; a
+   * list or map becomes its JSON.
+   */
   private static @Nullable Object typedId(@Nullable Object amqp) {
     Object id = VALUES.typed(amqp);
     return id instanceof List || id instanceof Map ? NativeText.of(id) : id;
@@ -165,7 +171,10 @@ public final class ServiceBusProperties {
     }
   }
 
-  /** The body in the section that its kind asks for; as data where that section cannot hold it. */
+  /**
+   * Returns the body in the AMQP section for its kind, or in a data section if that section cannot
+   * hold it.
+   */
   static AmqpMessageBody body(byte[] bytes, MessageProperties fitted) {
     BodyKind kind = fitted.bodyKind();
     Object typed =
@@ -184,9 +193,10 @@ public final class ServiceBusProperties {
   /**
    * Sets the fields of a message.
    *
-   * @param fitted as {@link #FIELDS} has made them
-   * @param sessionId takes the place of the group unless it is null or blank
-   * @param partitionKey the same for the partition key
+   * @param fitted the properties as converted by {@link #FIELDS}
+   * @param sessionId overrides the group unless it is null or blank
+   * @param partitionKey overrides the partition key unless it is null or blank, or there is a
+   *     session
    */
   static void write(
       ServiceBusMessage message,
@@ -218,7 +228,8 @@ public final class ServiceBusProperties {
     if (session == null || session.equals(ownKey)) {
       message.setPartitionKey(key == null || session != null ? ownKey : key);
     } else if (ownKey != null) {
-      // A session is a partition of its own: Service Bus allows no other key beside it.
+      // Service Bus allows no partition key that differs from the session id, so it travels as a
+      // property.
       message
           .getApplicationProperties()
           .putIfAbsent(MessageProperty.PARTITION_KEY.header(), ownKey);

@@ -26,8 +26,8 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to reach Azure Service Bus: namespace, credentials, transport, timeout. Source and sink share
- * it.
+ * The Service Bus connection settings that the source and the sink share: namespace, credentials,
+ * transport and timeout.
  *
  * <p>A view of a parsed configuration; any thread may read it.
  */
@@ -65,7 +65,10 @@ public final class ServiceBusSettings {
               "The URL of the management API if it is not the namespace's own, such as"
                   + " http://localhost:5300 for Microsoft's emulator.");
 
-  /** Short enough that a task that stops while the broker is silent is not held up for long. */
+  /**
+   * The operation timeout. Its default is short, so that an unresponsive broker does not hold up a
+   * stopping task for long.
+   */
   public static final Setting<Integer> OPERATION_TIMEOUT =
       Setting.integer("servicebus.operation.timeout.ms", 5_000, Range.between(1_000, 120_000))
           .low(
@@ -80,6 +83,8 @@ public final class ServiceBusSettings {
   private volatile boolean protocolFound;
 
   /**
+   * Wraps a parsed configuration.
+   *
    * @param config holds the keys that {@link #define} added
    * @throws ConfigException naming the setting at fault
    */
@@ -92,7 +97,7 @@ public final class ServiceBusSettings {
   }
 
   /**
-   * Adds the keys.
+   * Adds the connection's keys to a definition.
    *
    * @return the same definition, for chaining
    */
@@ -106,11 +111,11 @@ public final class ServiceBusSettings {
   }
 
   /**
-   * Reports what no single key shows.
+   * Reports the problems that validators of single keys cannot detect.
    *
-   * @param entities what the connector names
-   * @param entitySetting the key they come from
-   * @param problems takes the key at fault and what is wrong
+   * @param entities the entities that the connector names
+   * @param entitySetting the key that names them
+   * @param problems receives the key at fault and a message
    */
   public void check(
       Collection<EntityPath> entities, String entitySetting, BiConsumer<String, String> problems) {
@@ -146,19 +151,22 @@ public final class ServiceBusSettings {
     }
   }
 
-  /** The one entity that the connection string's key is good for; empty where it is for all. */
+  /**
+   * Returns the only entity that the connection string's key is valid for, or empty if there is no
+   * such restriction.
+   */
   public Optional<String> onlyEntity() {
     return Optional.ofNullable(connectionString).flatMap(ConnectionString::entityPath);
   }
 
-  /** The key that says where the broker is. */
+  /** Returns the key of the setting that holds the broker's address. */
   public String addressKey() {
     return connectionString == null && namespace().isPresent()
         ? NAMESPACE.key()
         : CONNECTION_STRING.key();
   }
 
-  /** The key that proves who logs in, as far as a setting does. */
+  /** Returns the key of the setting to blame for refused credentials. */
   String loginKey() {
     return addressKey().equals(NAMESPACE.key())
         ? login.proof().orElse(NAMESPACE.key())
@@ -171,7 +179,8 @@ public final class ServiceBusSettings {
   }
 
   /**
-   * Looks whether anything is there, which the SDK would tell with a dozen lines for each attempt.
+   * Checks that the namespace and any proxy are reachable, since the SDK would log a dozen lines
+   * for each failed attempt.
    *
    * @throws BrokerException an outage, or a refused certificate or proxy password
    */
@@ -189,7 +198,7 @@ public final class ServiceBusSettings {
     boolean plain = connectionString != null && connectionString.isOfEmulator();
     if (transport() == AmqpTransportType.AMQP) {
       PortCheck.check(addressKey(), List.of(address));
-      // The usual port of a namespace cannot be mistaken.
+      // A namespace's standard port needs no protocol check.
       if (plain || address.getPort() != ConnectionString.PORT) {
         checkProtocol(
             addressKey(), List.of(address), plain ? WireProtocol.AMQP_1_0 : WireProtocol.TLS);
@@ -208,7 +217,8 @@ public final class ServiceBusSettings {
   }
 
   /**
-   * Looks whether another server is at the management URL, where the SDK would retry for long.
+   * Checks the protocol of the server at the management URL, since the SDK would keep retrying a
+   * wrong one.
    *
    * @throws BrokerException an outage
    */
@@ -232,13 +242,14 @@ public final class ServiceBusSettings {
   }
 
   /**
-   * Whether it is known where entities are described; an emulator does that at a port of its own.
+   * Whether the management API's address is known. An emulator serves it on a separate port, which
+   * must be configured.
    */
   public boolean hasManagement() {
     return managementUrl() != null || connectionString == null || !connectionString.isOfEmulator();
   }
 
-  /** Null for the namespace's own. */
+  /** Returns the configured management URL, or null to use the namespace's. */
   @Nullable String managementUrl() {
     String url = MANAGEMENT_URL.of(config);
     return url == null || url.isBlank() ? null : url;
@@ -264,13 +275,13 @@ public final class ServiceBusSettings {
         : AmqpTransportType.AMQP;
   }
 
-  /** What AMQP runs over. */
+  /** The transports that can carry AMQP. */
   enum Transport {
     AMQP,
     WEBSOCKETS
   }
 
-  /** A host name and no address, which is a frequent mix-up. */
+  /** Checks that the value is a bare host name and not a URL, which is a frequent mistake. */
   private static void checkHost(String name, String text) {
     if (!text.matches("\\s*|\\s*[A-Za-z0-9.-]+\\s*")) {
       throw new ConfigException(

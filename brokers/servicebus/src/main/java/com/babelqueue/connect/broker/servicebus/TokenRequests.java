@@ -17,24 +17,31 @@ import reactor.core.publisher.Sinks;
 
 /**
  * The HTTP client of one credential. It reaches Microsoft Entra through the connector's proxy, and
- * the machine's own identity endpoint, which no proxy reaches, without. It also keeps the two
- * refusals whose status Azure's libraries drop. For any thread.
+ * the machine's identity endpoint directly, since no proxy can reach that. It also records the two
+ * refusals whose status Azure's libraries drop: the proxy's 407 and the identity endpoint's 400.
+ * Thread-safe.
  */
 final class TokenRequests implements HttpClient {
   private final HttpClient usual = HttpClient.createDefault();
   private final HttpClient toEntra;
   private final @Nullable String authorityHost;
 
-  /** Null unless the last response was such a refusal; written by the HTTP clients' threads. */
+  /**
+   * The last response if it was one of those refusals, otherwise null. Written by the HTTP clients'
+   * threads.
+   */
   private volatile @Nullable HttpResponse refusal;
 
-  /** Why the last request to Entra got no response, else null; written by the same threads. */
+  /**
+   * The failure of the last request to Entra if it got no response, otherwise null. Written by the
+   * HTTP clients' threads.
+   */
   private volatile @Nullable Throwable unreachable;
 
-  /** Failed requests to the authority's host, without which there is no token. */
+  /** Emits the failures of requests to the authority's host, which every token depends on. */
   private final Sinks.Many<Throwable> unanswered = Sinks.many().multicast().directBestEffort();
 
-  /** Null before the first login; written by the credential's threads. */
+  /** The latest token, or null before the first one. Written by the credential's threads. */
   private volatile @Nullable AccessToken latest;
 
   TokenRequests(HttpProxy proxy, String authority) {
@@ -65,14 +72,20 @@ final class TokenRequests implements HttpClient {
             });
   }
 
-  /** Entra always has TLS; of the identity endpoints only one that the environment names may. */
+  /**
+   * Whether a URL is the machine's identity endpoint. Entra always uses TLS, and an identity
+   * endpoint only if the environment names it.
+   */
   private static boolean isOfMachine(String url) {
     String named =
         Configuration.getGlobalConfiguration().get(Configuration.PROPERTY_IDENTITY_ENDPOINT, "");
     return url.startsWith("http:") || (!named.isEmpty() && url.startsWith(named));
   }
 
-  /** Adds the refusal to the failures of a credential that uses this client. */
+  /**
+   * Wraps a credential that uses this client, so that its failures name the refusal or the network
+   * failure.
+   */
   TokenCredential explaining(TokenCredential credential) {
     return request ->
         Mono.firstWithSignal(Mono.defer(this::earlyFailure), credential.getToken(request))
@@ -81,8 +94,9 @@ final class TokenRequests implements HttpClient {
   }
 
   /**
-   * The SDK's retries outlast the operation's timeout, which would hide the cause, so a login fails
-   * with its second unanswered request. A renewal keeps all retries: its failure closes the links.
+   * Fails at the second request that gets no response, unless a valid token is held. The SDK's
+   * retries outlast the operation timeout, which would hide the cause. A renewal keeps all retries,
+   * since its failure closes the links.
    */
   private Mono<AccessToken> earlyFailure() {
     AccessToken token = latest;

@@ -1,12 +1,14 @@
 /**
- * What both ends of Azure Service Bus share: settings, clients, the binding of the contract and the
- * failure table. Begin with {@link com.babelqueue.connect.broker.servicebus.ServiceBusSettings};
- * {@link com.babelqueue.connect.broker.servicebus.ServiceBusClients} builds the SDK's clients from
- * it for an {@link com.babelqueue.connect.broker.servicebus.EntityPath}, {@link
- * com.babelqueue.connect.broker.servicebus.ServiceBusBinding} names the contract's native fields
- * and reads them, {@link com.babelqueue.connect.broker.servicebus.ServiceBusProjection} writes
- * them, {@link com.babelqueue.connect.broker.amqp.AmqpValues} turns AMQP's types into plain ones,
- * and {@link com.babelqueue.connect.broker.servicebus.ServiceBusFailures} says which failures pass.
+ * The Azure Service Bus code that the source and the sink share: settings, clients, the contract's
+ * binding and the failure table. Start with {@link
+ * com.babelqueue.connect.broker.servicebus.ServiceBusSettings}, from which {@link
+ * com.babelqueue.connect.broker.servicebus.ServiceBusClients} builds the SDK's clients for an
+ * {@link com.babelqueue.connect.broker.servicebus.EntityPath}. {@link
+ * com.babelqueue.connect.broker.servicebus.ServiceBusBinding} names and reads the contract's native
+ * fields, and {@link com.babelqueue.connect.broker.servicebus.ServiceBusProjection} writes them.
+ * {@link com.babelqueue.connect.broker.amqp.AmqpValues} converts AMQP's types to plain ones, and
+ * {@link com.babelqueue.connect.broker.servicebus.ServiceBusFailures} says which failures are
+ * transient.
  */
 @NullMarked
 package com.babelqueue.connect.broker.servicebus;

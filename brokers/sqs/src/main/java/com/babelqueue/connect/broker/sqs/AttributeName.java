@@ -9,8 +9,8 @@ final class AttributeName {
   private AttributeName() {}
 
   /**
-   * Whether SQS takes a name: up to 256 letters, digits, underscores, hyphens and dots; no dot at
-   * either end or after another; not AWS's own prefixes, in whatever case.
+   * Whether SQS accepts a name: up to 256 letters, digits, underscores, hyphens and dots, with no
+   * leading, trailing or double dot, and without AWS's reserved prefixes in any letter case.
    */
   static boolean isLegal(String name) {
     String lower = name.toLowerCase(Locale.ROOT);

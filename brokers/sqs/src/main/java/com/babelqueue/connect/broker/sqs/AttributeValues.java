@@ -19,7 +19,7 @@ final class AttributeValues {
   private static final String BINARY = "Binary";
   private static final int MAX_TYPE_LENGTH = 256;
 
-  // SQS refuses a Number beyond these.
+  // SQS's limits for a Number attribute.
   private static final int MAX_DIGITS = 38;
   private static final BigDecimal SMALLEST = new BigDecimal("1E-128");
   private static final BigDecimal LARGEST = new BigDecimal("1E126");
@@ -29,7 +29,7 @@ final class AttributeValues {
 
   private AttributeValues() {}
 
-  /** Null for an attribute without any value. */
+  /** Converts an attribute to a header value, or to null if it has no value. */
   static @Nullable Object read(MessageAttributeValue attribute) {
     Object value =
         attribute.binaryValue() == null
@@ -42,7 +42,9 @@ final class AttributeValues {
   }
 
   /**
-   * @param value text, or what {@link #holds}
+   * Converts a header value to an attribute.
+   *
+   * @param value text, or a value that {@link #holds} accepts
    */
   static MessageAttributeValue write(Object value) {
     Object plain = plain(value);
@@ -61,7 +63,7 @@ final class AttributeValues {
     return value instanceof LabeledValue labeled ? labeled.value() : value;
   }
 
-  /** Whether an attribute has the type of a value that is not plain text. */
+  /** Whether an SQS attribute can represent a value, other than plain text, with its type. */
   static boolean holds(@Nullable Object value) {
     if (!(value instanceof LabeledValue labeled)) {
       return value instanceof byte[];
@@ -77,7 +79,9 @@ final class AttributeValues {
     return labeled.value() instanceof byte[] && type.startsWith(BINARY + ".");
   }
 
-  /** Another broker's number as a {@code Number}; null for any other value. */
+  /**
+   * Converts another broker's number to an SQS {@code Number}; returns null for any other value.
+   */
   static @Nullable Object asNumber(Object value) {
     return plain(value) instanceof Number ? new LabeledValue(NUMBER, NativeText.of(value)) : null;
   }

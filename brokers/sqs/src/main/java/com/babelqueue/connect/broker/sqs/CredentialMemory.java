@@ -8,23 +8,29 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 
 /**
- * Keeps temporary credentials over reconnects for as long as they hold: whoever hands them out may
- * be away just then. For any thread.
+ * Caches temporary credentials across reconnects until they expire, since their issuer may be
+ * unavailable during a reconnect. Thread-safe.
  */
 final class CredentialMemory {
-  /** Credentials that end sooner are asked for anew. */
+  /** How long before their expiry credentials are renewed. */
   private static final Duration RENEW_BEFORE = Duration.ofMinutes(5);
 
   private final Clock clock;
 
-  /** The last temporary ones; null before. Written and read by every thread that makes calls. */
+  /**
+   * The latest temporary credentials, or null if there are none. Written and read by every thread
+   * that makes calls.
+   */
   private volatile @Nullable AwsCredentials last;
 
   CredentialMemory(Clock clock) {
     this.clock = clock;
   }
 
-  /** Puts the memory before a provider. */
+  /**
+   * Wraps a provider with this cache. If a renewal fails, cached credentials are used until they
+   * expire.
+   */
   AwsCredentialsProvider over(AwsCredentialsProvider provider) {
     return () -> {
       AwsCredentials known = last;
@@ -42,7 +48,10 @@ final class CredentialMemory {
     };
   }
 
-  /** AWS refused a call, perhaps for these credentials: the next connection asks for new ones. */
+  /**
+   * Clears the cache after AWS refused a call, perhaps for these credentials, so that the next
+   * connection requests new ones.
+   */
   void forget() {
     last = null;
   }

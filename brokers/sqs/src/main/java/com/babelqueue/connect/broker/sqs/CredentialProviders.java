@@ -8,11 +8,11 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsAssumeRoleCredentialsProvider;
 
-/** Makes the providers of credentials that the settings ask for. Stateless. */
+/** Creates the AWS credentials providers that the settings call for. Stateless. */
 final class CredentialProviders {
   private CredentialProviders() {}
 
-  /** The static key, or the default chain. */
+  /** Returns a provider of the configured access key, or else the default chain. */
   static AwsCredentialsProvider base(SqsSettings settings) {
     if (settings.accessKeyId().isEmpty()) {
       return DefaultCredentialsProvider.builder().build();
@@ -25,7 +25,7 @@ final class CredentialProviders {
             : AwsBasicCredentials.create(id, secret));
   }
 
-  /** The role that is assumed. */
+  /** Returns a provider that assumes the configured role. */
   static AwsCredentialsProvider ofRole(SqsSettings settings, StsClient sts) {
     return StsAssumeRoleCredentialsProvider.builder()
         .stsClient(sts)

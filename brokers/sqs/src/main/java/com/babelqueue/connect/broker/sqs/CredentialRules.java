@@ -11,7 +11,9 @@ final class CredentialRules {
   private CredentialRules() {}
 
   /**
-   * @param problems takes the key at fault and what is wrong
+   * Checks the credential settings against each other.
+   *
+   * @param problems receives the key at fault and a message
    */
   static void check(SqsSettings settings, BiConsumer<String, String> problems) {
     if (settings.accessKeyId().isPresent() && settings.secretAccessKey().isEmpty()) {

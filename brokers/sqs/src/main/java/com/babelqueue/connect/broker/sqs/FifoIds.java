@@ -2,18 +2,20 @@ package com.babelqueue.connect.broker.sqs;
 
 import com.babelqueue.connect.broker.DigestedId;
 
-/** The two ids of a message on a FIFO queue (SQS-3). Stateless. */
+/**
+ * Makes the group id and the deduplication id of a FIFO message valid for SQS (SQS-3). Stateless.
+ */
 public final class FifoIds {
   private static final int MAX_LENGTH = 128;
 
   private FifoIds() {}
 
-  /** The id itself, or its digest where SQS would not take it. */
+  /** Returns the id, or its digest if SQS would refuse it. */
   public static String legal(String id) {
     return isLegal(id) ? id : DigestedId.of(id);
   }
 
-  /** SQS takes up to 128 letters, digits and punctuation marks of ASCII. */
+  /** Whether SQS accepts the id: 1 to 128 ASCII letters, digits and punctuation marks. */
   private static boolean isLegal(String id) {
     return !id.isEmpty()
         && id.length() <= MAX_LENGTH

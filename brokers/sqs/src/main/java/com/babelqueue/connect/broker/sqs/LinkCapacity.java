@@ -4,27 +4,32 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the bytes of concurrent calls to what the network has lately carried in half a timeout.
- * Calls share its bandwidth, so more of them would only make each slower, until all time out
- * together. On a fast network the limit doubles with each round trip, and soon holds nothing back.
+ * Limits the bytes of concurrent calls to what the network has recently carried in half a timeout.
+ * Calls share the bandwidth, so more of them would only make each slower, until all time out
+ * together. On a fast network the limit doubles with each round trip, and soon has no effect.
  * Thread-safe.
  */
 public final class LinkCapacity {
-  /** Assumed of a network that has carried nothing lately. */
+  /** The lowest limit, which applies when the network has carried nothing recently. */
   private static final long LEAST_BYTES = 256 * 1024;
 
   private final double periodNanos;
   private final LongSupplier ticker;
 
-  /** Bytes a period, as an exponential moving average. Guarded by this, like all that follows. */
+  /**
+   * The bytes carried in a period, as an exponential moving average. Guarded by this, like the
+   * fields below.
+   */
   private double carried;
 
   private long updatedAt;
   private long inFlight;
 
   /**
-   * @param timeout what a call should stay well within
-   * @param ticker gives nanoseconds that only ever grow
+   * Creates a limit that starts at its minimum.
+   *
+   * @param timeout the time that a call should stay well within
+   * @param ticker a monotonic clock in nanoseconds
    */
   public LinkCapacity(Duration timeout, LongSupplier ticker) {
     this.periodNanos = timeout.toNanos() / 2.0;
@@ -38,12 +43,12 @@ public final class LinkCapacity {
     return Math.max(LEAST_BYTES, (long) carried);
   }
 
-  /** What the calls in flight leave of the limit; negative if they exceed it. */
+  /** Returns the limit minus the bytes in flight, which is negative if they exceed it. */
   public synchronized long free() {
     return limit() - inFlight;
   }
 
-  /** Counts a call of about so many bytes as in flight, whether or not they are free. */
+  /** Counts a call of about this many bytes as in flight, even if that exceeds the limit. */
   public synchronized Transfer begin(long bytes) {
     inFlight += bytes;
     return new Transfer(bytes);
@@ -55,7 +60,7 @@ public final class LinkCapacity {
     updatedAt = now;
   }
 
-  /** One call. */
+  /** A call in flight. */
   public final class Transfer {
     private final long begun = ticker.getAsLong();
     private final long expected;
@@ -64,12 +69,13 @@ public final class LinkCapacity {
       this.expected = expected;
     }
 
-    /** Call it once, with the bytes that got through; 0 after a failure. */
+    /** Ends the call. Call it once, with the bytes that were transferred, or 0 after a failure. */
     public void end(long bytes) {
       synchronized (LinkCapacity.this) {
         age();
         inFlight -= expected;
-        // They travelled throughout the call, so the first of them have aged already.
+        // The bytes travelled throughout the call, so the earliest have already decayed in the
+        // average.
         double periods = Math.max(1, updatedAt - begun) / periodNanos;
         carried += bytes * -Math.expm1(-periods) / periods;
       }

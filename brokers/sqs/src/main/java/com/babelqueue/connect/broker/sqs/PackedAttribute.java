@@ -22,16 +22,18 @@ import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 
 /**
- * The one attribute that carries what SQS has no room for, so that a source of this project gets it
- * back (SQS-2): headers beyond ten, headers with names or characters that SQS refuses, and the note
- * that the body is Base64 or empty.
+ * The attribute that carries what SQS cannot hold, so that this project's source can restore it
+ * (SQS-2): headers beyond ten, headers with names or characters that SQS refuses, and a note that
+ * the body is Base64 or empty.
  *
  * <p>Its bytes are a JSON object: {@code {"headers":{"a":"text","b":{"base64":"AP8="}},
  * "types":{"a":"String.json"},"body":"base64"}}. Further members are ignored; without a member
- * {@code version} it has version 1. Stateless; for any thread.
+ * {@code version} it has version 1. Stateless.
  */
 public final class PackedAttribute {
-  /** Reserved for this purpose; a header of that name travels inside it, if at all. */
+  /**
+   * The attribute's reserved name. A header with this name travels inside the attribute, if at all.
+   */
   public static final String NAME = "bq-packed";
 
   private static final String HEADERS = "headers";
@@ -41,28 +43,34 @@ public final class PackedAttribute {
   private static final String EMPTY = "empty";
   private static final String VERSION = "version";
 
-  /** Of a version or coding that is not known, which can be as long as the message. */
+  /**
+   * How much of an unknown version or coding an error shows. The value can be as long as the
+   * message.
+   */
   private static final int SHOWN_BYTES = 40;
 
   private PackedAttribute() {}
 
   /**
-   * What a message holds that has the attribute.
+   * The unpacked content of a message that has the attribute.
    *
-   * @param body its bytes
-   * @param headers its attributes and what was packed, with their data types, sorted by name
-   * @param fault why it could not be unpacked, so that body and attributes are as they came; else
-   *     null
+   * @param body the body's bytes
+   * @param headers the attributes and the packed headers, with their data types, sorted by name
+   * @param fault why it could not be unpacked, in which case body and attributes are unchanged;
+   *     otherwise null
    */
   public record Contents(SdkBytes body, List<NativeHeader> headers, @Nullable String fault) {}
 
-  /** The text that stands for a body which SQS does not take as it is. */
+  /** Encodes a body that SQS would refuse: as Base64, or as a hyphen if it is empty. */
   public static String encode(byte[] body) {
     return body.length == 0 ? "-" : Base64.getEncoder().encodeToString(body);
   }
 
   /**
-   * @param headers with text, or values that {@link AttributeValues#holds}
+   * Builds the attribute.
+   *
+   * @param headers the headers to pack, with text or values that {@link AttributeValues#holds}
+   *     accepts
    * @param encoded the body if it went through {@link #encode}, otherwise null
    */
   static MessageAttributeValue of(List<NativeHeader> headers, byte @Nullable [] encoded) {
@@ -91,10 +99,10 @@ public final class PackedAttribute {
   }
 
   /**
-   * Takes a message apart.
+   * Unpacks a message.
    *
-   * @return empty for a message without the attribute; one that does not look as described is an
-   *     attribute like any other
+   * @return empty if the attribute is absent or not in this format, in which case it is an ordinary
+   *     attribute
    */
   public static Optional<Contents> unpack(Message message) {
     MessageAttributeValue packed = message.messageAttributes().get(NAME);
@@ -105,7 +113,7 @@ public final class PackedAttribute {
       return Optional.ofNullable(JsonMembers.of(packed.binaryValue().asByteArray()))
           .map(members -> contents(message, members));
     } catch (IllegalArgumentException e) {
-      // Neither JSON nor Base64: somebody else's.
+      // Invalid JSON or Base64 means that another application wrote the attribute.
       return Optional.empty();
     }
   }

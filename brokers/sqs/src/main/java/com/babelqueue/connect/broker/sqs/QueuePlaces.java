@@ -7,7 +7,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Where the queues of one connector lie, as their URLs and ARNs tell: all in one place. Stateless.
+ * Finds the region and server of a connector's queues from their URLs and ARNs, and checks that all
+ * queues share them. Stateless.
  */
 final class QueuePlaces {
   private QueuePlaces() {}
@@ -15,7 +16,7 @@ final class QueuePlaces {
   /**
    * Reports queues that one connector cannot reach together.
    *
-   * @param problems takes the key at fault and what is wrong
+   * @param problems receives the key at fault and a message
    */
   static void check(
       SqsSettings settings,
@@ -40,7 +41,7 @@ final class QueuePlaces {
     }
     String ofEndpoint =
         settings.endpoint().map(uri -> SqsQueue.regionOf(uri.getHost())).orElse(null);
-    // The SDK takes fips-us-east-1 for us-east-1.
+    // The SDK treats fips-us-east-1 as us-east-1.
     if (ofEndpoint != null
         && settings.region().filter(set -> !set.contains(ofEndpoint)).isPresent()) {
       problems.accept(
@@ -52,12 +53,15 @@ final class QueuePlaces {
     }
   }
 
-  /** The servers of queues that name one; null for those whose region has one for all. */
+  /**
+   * Returns the distinct servers of the queues that are given by URL. A null element stands for a
+   * region's standard endpoint.
+   */
   static Stream<URI> servers(Collection<SqsQueue> queues) {
     return queues.stream().filter(queue -> queue.url() != null).map(SqsQueue::server).distinct();
   }
 
-  /** The region of queues that say it themselves. */
+  /** Returns the regions that the queues' URLs or ARNs name. */
   static Stream<String> regions(Collection<SqsQueue> queues) {
     return queues.stream().map(SqsQueue::region).filter(Objects::nonNull);
   }

@@ -8,8 +8,9 @@ import org.apache.kafka.common.config.ConfigException;
 import software.amazon.awssdk.regions.Region;
 
 /**
- * Refuses what people copy in place of a region's code: its name in the console, an availability
- * zone, a misspelling. Regions newer than the SDK, and those of other servers, pass. Stateless.
+ * Refuses common mistakes for a region code: the region's name in the console, an availability
+ * zone, a misspelling. Regions newer than the SDK, and those of other servers, are accepted.
+ * Stateless.
  */
 final class RegionCode {
   private static final Pattern ANY = Pattern.compile("[a-z0-9-]*");

@@ -3,18 +3,18 @@ package com.babelqueue.connect.broker.sqs;
 import java.time.Duration;
 
 /**
- * A queue that SQS has confirmed to exist, with the attributes that matter to a client of it.
+ * A queue that SQS has confirmed to exist, with the attributes that a client needs.
  *
  * @param name the queue's name, for logs and templates
- * @param url where calls about it go
+ * @param url the queue's URL
  * @param fifo whether SQS keeps the order of each message group
  * @param visibilityTimeout how long a received message stays invisible unless the receive call says
  *     otherwise
  * @param maxReceives after how many receives a redrive policy moves a message to a dead-letter
- *     queue (SQS-7); 0 without one
- * @param maxMessageBytes the largest message it takes, attributes included
- * @param contentDeduplication whether SQS makes a deduplication id from the body where a message
- *     has none; FIFO queues only (SQS-3)
+ *     queue (SQS-7); 0 without a policy
+ * @param maxMessageBytes the size limit of a message, including its attributes
+ * @param contentDeduplication whether SQS derives a missing deduplication id from the body; FIFO
+ *     queues only (SQS-3)
  * @param highThroughput whether the quota of a FIFO queue applies to each partition of its message
  *     groups, and not to the whole queue
  * @param retention how long after its send SQS deletes a message
@@ -34,7 +34,7 @@ public record ResolvedQueue(
     return maxReceives > 0;
   }
 
-  /** The same queue for a reader that sets a visibility timeout of its own. */
+  /** Returns a copy for a reader that overrides the visibility timeout. */
   public ResolvedQueue withVisibilityTimeout(Duration timeout) {
     return new ResolvedQueue(
         name,

@@ -22,16 +22,21 @@ import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName;
  * The SQS binding of the contract: which attributes carry which field (SQS-1 to SQS-5). Stateless.
  */
 public final class SqsBinding {
-  /** The attribute that the version gate looks at. */
+  /** The attribute that the version gate checks. */
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
-  /** Carries the system attribute {@code AWSTraceHeader}, by which X-Ray follows a message. */
+  /**
+   * The header for the system attribute {@code AWSTraceHeader}, by which X-Ray traces a message.
+   */
   public static final ReservedHeader TRACE = new ReservedHeader("sqs.trace.header");
 
   /** The most entries of one batch call. */
   public static final int MAX_BATCH = 10;
 
-  /** The message group is the only property that a sender can set; SQS chooses the id. */
+  /**
+   * The message properties that SQS has native fields for. A sender can set only the message group;
+   * SQS assigns the id.
+   */
   public static final NativeFields FIELDS =
       NativeFields.builder()
           .fields(group -> FifoIds.legal(NativeText.of(group)), MessageProperty.GROUP)
@@ -39,7 +44,10 @@ public final class SqsBinding {
           .substitutes(AttributeValues::asNumber)
           .build();
 
-  /** What the runtimes need to know: SQS-1's six names, SQS-5's rule, and that there is a gate. */
+  /**
+   * The binding that the runtimes use: SQS-1's six attributes, SQS-5's attempts rule and the
+   * version gate.
+   */
   public static final BrokerBinding BINDING =
       new BrokerBinding(
           "sqs",
@@ -54,7 +62,7 @@ public final class SqsBinding {
           true,
           FIELDS);
 
-  /** Names of SQS's own metadata, in the order in which they are surfaced. */
+  /** The metadata headers for SQS's system attributes, in output order. */
   private static final List<Metadata> METADATA =
       List.of(
           Metadata.number("sqs.sent.timestamp", MessageSystemAttributeName.SENT_TIMESTAMP),
@@ -76,18 +84,21 @@ public final class SqsBinding {
   private SqsBinding() {}
 
   /**
-   * A message's attributes, contract ones included, in the order of their names, since SQS keeps
-   * none.
+   * Returns a message's attributes as headers, including the contract's. They are sorted by name,
+   * since SQS keeps no order.
    *
-   * <p>String and Number become the text that SQS holds, Binary its bytes; a number stays text so
-   * that none of its digits or zeros changes. Custom type labels ({@code Number.int}) say how the
-   * sender read a value and do not change it. An attribute with no value at all becomes a null.
+   * <p>String and Number become text, so that a number keeps all its digits and zeros, and Binary
+   * becomes bytes. Custom type labels ({@code Number.int}) do not change a value. An attribute
+   * without a value becomes null.
    */
   public static List<NativeHeader> headers(Message message) {
     return withoutTypes(typedHeaders(message));
   }
 
-  /** The same with the data types, as {@link AttributeValues} has them. */
+  /**
+   * Returns a message's attributes as headers that keep their data types; see {@link
+   * AttributeValues}.
+   */
   public static List<NativeHeader> typedHeaders(Message message) {
     List<NativeHeader> headers = new ArrayList<>();
     new TreeMap<>(message.messageAttributes())
@@ -95,7 +106,7 @@ public final class SqsBinding {
     return headers;
   }
 
-  /** Leaves the text or bytes of each value. */
+  /** Strips the data types from headers, which leaves each value's text or bytes. */
   public static List<NativeHeader> withoutTypes(List<NativeHeader> typed) {
     List<NativeHeader> headers = new ArrayList<>(typed.size());
     for (NativeHeader header : typed) {
@@ -108,9 +119,8 @@ public final class SqsBinding {
   }
 
   /**
-   * SQS's own metadata of a message under names that begin with {@code sqs.}: times in ms as {@code
-   * Long}, the receive count as {@code Long}, everything else as text. What SQS did not send is
-   * left out.
+   * Returns SQS's metadata of a message as headers whose names begin with {@code sqs.}. Times (in
+   * ms) and the receive count are {@code Long}, and the rest is text. Absent values are omitted.
    */
   public static List<NativeHeader> metadata(Message message) {
     List<NativeHeader> metadata = new ArrayList<>();
@@ -125,7 +135,10 @@ public final class SqsBinding {
     return metadata;
   }
 
-  /** The text that the version gate looks at; null when absent or without text (GATE-2). */
+  /**
+   * Returns the text that the version gate checks, or null if the attribute is absent or binary
+   * (GATE-2).
+   */
   public static @Nullable String versionField(Message message) {
     MessageAttributeValue version = message.messageAttributes().get(SCHEMA_VERSION);
     return version == null ? null : version.stringValue();
@@ -142,7 +155,7 @@ public final class SqsBinding {
     return count instanceof Long known ? (int) Math.min(Integer.MAX_VALUE, Math.max(0, known)) : 0;
   }
 
-  /** The message group; null on queues without groups. */
+  /** The message group id; null if the message has none. */
   public static @Nullable String group(Message message) {
     return system(message, MessageSystemAttributeName.MESSAGE_GROUP_ID);
   }
@@ -152,12 +165,14 @@ public final class SqsBinding {
     return system(message, MessageSystemAttributeName.AWS_TRACE_HEADER);
   }
 
-  /** {@link Message#attributes} would copy all of them for each call. */
+  /**
+   * Returns one system attribute. {@link Message#attributes} would copy all of them at each call.
+   */
   private static @Nullable String system(Message message, MessageSystemAttributeName name) {
     return message.attributesAsStrings().get(name.toString());
   }
 
-  /** A Long where the text is one, the text itself where it is not. */
+  /** Parses text as a {@code Long}, or returns it unchanged if it is not one. */
   private static @Nullable Object number(@Nullable String text) {
     try {
       return text == null ? null : (Object) Long.valueOf(text);

@@ -18,16 +18,15 @@ import software.amazon.awssdk.core.retry.RetryUtils;
 import software.amazon.awssdk.services.sts.model.StsException;
 
 /**
- * The failure table of SQS and STS: which exception is an outage that time cures, and which one
- * names a setting that a person has to change.
+ * The failure table of SQS and STS, which tells outages from misconfigurations and names the
+ * setting to change.
  *
- * <p>A connection that fails is an outage; so are throttling and answers in the 500s. Any other
- * answer is about a setting, since a server that refuses a call today refuses it tomorrow. An
- * unknown host is an outage too, because a resolver that is down looks the same; its message names
- * the keys that hold the address.
+ * <p>Connection failures, throttling and 5xx responses are outages. Other responses blame a
+ * setting, since a retry would be refused too. An unknown host is an outage, because a DNS failure
+ * looks the same; its message names the keys that hold the address.
  *
- * <p>AWS repeats the signed headers, session token included, when it refuses a signature. Neither
- * the text nor the exception of such an answer is passed on. Immutable; any thread may use it.
+ * <p>AWS echoes the signed headers, including the session token, when it refuses a signature. So
+ * neither the text nor the exception of such a response is passed on. Immutable.
  */
 public final class SqsFailures {
   private static final Set<String> MISSING_QUEUE =
@@ -36,7 +35,10 @@ public final class SqsFailures {
           "AWS.SimpleQueueService.NonExistentQueue",
           "AWS.SimpleQueueService.QueueDeletedRecently");
 
-  /** What one queue may answer while others work, as an encrypted one does without TLS. */
+  /**
+   * The error codes that one queue may return while others work, as an encrypted queue does without
+   * TLS.
+   */
   private static final Set<String> UNFIT_QUEUE =
       Set.of(
           "InvalidAddress",
@@ -63,14 +65,14 @@ public final class SqsFailures {
           "MissingAuthenticationToken",
           "MissingAuthenticationTokenException");
 
-  /** Answers in the 400s that ask for fewer calls, beside those that the SDK knows. */
+  /** The 4xx codes that mean throttling, in addition to those that the SDK knows. */
   private static final Set<String> THROTTLED =
       Set.of("OverLimit", "RequestThrottled", "KmsThrottled", "KMS.ThrottlingException");
 
-  /** Others that pass by themselves. */
+  /** The other error codes that are transient. */
   private static final Set<String> PASSING = Set.of("RequestExpired", "RequestTimeTooSkewed");
 
-  /** Answers about what a call carries, which no setting and no waiting cures. */
+  /** The error codes for invalid content in a call, which neither a setting nor a retry fixes. */
   private static final Set<String> CONTENT =
       Set.of(
           "BatchRequestTooLong",
@@ -88,7 +90,9 @@ public final class SqsFailures {
   private final String queueSetting;
 
   /**
-   * @param settings tell which credentials are in use, and so which key to blame
+   * Creates the failure table of one connector.
+   *
+   * @param settings determine which credentials are in use, and so which key to blame
    * @param queueSetting the key that names the queues
    */
   public SqsFailures(SqsSettings settings, String queueSetting) {
@@ -97,11 +101,11 @@ public final class SqsFailures {
   }
 
   /**
-   * Judges a failure.
+   * Classifies a failure.
    *
-   * @param attempted what was tried and against which queue, as the subject of a sentence, such as
-   *     {@code "receiving from queue orders"}
-   * @param failure what the SDK threw
+   * @param attempted the operation and its queue, as the subject of a sentence, such as {@code
+   *     "receiving from queue orders"}
+   * @param failure the SDK's exception
    */
   public BrokerException of(String attempted, SdkException failure) {
     AwsServiceException answer = cause(failure, AwsServiceException.class);
@@ -109,9 +113,10 @@ public final class SqsFailures {
   }
 
   /**
-   * The timeout of a call to a queue that was looked up, so that the address is not at fault.
+   * Returns the outage for a call that timed out. Its queue has been looked up, so the address is
+   * not blamed.
    *
-   * @param limits the settings that would give it more time
+   * @param limits the settings that would give the call more time
    */
   public static BrokerException timedOut(String attempted, String limits, SdkException failure) {
     return BrokerException.outage(
@@ -119,14 +124,14 @@ public final class SqsFailures {
         failure);
   }
 
-  /** Whether SQS asks for fewer calls, by the code of a call or of one entry of a batch. */
+  /** Whether the error code of a call or batch entry means throttling. */
   public static boolean isThrottling(String code) {
     return THROTTLED.contains(code) || RetryUtils.isThrottlingException(withCode(code));
   }
 
   /**
-   * Whether SQS refuses a call, or one entry of a batch, for what is wrong with its queue, though
-   * it may call it the sender's fault: throttling, or the key with which the queue encrypts.
+   * Whether the error code of a call or batch entry points at the queue, even if SQS calls it the
+   * sender's fault: throttling, or the queue's KMS key.
    */
   public static boolean isOfQueue(String code) {
     return isThrottling(code) || code.toLowerCase(Locale.ROOT).startsWith("kms");
@@ -139,9 +144,9 @@ public final class SqsFailures {
   }
 
   /**
-   * SQS's code, where it asks for fewer calls.
+   * Returns SQS's error code if the call was throttled.
    *
-   * @return null when the failure is about something else
+   * @return null for any other failure
    */
   public static @Nullable String throttling(SdkException failure) {
     AwsServiceException answer = cause(failure, AwsServiceException.class);
@@ -155,16 +160,16 @@ public final class SqsFailures {
   }
 
   /**
-   * SQS's code, where it refuses a call for what the messages in it hold.
+   * Returns SQS's error code if it refused a call for the content of its messages.
    *
-   * @return null when the failure is about something else
+   * @return null for any other failure
    */
   public static @Nullable String contentFault(SdkException failure) {
     AwsServiceException answer = cause(failure, AwsServiceException.class);
     return answer != null && CONTENT.contains(code(answer)) ? code(answer) : null;
   }
 
-  /** Whether SQS knows the caller and refuses this one operation. */
+  /** Whether SQS authenticated the caller but denied this operation. */
   public static boolean isDenied(SdkException failure) {
     AwsServiceException answer = cause(failure, AwsServiceException.class);
     return answer != null && DENIED.contains(code(answer));
@@ -194,7 +199,10 @@ public final class SqsFailures {
         attempted + " failed: " + failure.getMessage() + endpointAdvice(), failure);
   }
 
-  /** The SDK does not say whether it has asked SQS or STS. */
+  /**
+   * Returns advice that names every configured endpoint, since the SDK does not say whether SQS or
+   * STS failed.
+   */
   private String endpointAdvice() {
     List<String> given = new ArrayList<>();
     settings.endpoint().ifPresent(url -> given.add(SqsSettings.ENDPOINT.key()));
@@ -272,11 +280,11 @@ public final class SqsFailures {
           ? SqsSettings.ROLE_ARN.key()
           : SqsSettings.ACCESS_KEY_ID.key();
     }
-    // SQS names every error of its own.
+    // SQS gives each of its errors a code, so a response without one is from another server.
     return code.startsWith(NO_CODE) ? SqsSettings.ENDPOINT.key() : queueSetting;
   }
 
-  /** The given key where static credentials are in use; otherwise the one that would make them. */
+  /** Returns the given key if static credentials are in use, and otherwise the access key id's. */
   private String credentialSetting(String key) {
     return settings.accessKeyId().isPresent() ? key : SqsSettings.ACCESS_KEY_ID.key();
   }

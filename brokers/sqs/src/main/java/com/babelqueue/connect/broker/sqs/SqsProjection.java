@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 
 /**
- * The attributes of a message that is sent: the contract's, then trace context, then other headers
- * by name, until SQS's ten are full (SQS-1, SQS-2). Immutable.
+ * The attributes of an outgoing message: the contract's, then the trace context, then other headers
+ * by name, up to SQS's limit of ten (SQS-1, SQS-2). Immutable.
  *
  * @param attributes by name, in that order, as {@link AttributeValues} writes them
- * @param dropped headers that do not travel, none of them the contract's
- * @param illegal the contract attribute that cannot be made, since its text holds a character that
- *     SQS refuses; null when there is none
+ * @param dropped the headers that are not sent, which never include the contract's
+ * @param illegal the contract attribute whose text has a character that SQS refuses; null if there
+ *     is none
  */
 public record SqsProjection(
     Map<String, MessageAttributeValue> attributes,
@@ -36,7 +36,7 @@ public record SqsProjection(
   private static final Set<String> NUMBERS =
       Set.of(ContractHeaders.SCHEMA_VERSION, ContractHeaders.CREATED_AT);
 
-  /** What the budget of ten keeps before any other header (SQS-2). */
+  /** The headers that take precedence over others within the limit of ten (SQS-2). */
   private static final Set<String> FIRST =
       Set.of(
           ContractHeaders.TRACEPARENT, ContractHeaders.TRACESTATE, ContractHeaders.REPLAY_BYPASS);
@@ -44,15 +44,15 @@ public record SqsProjection(
   /**
    * Projects a message.
    *
-   * @param envelope null for a body that travels without projection (PRJ-3)
-   * @param headers to carry, sorted by name
+   * @param envelope null for a body that is sent without projection (PRJ-3)
+   * @param headers the headers to send, sorted by name
    */
   public static SqsProjection of(@Nullable Envelope envelope, List<NativeHeader> headers) {
     return of(envelope, headers, SqsProjection::isOwn, MAX_ATTRIBUTES);
   }
 
   /**
-   * The same, with what SQS cannot carry in {@link PackedAttribute}.
+   * Projects a message, and puts what SQS cannot carry into the {@link PackedAttribute}.
    *
    * @param encoded the body if it went through {@link PackedAttribute#encode}, otherwise null
    */
@@ -70,7 +70,7 @@ public record SqsProjection(
     return ofRaw(headers, MAX_ATTRIBUTES);
   }
 
-  /** The same as {@link #packed} for an ordinary message. */
+  /** Projects an ordinary message, and packs what SQS cannot carry, as {@link #packed} does. */
   public static SqsProjection packedRaw(List<NativeHeader> headers, byte @Nullable [] encoded) {
     SqsProjection all = ofRaw(headers);
     return encoded == null && all.dropped().isEmpty()
@@ -78,7 +78,7 @@ public record SqsProjection(
         : ofRaw(headers, MAX_ATTRIBUTES - 1).packing(headers, encoded);
   }
 
-  /** Whether a message has ten headers of its own, and nothing is dropped but its id. */
+  /** Whether the message's own headers fill all ten attributes, and only its id is dropped. */
   public boolean dropsOnlyTheId() {
     return dropped.size() == 1
         && dropped.get(0).name().equals(MessageProperty.ID.header())
@@ -86,7 +86,9 @@ public record SqsProjection(
         && attributes.keySet().stream().noneMatch(CarrierHeaders::isCarrier);
   }
 
-  /** The same without the attribute that carries the message's id, to save its bytes. */
+  /**
+   * Returns this projection without the attribute that carries the message's id, to save its bytes.
+   */
   public SqsProjection withoutId() {
     Map<String, MessageAttributeValue> rest = new LinkedHashMap<>(attributes);
     if (rest.remove(MessageProperty.ID.header()) == null) {
@@ -130,13 +132,16 @@ public record SqsProjection(
     return new SqsProjection(builder.attributes, builder.dropped, builder.illegal);
   }
 
-  /** Whether a name belongs to what the bridge writes itself. */
+  /** Whether a name is reserved for the contract or the packed attribute. */
   private static boolean isOwn(String header) {
     return SqsBinding.BINDING.contractNames().contains(header)
         || header.equals(PackedAttribute.NAME);
   }
 
-  /** The bytes that names, types and values count for against SQS's limits. */
+  /**
+   * Returns the bytes of the attributes' names, types and values, which count against SQS's size
+   * limits.
+   */
   public int size() {
     int size = 0;
     for (Map.Entry<String, MessageAttributeValue> attribute : attributes.entrySet()) {
@@ -152,14 +157,14 @@ public record SqsProjection(
   }
 
   /**
-   * A header left behind.
+   * A header that is not sent.
    *
-   * @param name its name
-   * @param reason why, in words that follow the name
+   * @param name the header's name
+   * @param reason a phrase that follows the name in a message
    */
   public record Dropped(String name, String reason) {}
 
-  /** For one message on one thread. */
+  /** Collects the attributes of one message. Not thread-safe. */
   private static final class Builder {
     private final Map<String, MessageAttributeValue> attributes = new LinkedHashMap<>();
     private final List<Dropped> dropped = new ArrayList<>();
@@ -205,7 +210,7 @@ public record SqsProjection(
       attributes.put(header.name(), AttributeValues.write(Objects.requireNonNull(header.value())));
     }
 
-    /** Why a header cannot travel; null when it can. */
+    /** Returns why a header cannot be sent, or null if it can. */
     private @Nullable String refusal(NativeHeader header) {
       if (reserved.test(header.name()) || attributes.containsKey(header.name())) {
         return "has a reserved name or is given twice";

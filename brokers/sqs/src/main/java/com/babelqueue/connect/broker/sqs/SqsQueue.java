@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A queue as a setting names it: by name, by URL or by ARN.
  *
- * @param name the queue's name, with {@code .fifo} where it has it
- * @param url its URL; null when it has to be looked up
- * @param region the region that URL or ARN tells; null when they do not
- * @param account the owner's account that the ARN tells; null for the caller's own
+ * @param name the queue's name, including any {@code .fifo} suffix
+ * @param url the queue's URL; null if it has to be looked up
+ * @param region the region in the URL or ARN; null if they name none
+ * @param account the owner's account in the ARN; null for the caller's own
  */
 public record SqsQueue(
     String name, @Nullable String url, @Nullable String region, @Nullable String account) {
@@ -31,7 +31,10 @@ public record SqsQueue(
   public static final ConfigDef.Validator LIST =
       ValueCheck.ofList("queue names, URLs or ARNs", SqsQueue::check);
 
-  /** The second form is the older one. */
+  /**
+   * Matches an AWS host name of SQS and captures its region. The second alternative is the legacy
+   * form.
+   */
   private static final Pattern AWS_HOST =
       Pattern.compile(
           "(?:.+\\.)?sqs(?:-fips)?\\.([a-z0-9-]+)\\.(?:vpce\\.)?"
@@ -42,13 +45,13 @@ public record SqsQueue(
               + "|([a-z0-9-]+)\\.queue\\.amazonaws\\.com(?:\\.cn)?");
 
   /**
-   * Reads a reference. The messages of its errors never repeat the reference, since a URL may hold
-   * a password.
+   * Parses a queue reference. Its errors never quote the reference, since a URL may hold a
+   * password.
    *
    * @param setting the key to blame
    * @param reference a queue name, a URL such as {@code
    *     https://sqs.eu-west-1.amazonaws.com/123456789012/orders}, or an ARN
-   * @throws ConfigException when it is none of the three
+   * @throws ConfigException if it is none of the three
    */
   public static SqsQueue parse(String setting, String reference) {
     if (reference.isBlank()) {
@@ -95,9 +98,9 @@ public record SqsQueue(
   }
 
   /**
-   * The server that its URL names, where that is not the one at which all queues of its region are.
+   * Returns the server in the queue's URL, unless that is its region's standard endpoint.
    *
-   * @return null for a queue without URL, and for one with a region's common URL
+   * @return null for a queue without a URL, or with a standard regional URL
    */
   @Nullable URI server() {
     if (url == null) {
@@ -111,8 +114,8 @@ public record SqsQueue(
   }
 
   /**
-   * The address in its URL where the SDK might choose another one for the region: a dual-stack
-   * host, or one of a separate partition. Null for any other queue.
+   * Returns the regional host in the queue's URL if the SDK might choose a different one: a
+   * dual-stack host, or one in a separate AWS partition. Returns null for any other queue.
    */
   @Nullable URI regionalHost() {
     if (url == null || server() != null) {
@@ -124,7 +127,7 @@ public record SqsQueue(
         : URI.create(uri.getScheme() + "://" + uri.getRawAuthority());
   }
 
-  /** Whether another queue is in the same region and at the same server, or neither tells. */
+  /** Whether another queue has the same region and server, or neither queue names any. */
   public boolean isBeside(SqsQueue other) {
     return Objects.equals(region, other.region) && Objects.equals(server(), other.server());
   }
@@ -151,7 +154,7 @@ public record SqsQueue(
     return text.isBlank() ? null : text;
   }
 
-  /** Checks a list of references: at least one, each readable, none twice. */
+  /** Checks that a list of references is not empty, and has no invalid or duplicate entry. */
   private static void check(String setting, List<String> references) {
     if (references.isEmpty()) {
       throw new ConfigException(setting + ": at least one queue is needed");

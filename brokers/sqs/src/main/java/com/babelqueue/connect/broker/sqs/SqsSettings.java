@@ -17,16 +17,17 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * How to reach Amazon SQS: region, endpoint, credentials, timeouts. Source and sink share it.
+ * The Amazon SQS connection settings that the source and the sink share: region, endpoint,
+ * credentials and timeouts.
  *
- * <p>A view of a parsed configuration, which any thread may read, with the one thing that outlives
- * connections: {@link CredentialMemory}.
+ * <p>A view of a parsed configuration, which any thread may read. It also holds the {@link
+ * CredentialMemory}, the only state that outlives a connection.
  */
 public final class SqsSettings {
-  /** What the role's calls are recorded under unless a setting says otherwise. */
+  /** The default session name, under which CloudTrail records the role's calls. */
   private static final String DEFAULT_SESSION_NAME = "babelqueue-kafka-connect";
 
-  /** Means as many as there are threads that make calls. */
+  /** The value of {@code sqs.max.connections} that allows a connection for each calling thread. */
   private static final int THREADS_DECIDE = 0;
 
   static final Setting<String> REGION =
@@ -104,19 +105,21 @@ public final class SqsSettings {
               "Connections",
               "The most connections that one task uses at once; 0 lets it use as many as its queues and threads need.");
 
-  /** The most that any call is given, in multiples of {@link #REQUEST_TIMEOUT}. */
+  /** The longest timeout of any call, as a multiple of {@link #REQUEST_TIMEOUT}. */
   public static final int MOST_TIMEOUTS = 8;
 
   /** SQS's longest wait for messages. */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
 
-  /** So many calls of a kind a limit on connections has to allow for. */
+  /** The minimum number of concurrent calls of one kind that a connection limit must allow for. */
   private static final int LEAST_CALLS = 16;
 
   private final AbstractConfig config;
   private final CredentialMemory credentialMemory = new CredentialMemory(Clock.systemUTC());
 
   /**
+   * Wraps a parsed configuration.
+   *
    * @param config holds the keys that {@link #define} added
    */
   public SqsSettings(AbstractConfig config) {
@@ -124,7 +127,7 @@ public final class SqsSettings {
   }
 
   /**
-   * Adds the keys.
+   * Adds the connection's keys to a definition.
    *
    * @return the same definition, for chaining
    */
@@ -146,11 +149,11 @@ public final class SqsSettings {
   }
 
   /**
-   * Reports what no single key shows.
+   * Reports the problems that validators of single keys cannot detect.
    *
    * @param queues the queues that the connector names
-   * @param queueSetting the key they come from
-   * @param problems takes the key at fault and what is wrong
+   * @param queueSetting the key that names them
+   * @param problems receives the key at fault and a message
    */
   public void check(
       Collection<SqsQueue> queues, String queueSetting, BiConsumer<String, String> problems) {
@@ -158,7 +161,7 @@ public final class SqsSettings {
     QueuePlaces.check(this, queues, queueSetting, problems);
   }
 
-  /** Where to find queues; empty for their region's own address. */
+  /** Returns the endpoint for these queues, or empty to use their region's standard one. */
   Optional<URI> endpointFor(Collection<SqsQueue> queues) {
     return endpoint()
         .or(() -> QueuePlaces.servers(queues).filter(Objects::nonNull).findFirst())
@@ -177,7 +180,7 @@ public final class SqsSettings {
     return text(ENDPOINT).map(URI::create);
   }
 
-  /** The key that says where SQS is. */
+  /** Returns the key of the setting that determines SQS's address. */
   public String addressKey() {
     return (text(ENDPOINT).isEmpty() && text(REGION).isPresent() ? REGION : ENDPOINT).key();
   }
@@ -214,17 +217,16 @@ public final class SqsSettings {
     return text(STS_ENDPOINT).map(URI::create);
   }
 
-  /** How long it may take to connect. */
   public Duration connectTimeout() {
     return Duration.ofMillis(CONNECT_TIMEOUT.of(config));
   }
 
-  /** How long one call may take beside the time it waits for messages. */
+  /** Returns the timeout of one call, excluding the wait of a long poll. */
   public Duration requestTimeout() {
     return Duration.ofMillis(REQUEST_TIMEOUT.of(config));
   }
 
-  /** How long a connection may be silent; each call's own time limit ends it sooner. */
+  /** Returns the socket's read timeout. Each call's own timeout expires sooner. */
   public Duration socketTimeout() {
     return requestTimeout().multipliedBy(MOST_TIMEOUTS).plus(LONGEST_WAIT);
   }
@@ -236,20 +238,20 @@ public final class SqsSettings {
   }
 
   /**
-   * How many calls of one kind may be under way at once.
+   * Returns how many calls of one kind may be in flight at once.
    *
-   * @param wanted what their own setting allows
-   * @param connections how many are there for them; a number too small is for {@link
-   *     #checkConnections} to report
+   * @param wanted the number that their own setting allows
+   * @param connections the connections available to them; {@link #checkConnections} reports a
+   *     number that is too low
    */
   public static int calls(int wanted, int connections) {
     return Math.min(wanted, Math.max(LEAST_CALLS, connections));
   }
 
   /**
-   * Reports that a task is not allowed as many connections as it needs.
+   * Reports a connection limit that is too low for a task.
    *
-   * @param needed how many these are
+   * @param needed the number of connections that the task needs
    */
   public void checkConnections(int needed, BiConsumer<String, String> problems) {
     if (maxConnections() < needed) {

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text that SQS takes: bodies and values of attributes hold TAB, LF, CR and every character
- * from U+0020 on but U+FFFE and U+FFFF (surrogates only in pairs). Stateless.
+ * Checks text against SQS's character set. Bodies and attribute values may hold TAB, LF, CR and
+ * every character from U+0020 on except U+FFFE and U+FFFF (surrogates only in pairs). Stateless.
  */
 public final class SqsText {
   private static final int LAST_BEFORE_NONCHARACTERS = 0xFFFD;
@@ -14,17 +14,17 @@ public final class SqsText {
   private SqsText() {}
 
   /**
-   * Reads a message's body as the text to send.
+   * Converts a message's body to the text to send.
    *
-   * @return null when the bytes are no UTF-8 or hold a character that SQS refuses, so that no text
-   *     would arrive as these very bytes
+   * @return null if the bytes are not UTF-8 or hold a character that SQS refuses, so that they
+   *     cannot arrive unchanged as text
    */
   public static @Nullable String ofBody(byte[] body) {
     String text = HeaderText.of(body);
     return text != null && isLegal(text) ? text : null;
   }
 
-  /** Whether SQS takes every character of a text. */
+  /** Whether SQS accepts every character of a text. */
   static boolean isLegal(String text) {
     int c;
     for (int i = 0; i < text.length(); i += Character.charCount(c)) {
@@ -45,7 +45,7 @@ public final class SqsText {
         || c == '\r';
   }
 
-  /** How many bytes a text counts for against SQS's limits. */
+  /** Returns the UTF-8 size of a text, which is what counts against SQS's limits. */
   static int size(String text) {
     return text.getBytes(StandardCharsets.UTF_8).length;
   }

@@ -15,9 +15,9 @@ public final class AvroBodies {
   private AvroBodies() {}
 
   /**
-   * Whether a body is exactly one value of the schema. Pulsar's own check ignores bytes behind the
-   * last field, and so takes a body of a version with more fields, whose values then land in the
-   * wrong ones.
+   * Returns a test of whether a body is exactly one value of the schema. Pulsar's check ignores
+   * trailing bytes, so it accepts a body of a version with more fields, whose values are then read
+   * into the wrong fields.
    */
   public static Predicate<byte[]> matching(SchemaInfo info) {
     Schema schema =

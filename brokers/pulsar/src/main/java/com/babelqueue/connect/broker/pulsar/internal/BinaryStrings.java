@@ -9,20 +9,20 @@ import org.apache.pulsar.shade.io.netty.buffer.ByteBufUtil;
 import org.apache.pulsar.shade.io.netty.buffer.Unpooled;
 
 /**
- * Keys and properties that are not UTF-8. The C++, Python and Go clients send any bytes there, and
- * the Java client would decode them with replacement. So they are found in the Protobuf bytes of
- * the metadata, and made Base64 before the client sees them. Stateless.
+ * Preserves keys and properties that are not UTF-8. The C++, Python and Go clients can send any
+ * bytes there, which the Java client would decode with replacement characters. So they are found in
+ * the metadata's Protobuf bytes, and encoded as Base64 before the client sees them. Stateless.
  */
 public enum BinaryStrings {
-  /** In the metadata of an entry. */
+  /** The field numbers in the metadata of an entry. */
   ENTRY(4, 6, 17),
-  /** In that of one message of a batch. */
+  /** The field numbers in the metadata of one message in a batch. */
   BATCHED(1, 2, 6);
 
-  /** Begins the Base64 of a property's value. No producer can know it. */
+  /** The prefix that marks a property value as Base64. It is random, so no producer can send it. */
   private static final String MARK = "bytes-" + UUID.randomUUID() + ":";
 
-  // The fields of a property.
+  // The Protobuf field numbers of a property.
   private static final int NAME = 1;
   private static final int VALUE = 2;
 
@@ -35,7 +35,7 @@ public enum BinaryStrings {
   private final int key;
   private final int keyIsBase64;
 
-  /** Takes field numbers. */
+  /** Takes the Protobuf field numbers of the properties, the key and the key's Base64 flag. */
   BinaryStrings(int properties, int key, int keyIsBase64) {
     this.properties = properties;
     this.key = key;
@@ -49,7 +49,10 @@ public enum BinaryStrings {
         : property;
   }
 
-  /** Whether metadata, which the client can parse, has any. */
+  /**
+   * Whether the metadata has a key or property that is not UTF-8. It must be metadata that the
+   * client can parse.
+   */
   boolean areIn(ByteBuf metadata) {
     for (ByteBuf rest = metadata.duplicate(); rest.isReadable(); ) {
       if (isBinary(Field.read(rest))) {
@@ -71,7 +74,10 @@ public enum BinaryStrings {
     return field.is(key) && !field.isText();
   }
 
-  /** The metadata with a key that is flagged as Base64, and values that {@link #decode} reads. */
+  /**
+   * Returns the metadata with binary strings in Base64. A key is flagged as Base64, and a value is
+   * marked for {@link #decode}.
+   */
   byte[] encode(ByteBuf metadata) {
     ByteBuf encoded = Unpooled.buffer();
     boolean binaryKey = false;
@@ -87,7 +93,7 @@ public enum BinaryStrings {
       }
     }
     if (binaryKey) {
-      // Of a repeated field the last one counts.
+      // Overrides any earlier flag: if a Protobuf field occurs twice, the last one counts.
       writeVarint(encoded, keyIsBase64 << 3);
       writeVarint(encoded, 1);
     }
@@ -126,7 +132,9 @@ public enum BinaryStrings {
   }
 
   /**
-   * @param value its bytes, without the length of a delimited one
+   * A Protobuf field.
+   *
+   * @param value the field's bytes, without the length prefix of a delimited field
    */
   private record Field(int tag, ByteBuf value) {
     static Field read(ByteBuf in) {

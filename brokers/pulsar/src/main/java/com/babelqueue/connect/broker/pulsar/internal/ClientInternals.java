@@ -15,15 +15,18 @@ import org.apache.pulsar.client.impl.MessageImpl;
 import org.apache.pulsar.client.impl.MultiTopicsConsumerImpl;
 import org.apache.pulsar.common.util.collections.ConcurrentLongHashMap;
 
-/** What the client's API does not offer. The plugin jar holds the version that this is for. */
+/**
+ * Gives access to functions of Pulsar's client that its API lacks. It is written for the client
+ * version in the plugin jar.
+ */
 public final class ClientInternals {
 
   private final Field consumers;
   private final Method setQueueSize;
 
   /**
-   * Looks up the private members. A client does so before it connects, so that another version
-   * fails then and not with some later message.
+   * Looks up the private members. This happens before a client connects, so that an unsupported
+   * version fails at once and not at some later message.
    */
   ClientInternals() {
     try {
@@ -59,7 +62,8 @@ public final class ClientInternals {
   }
 
   /**
-   * The consumers of single topics or partitions that make up a consumer; it may be the only one.
+   * Returns the consumers of single topics or partitions that make up a consumer, or the consumer
+   * itself if it has no parts.
    */
   public static List<? extends Consumer<byte[]>> partsOf(Consumer<byte[]> consumer) {
     return consumer instanceof MultiTopicsConsumerImpl<byte[]> several

@@ -8,9 +8,9 @@ import org.apache.pulsar.client.impl.MultiTopicsConsumerImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the client keeps the messages of one subscription until they are taken, and so the permits
- * that it gives the cluster. The client can resize it, but offers that only to its own scaling,
- * which knows no bound for all topics together. The plugin jar holds the version that this is for.
+ * The client's receiver queue for one subscription, whose size decides the permits that the cluster
+ * gets. The client resizes it only for its own auto-scaling, which has no limit across topics, so
+ * this class uses the internals of the client version in the plugin jar.
  *
  * <p>Guarded by the receiver's lock.
  */
@@ -20,17 +20,18 @@ public final class ClientQueue {
   private int partitions;
   private int share;
 
-  /** Null until it is subscribed. */
+  /** The consumer, or null until it has subscribed. */
   private @Nullable Consumer<byte[]> consumer;
 
   private boolean delivered;
 
   /**
-   * When the consumer had lost its connection last, as of the last look; -1 if it had none then.
+   * The time of the consumer's last disconnect, as seen at the last {@link #resize}; -1 if it was
+   * not connected then.
    */
   private long lastLoss = -1;
 
-  /** As {@link ReceiverQueues#within}. */
+  /** Creates a queue that is sized by {@link ReceiverQueues#within}. */
   public ClientQueue(int share, int partitions) {
     this.sizes = ReceiverQueues.within(share, partitions);
     this.share = share;
@@ -51,12 +52,14 @@ public final class ClientQueue {
     return sizes.reserve();
   }
 
-  /** The part of it that is more than the client needs. */
+  /** Returns the part of {@link #reserve} that exceeds the client's minimum. */
   public int extra() {
     return sizes.reserve() - ReceiverQueues.least(partitions);
   }
 
-  /** What the client needs room for, with the topics that a pattern has now. */
+  /**
+   * Returns the minimum capacity that the client needs for the topics that a pattern matches now.
+   */
   public int least() {
     return ReceiverQueues.least(parts().size());
   }
@@ -67,7 +70,7 @@ public final class ClientQueue {
         : List.of();
   }
 
-  /** One for each topic or partition; none until it is subscribed. */
+  /** Returns a consumer for each topic or partition, or none before subscribing. */
   Stream<ConsumerImpl<?>> consumers() {
     return consumer instanceof ConsumerImpl<?> single
         ? Stream.of(single)
@@ -78,7 +81,7 @@ public final class ClientQueue {
     return sizes.hasCommon();
   }
 
-  /** Counts a message. */
+  /** Records that a message was taken from the queue. */
   public void took() {
     delivered = true;
   }
@@ -88,15 +91,15 @@ public final class ClientQueue {
     return delivered;
   }
 
-  /** Lets the client hold about so many messages from now on. */
+  /** Resizes the queues so that the client holds about {@code wanted} messages. */
   public void resize(int wanted) {
     if (consumer == null) {
       return;
     }
     delivered = false;
     long loss = consumer.isConnected() ? consumer.getLastDisconnectedTimestamp() : -1;
-    // A consumer that shrinks while it connects takes the difference twice, and may get nothing
-    // more.
+    // A consumer that shrinks while it connects deducts the difference twice, and may receive
+    // nothing more.
     boolean steady = loss >= 0 && loss == lastLoss;
     lastLoss = loss;
     List<? extends Consumer<byte[]>> parts = parts();

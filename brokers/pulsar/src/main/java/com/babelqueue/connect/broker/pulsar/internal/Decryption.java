@@ -6,7 +6,10 @@ import org.apache.pulsar.client.api.CryptoKeyReader;
 import org.apache.pulsar.client.impl.crypto.MessageCryptoBc;
 import org.apache.pulsar.common.api.proto.MessageMetadata;
 
-/** The client's own, which does not tell by itself whether a message was decrypted. */
+/**
+ * The client's decryption, extended to clear the encryption keys of a decrypted message. Otherwise
+ * the client does not reveal whether a message was decrypted.
+ */
 public final class Decryption extends MessageCryptoBc {
   public Decryption() {
     super("source", false);
@@ -18,7 +21,8 @@ public final class Decryption extends MessageCryptoBc {
       ByteBuffer payload,
       ByteBuffer decrypted,
       CryptoKeyReader keys) {
-    // What is not as its metadata says stays encrypted, since the client would discard it.
+    // A payload that does not match its metadata stays encrypted, since the client would discard
+    // it.
     boolean done =
         super.decrypt(metadata, payload, decrypted, keys)
             && EntryCheck.decodes(metadata.get(), decrypted);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntryCheck {
 
-  /** A producer's default. */
+  /** A producer's default limit of messages in a batch. */
   private static final int LARGEST_BATCH = 1_000;
 
   private EntryCheck() {}
@@ -28,9 +28,9 @@ public final class EntryCheck {
    * Checks an entry as the broker sends it.
    *
    * @param entry checksum, metadata and payload; its reader index is moved to the payload
-   * @param metadata receives the entry's metadata, or a substitute where that is unreadable
+   * @param metadata receives the entry's metadata, or a substitute if that is unreadable
    * @param largest the most bytes that an entry may decompress to
-   * @return null where the client can handle it
+   * @return null if the client can handle the entry
    */
   static @Nullable Kind of(ByteBuf entry, MessageMetadata metadata, long largest) {
     boolean binary;
@@ -56,17 +56,22 @@ public final class EntryCheck {
     if (Integer.toUnsignedLong(metadata.getUncompressedSize()) > largest) {
       return Kind.TOO_LARGE;
     }
-    // What is encrypted is checked once it is decrypted.
+    // An encrypted payload is checked after decryption.
     Kind inPayload = metadata.getEncryptionKeysCount() > 0 ? null : ofPayload(metadata, entry);
     return inPayload == null && binary ? Kind.BINARY_STRINGS : inPayload;
   }
 
-  /** Metadata, of an entry or in a batch, follows its length. */
+  /**
+   * Returns the length-prefixed metadata at {@code start}, of an entry or of a message in a batch.
+   */
   private static ByteBuf metadataAt(ByteBuf bytes, int start) {
     return bytes.slice(start + Integer.BYTES, bytes.getInt(start));
   }
 
-  /** Nothing in damaged metadata is believed, but for the permits that the entry has used. */
+  /**
+   * Resets damaged metadata, which cannot be trusted. Only the message count is set, to account for
+   * the permits that the entry used.
+   */
   private static Kind corrupt(MessageMetadata metadata, int messages) {
     metadata
         .clear()
@@ -123,7 +128,10 @@ public final class EntryCheck {
     }
   }
 
-  /** Null where the payload is not what its metadata says. The caller releases the result. */
+  /**
+   * Decompresses a payload, or returns null if it does not match its metadata. The caller releases
+   * the result.
+   */
   static @Nullable ByteBuf decompress(MessageMetadata metadata, ByteBuf payload) {
     try {
       return CompressionCodecProvider.getCompressionCodec(metadata.getCompression())
@@ -134,10 +142,10 @@ public final class EntryCheck {
   }
 
   /**
-   * An entry of {@link Kind#BINARY_STRINGS} with text in their place. The caller releases the
-   * result.
+   * Rewrites an entry of {@link Kind#BINARY_STRINGS} with its binary strings in Base64. The caller
+   * releases the result.
    *
-   * @param metadata as {@link #of} has left it
+   * @param metadata the metadata as {@link #of} left it
    */
   static ByteBuf withText(MessageMetadata metadata, ByteBuf payload) {
     MessageMetadata copy = new MessageMetadata().copyFrom(metadata);
@@ -163,7 +171,10 @@ public final class EntryCheck {
     return Commands.serializeMetadataAndPayload(Commands.ChecksumType.None, copy, batch);
   }
 
-  /** The entry as one uncompressed message with a note. The caller releases the result. */
+  /**
+   * Rewrites the entry as one uncompressed message with an {@link EntryNote}. The caller releases
+   * the result.
+   */
   static ByteBuf asOrdinaryMessage(Kind kind, MessageMetadata metadata, ByteBuf payload) {
     ByteBuf kept = kind == Kind.TOO_LARGE ? Unpooled.EMPTY_BUFFER : payload;
     EntryNote note =

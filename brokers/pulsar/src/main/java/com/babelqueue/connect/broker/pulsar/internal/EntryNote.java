@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record EntryNote(Kind kind, MessageMetadata stored) {
 
-  /** No producer can know this name. */
+  /** The name of the property that carries the note. It is random, so no producer can send it. */
   public static final String PROPERTY = "entry-" + UUID.randomUUID();
 
-  /** What the client must not handle by itself. */
+  /** The kinds of entry that the client must not handle by itself. */
   public enum Kind {
     /** One chunk of a message. */
     CHUNK,
-    /** It would decompress to more than the source loads; the payload is left out. */
+    /** The entry would decompress to more than the source loads; its payload is omitted. */
     TOO_LARGE,
     /** The bytes are what the producer sent, but cannot be decompressed or split into messages. */
     UNDECODABLE,
@@ -38,7 +38,7 @@ public record EntryNote(Kind kind, MessageMetadata stored) {
     CORRUPT
   }
 
-  /** Null for an ordinary message. */
+  /** Returns a message's note, or null for an ordinary message. */
   public static @Nullable EntryNote of(Message<?> message) {
     String text = message.getProperty(PROPERTY);
     if (text == null) {
@@ -55,12 +55,12 @@ public record EntryNote(Kind kind, MessageMetadata stored) {
     return text != null && text.startsWith(Kind.CHUNK.name());
   }
 
-  /** What all chunks of one message share. */
+  /** Returns the id that all chunks of one message share. */
   public String uuid() {
     return stored.getUuid();
   }
 
-  /** Which chunk the entry is, from 0. */
+  /** Returns the chunk's index, counted from 0. */
   public int chunkIndex() {
     return stored.getChunkId();
   }
@@ -74,12 +74,15 @@ public record EntryNote(Kind kind, MessageMetadata stored) {
     return stored.getTotalChunkMsgSize();
   }
 
-  /** In bytes, as the producer declares them. */
+  /** Returns the uncompressed size in bytes, as the producer declares it. */
   public long uncompressedSize() {
     return Integer.toUnsignedLong(stored.getUncompressedSize());
   }
 
-  /** The body that all chunks together hold; null where they are not what was declared. */
+  /**
+   * Decompresses the joined chunks into the body, or returns null if they do not match the
+   * metadata.
+   */
   public byte @Nullable [] decompress(byte[] joined) {
     if (joined.length != joinedSize()) {
       return null;
@@ -108,7 +111,10 @@ public record EntryNote(Kind kind, MessageMetadata stored) {
     return kind + ":" + Base64.getEncoder().encodeToString(stored.toByteArray());
   }
 
-  /** What the reader of a dead letter needs to decode its bytes, as the query of a URL. */
+  /**
+   * Describes how the entry was stored, as a URL query, so that the reader of a dead letter can
+   * decode its bytes.
+   */
   public String layout() {
     String layout =
         "compression=" + stored.getCompression() + "&size=" + stored.getUncompressedSize();

@@ -24,21 +24,26 @@ import org.apache.pulsar.common.naming.TopicName;
 import org.apache.pulsar.shade.org.apache.commons.lang3.tuple.Pair;
 
 /**
- * A client that looks for a topic before each connection to it, also when a producer comes back by
- * itself. Pulsar's own does not: when somebody deletes a topic, its producers return at once, the
- * cluster makes the topic anew, without any subscription, and confirms what it then throws away.
+ * A client that checks that a topic exists before each connection to it, including a producer's
+ * automatic reconnect. With Pulsar's own client, the producers of a deleted topic reconnect at
+ * once. The cluster then recreates the topic without subscriptions, and confirms messages that it
+ * discards.
  */
 public final class ExistingTopicsClient extends PulsarClientImpl {
   /**
-   * A deletion first closes the topic's producers, and the topic is found until it has ended.
-   * Nothing tells a client of that end, nor a deletion from a move to another broker.
+   * The time to wait for a possible deletion to finish. A deletion first closes the producers, and
+   * lookups find the topic until it is complete. A client is not notified of that, and cannot
+   * distinguish a deletion from a move to another broker.
    */
   private static final Duration DELETION = Duration.ofSeconds(2);
 
-  /** Nothing tells of a producer's end, and records may name ever new topics. */
+  /**
+   * The size limit of {@link #latest}. Nothing reports that a producer has closed, and records may
+   * name any number of topics.
+   */
   private static final int MOST_PARTITIONS = 10_000;
 
-  /** The latest connection of each producer, by its topic or partition. For any thread. */
+  /** The latest connection of each producer, by its topic or partition. Thread-safe. */
   private final Map<String, ClientCnx> latest =
       Collections.synchronizedMap(BoundedMap.byInsertion(MOST_PARTITIONS));
 
@@ -46,14 +51,17 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
     super(settings);
   }
 
-  /** Makes one with the settings of a builder. */
+  /** Creates a client with a builder's settings. */
   public static ExistingTopicsClient of(ClientBuilder builder) throws PulsarClientException {
     return new ExistingTopicsClient(((ClientBuilderImpl) builder).getClientConfigurationData());
   }
 
-  /** Fails if a topic was deleted, which connecting to it by name would create again. */
+  /**
+   * Looks up a topic's partitions. Fails if the topic was deleted, whereas connecting to it by name
+   * would recreate it.
+   */
   public static CompletableFuture<List<String>> lookUp(PulsarClient client, String topic) {
-    // Of a partition, its topic is what exists or not.
+    // For a partition, checks that its partitioned topic exists.
     return client.getPartitionsForTopic(TopicName.get(topic).getPartitionedTopicName(), false);
   }
 
@@ -69,7 +77,10 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
             });
   }
 
-  /** Waits only where the broker has closed the producer and kept the connection. */
+  /**
+   * Waits for a possible deletion to finish, but only if the broker closed the producer and kept
+   * the connection open.
+   */
   private CompletableFuture<Boolean> afterAnyDeletion(String topic) {
     ClientCnx before = latest.remove(topic);
     if (before == null || !before.ctx().channel().isActive()) {
@@ -80,7 +91,7 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
     return waited;
   }
 
-  /** A new producer need not wait for what became of an earlier one. */
+  /** Creates a producer, which need not wait for a deletion that may have closed an earlier one. */
   @Override
   protected <T> ProducerImpl<T> newProducerImpl(
       String topic,

@@ -28,7 +28,7 @@ import org.apache.pulsar.common.util.FutureUtil;
 public final class FailoverLookup implements LookupService {
   private final LookupService replaced;
 
-  /** The client closes these itself. */
+  /** The lookup service of each host. The client closes these itself. */
   private final List<LookupService> hosts;
 
   /** The index of the host that was asked last. Set by any thread. */
@@ -109,7 +109,7 @@ public final class FailoverLookup implements LookupService {
     return replaced.isBinaryProtoLookupService();
   }
 
-  /** Only a URL provider calls this, and no setting gives the client one. */
+  /** Always throws. Only a URL provider calls this, and no setting gives the client one. */
   @Override
   public void updateServiceUrl(String url) {
     throw new UnsupportedOperationException();

@@ -12,11 +12,11 @@ import org.apache.pulsar.shade.io.netty.buffer.ByteBuf;
 import org.apache.pulsar.shade.io.netty.channel.EventLoopGroup;
 
 /**
- * A connection whose consumers deliver every entry. Left to itself, the client acknowledges chunks
- * that are incomplete, surplus or old, and entries that it cannot decode, without the application
- * seeing them; no setting turns all of that off. So it never gets to see such an entry as one.
+ * A connection whose consumers deliver every entry. The client would silently acknowledge chunks
+ * that are incomplete, surplus or old, and entries that it cannot decode, and no setting turns all
+ * of that off. So such entries are rewritten as ordinary messages before the client sees them.
  *
- * <p>Owned by the client's I/O thread. The plugin jar holds the client version that this is for.
+ * <p>Owned by the client's I/O thread. Written for the client version in the plugin jar.
  */
 final class GuardedConnection extends ClientCnx {
 
@@ -39,7 +39,7 @@ final class GuardedConnection extends ClientCnx {
     if (!(registered.get(command.getConsumerId()) instanceof ConsumerImpl<?> consumer)) {
       return;
     }
-    // It would discard what was stored before the broker's maxMessageSize was lowered.
+    // The client would discard messages stored before the broker's maxMessageSize was lowered.
     consumer.getConnectionHandler().setMaxMessageSize(Integer.MAX_VALUE);
     ByteBuf payload = entry.duplicate();
     // A producer's batch may be larger than any message in it.
@@ -53,7 +53,7 @@ final class GuardedConnection extends ClientCnx {
         deliver(command, consumer, kind, payload.duplicate());
       }
     } catch (RuntimeException e) {
-      // It would end the connection, and again with each redelivery.
+      // The exception would close the connection, and again at each redelivery.
       deliver(command, consumer, Kind.CORRUPT, payload);
     }
   }

@@ -6,26 +6,27 @@ import java.util.List;
 import org.apache.pulsar.client.impl.ConsumerImpl;
 
 /**
- * Lets paused consumers send their permits a few at a time, for when one message of each would not
- * fit into memory. A consumer that gets nothing keeps its permit and soon stops counting.
+ * Lets paused consumers send their permits a few at a time, when one message from each would not
+ * fit into memory. A consumer that receives nothing keeps its permit, which no longer counts
+ * against the capacity after {@link #RESPONSE_TIME}.
  *
  * <p>Guarded by the receiver's lock.
  */
 public final class PermitRotation {
 
-  /** How long a permit is expected to bring a message. */
+  /** The time within which a permit is expected to yield a message. */
   public static final Duration RESPONSE_TIME = Duration.ofMillis(200);
 
   private final IdentityHashMap<ConsumerImpl<?>, Grant> unanswered = new IdentityHashMap<>();
   private int turn;
 
   /**
-   * Sends the next permits.
+   * Sends the permits of the next consumers in turn.
    *
-   * @param queues of all subscriptions
+   * @param queues the queues of all subscriptions
    * @param capacity how many more messages the client may hold
-   * @param now the ticker's value
-   * @return whether others are still waiting for their turn
+   * @param now the ticker's value, in nanoseconds
+   * @return whether the capacity is used up, so that other consumers may still wait for their turn
    */
   public boolean grant(List<ClientQueue> queues, int capacity, long now) {
     List<ConsumerImpl<?>> consumers = queues.stream().flatMap(ClientQueue::consumers).toList();

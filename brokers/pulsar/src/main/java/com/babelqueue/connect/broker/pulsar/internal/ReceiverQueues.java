@@ -1,27 +1,27 @@
 package com.babelqueue.connect.broker.pulsar.internal;
 
 /**
- * How many messages the client may hold of one subscription that nobody has taken, and the size of
- * its queues that follows from it.
+ * The size of the client's receiver queues for one subscription, and how many untaken messages they
+ * can hold.
  *
- * <p>A topic without partitions has one queue, and the client asks for no more than fits. One with
- * partitions has a queue for each and a common one before them, which takes a message or half a
- * queue of every partition beyond its own size. What is in any of them counts as delivered at the
- * cluster.
+ * <p>A topic without partitions has one queue, and the client requests no more than fits. A
+ * partitioned topic has a queue for each partition and a common queue in front of them, which may
+ * exceed its size by a message or half a queue for each partition. The cluster counts messages in
+ * any of these queues as delivered.
  *
- * @param size the client's own setting, for each queue
- * @param reserve the most messages in all of them; a producer's batch, which comes whole, may
- *     exceed it
+ * @param size the client's receiver queue size, which applies to each queue
+ * @param reserve the most messages in all queues together; a producer's batch, which arrives whole,
+ *     may exceed it
  */
 public record ReceiverQueues(int size, int reserve) {
-  /** The client makes the common queue no smaller. */
+  /** The client's minimum size of the common queue. */
   private static final int LEAST_COMMON = 2;
 
   /**
-   * The largest queues that keep within a share, or the smallest possible.
+   * Returns the largest queues that stay within a share, or else the smallest possible.
    *
-   * @param share the most messages to hold untaken
-   * @param partitions how many partitions the topic has; 0 where it is not partitioned
+   * @param share the most untaken messages to hold
+   * @param partitions the topic's partition count; 0 if it is not partitioned
    */
   static ReceiverQueues within(int share, int partitions) {
     int size = Math.max(1, share / Math.max(1, partitions));
@@ -36,7 +36,7 @@ public record ReceiverQueues(int size, int reserve) {
     return reserve > size;
   }
 
-  /** The fewest messages that a topic with so many partitions needs room for. */
+  /** Returns the minimum capacity, in messages, that a topic with this many partitions needs. */
   public static int least(int partitions) {
     return reserve(1, partitions);
   }
@@ -50,8 +50,8 @@ public record ReceiverQueues(int size, int reserve) {
     if (partitions == 0) {
       return size;
     }
-    // No partition is asked while the common queue is full, but all of them while it is not, each
-    // for half its queue, whose place it fills again.
+    // While the common queue is full, no partition is read. Otherwise each may move half its queue
+    // there, and then refill its own queue.
     return common(size, partitions) - 1 + partitions * (Math.max(1, size / 2) + size);
   }
 }

@@ -9,8 +9,8 @@ import org.apache.pulsar.common.protocol.Commands;
 import org.apache.pulsar.common.schema.SchemaInfo;
 
 /**
- * The schemas of a cluster's topics, with no more permissions than a consumer or producer has. The
- * client's API offers them only together with decoding and encoding. Stateless.
+ * Reads and registers topic schemas, with only a consumer's or producer's permissions. The client's
+ * API offers schemas only together with decoding and encoding. Stateless.
  */
 public final class SchemaRegistry {
   private SchemaRegistry() {}
@@ -18,7 +18,7 @@ public final class SchemaRegistry {
   /** A version of a topic's schema; empty where the cluster has no such version. */
   public static CompletableFuture<Optional<SchemaInfo>> get(
       PulsarClient client, String topic, byte[] version) {
-    // The broker cannot parse a shorter one.
+    // The broker cannot parse a version of under eight bytes.
     return version.length < Long.BYTES
         ? CompletableFuture.completedFuture(Optional.empty())
         : ((PulsarClientImpl) client).getLookup().getSchema(TopicName.get(topic), version);
@@ -32,7 +32,7 @@ public final class SchemaRegistry {
   /**
    * Finds a schema among a topic's versions, or adds it if the topic's policies allow that.
    *
-   * @return the version as the topic has it; empty where the topic is gone
+   * @return the schema as the topic stores it; empty if the topic is gone
    */
   public static CompletableFuture<Optional<SchemaInfo>> register(
       PulsarClient client, String topic, SchemaInfo schema) {

@@ -30,8 +30,8 @@ import org.apache.pulsar.shade.io.netty.channel.EventLoopGroup;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pulsar's client with {@link GuardedConnection}s, and with pattern subscriptions that skip an
- * unreadable topic where the client's own fail as a whole. Thread-safe.
+ * Pulsar's client with {@link GuardedConnection}s. Its pattern subscriptions skip an unreadable
+ * topic, where the standard client fails the whole subscription. Thread-safe.
  */
 public final class SourceClient extends PulsarClientImpl {
 
@@ -39,7 +39,10 @@ public final class SourceClient extends PulsarClientImpl {
 
   private static final long SHUTDOWN_SECONDS = 15;
 
-  /** Left out when subscribing; the client's own discovery tries them again and again. */
+  /**
+   * The topics to skip when subscribing to a pattern. The client's topic discovery keeps retrying
+   * them.
+   */
   private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
 
   private SourceClient(
@@ -76,8 +79,8 @@ public final class SourceClient extends PulsarClientImpl {
   }
 
   /**
-   * The full names of a namespace's persistent topics, without partitions. A pattern's consumer
-   * makes the same request.
+   * Lists the full names of a namespace's persistent topics, without partitions. A pattern's
+   * consumer makes the same request.
    */
   public static CompletableFuture<List<String>> topicsOf(PulsarClient client, String namespace) {
     return ((PulsarClientImpl) client)
@@ -86,7 +89,10 @@ public final class SourceClient extends PulsarClientImpl {
         .thenApply(GetTopicsResult::getTopics);
   }
 
-  /** The client ends neither the threads nor the connections that it was given. */
+  /**
+   * Shuts down the client, and the event loop and connection pool that it would leave open because
+   * they were passed to it.
+   */
   @Override
   public void shutdown() throws PulsarClientException {
     try {
@@ -117,7 +123,7 @@ public final class SourceClient extends PulsarClientImpl {
             failure -> {
               List<CompletableFuture<Void>> probes =
                   first.getTopicNames().stream().map(one -> probe(settings, schema, one)).toList();
-              // Without any, it was the listing that failed.
+              // If there are no topics to probe, the listing itself failed.
               return probes.isEmpty()
                   ? CompletableFuture.failedFuture(failure)
                   : FutureUtil.waitForAll(probes)
@@ -149,7 +155,10 @@ public final class SourceClient extends PulsarClientImpl {
     return null;
   }
 
-  /** The client adds the topics that match to those of the settings, and subscribes to these. */
+  /**
+   * Copies the settings with a topic set that ignores unreadable topics. The client adds the
+   * matching topics to that set, and subscribes to its content.
+   */
   private <T> ConsumerConfigurationData<T> withoutUnreadable(
       ConsumerConfigurationData<T> settings) {
     ConsumerConfigurationData<T> copy = settings.clone();

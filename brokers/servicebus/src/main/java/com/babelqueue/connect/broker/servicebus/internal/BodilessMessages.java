@@ -7,8 +7,8 @@ import java.lang.reflect.Constructor;
 import java.util.UUID;
 
 /**
- * Makes copies of messages that hold no body and can still be settled. The SDK settles nothing but
- * its own messages, and lets nobody else make one. Stateless.
+ * Makes copies of messages that have no body and can still be settled. The SDK settles only its own
+ * message type, which has no public constructor. Stateless.
  */
 public final class BodilessMessages {
   private static final PrivateField TOKEN =
@@ -16,7 +16,7 @@ public final class BodilessMessages {
 
   private BodilessMessages() {}
 
-  /** Fails where the SDK is another version. */
+  /** Checks that the SDK has the private members that this class uses. */
   static void resolve() {
     empty();
   }
@@ -32,14 +32,16 @@ public final class BodilessMessages {
     }
   }
 
-  /** Nothing but the lock token. */
+  /** Returns a copy that has only the lock token. */
   public static ServiceBusReceivedMessage lockOf(ServiceBusReceivedMessage message) {
     ServiceBusReceivedMessage empty = empty();
     TOKEN.set(empty, UUID.fromString(message.getLockToken()));
     return empty;
   }
 
-  /** Also what names the message, its session, and how often it was delivered. */
+  /**
+   * Returns a copy that has the lock token, message id, session id, annotations and delivery count.
+   */
   public static ServiceBusReceivedMessage describing(ServiceBusReceivedMessage message) {
     ServiceBusReceivedMessage empty = lockOf(message);
     AmqpAnnotatedMessage from = message.getRawAmqpMessage();

@@ -8,7 +8,10 @@ import org.apache.qpid.proton.codec.DroppingWritableBuffer;
 import org.apache.qpid.proton.message.Message;
 import org.jspecify.annotations.Nullable;
 
-/** The SDK's serializer, but for the size of a message and the types of its ids. Stateless. */
+/**
+ * Wraps the SDK's serializer to compute exact message sizes and to preserve the types of ids.
+ * Stateless.
+ */
 final class ExactSerializer implements MessageSerializer {
   private final MessageSerializer sdk;
 
@@ -17,9 +20,9 @@ final class ExactSerializer implements MessageSerializer {
   }
 
   /**
-   * The SDK sizes its buffer by this. Its own estimate leaves out subject, ids and addresses and
-   * counts two bytes for a character, so a small message with long ids or Chinese text overflows
-   * it.
+   * Returns the exact encoded size, by which the SDK sizes its buffer. The SDK's estimate omits
+   * subject, ids and addresses and counts two bytes a character, so a small message with long ids
+   * or Chinese text overflows it.
    */
   @Override
   public int getSize(Message message) {

@@ -50,8 +50,8 @@ public final class LateDeliveries extends BaseHandler {
   }
 
   /**
-   * Hides all further messages of a session that is about to be closed. Waits for the connection's
-   * thread, for five seconds at most. For any other thread.
+   * Hides all further messages of a session that is about to be closed. Waits up to five seconds
+   * for the connection's thread, so it must be called on another thread.
    */
   public static void hide(ServiceBusReceiverAsyncClient session) {
     Object link = LINK.get(SESSION.get(MANAGER.get(session)));

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
 /**
- * Limits the two requests for which the SDK waits for ever when it opens or reopens a link: {@code
- * put-token} and a receiver's {@code attach}. Stateless; for any thread.
+ * Adds timeouts to the two requests for which the SDK waits for ever when it opens or reopens a
+ * link: {@code put-token} and a receiver's {@code attach}. Stateless.
  */
 public final class LinkDeadlines {
   private static final PrivateField TOKENS =
@@ -31,7 +31,10 @@ public final class LinkDeadlines {
 
   private LinkDeadlines() {}
 
-  /** No {@code TimeoutException}, which the SDK would retry in silence. */
+  /**
+   * Reports that a link's request timed out. It is not a {@code TimeoutException}, which the SDK
+   * would retry silently.
+   */
   public static final class NoResponseException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -45,7 +48,10 @@ public final class LinkDeadlines {
     }
   }
 
-  /** Limits each link's first token. Renewals keep their retries, since a failure ends the link. */
+  /**
+   * Adds a timeout to each link's first token request. Renewals keep their retries, since a failure
+   * ends the link.
+   */
   static void limitTokens(ServiceBusReactorAmqpConnection connection, Duration limit) {
     TokenManagerProvider provider = (TokenManagerProvider) TOKENS.get(connection);
     TOKENS.set(
@@ -68,9 +74,10 @@ public final class LinkDeadlines {
   }
 
   /**
-   * Watches each link of a client without sessions that has not begun to receive.
+   * Adds a timeout to each link attach of a client. The client must have no sessions, and must not
+   * have begun to receive.
    *
-   * @param overdue called on a thread of the SDK
+   * @param overdue called on an SDK thread if an attach times out
    */
   public static void watchAttach(
       ServiceBusReceiverAsyncClient client, Duration limit, Consumer<Throwable> overdue) {
@@ -82,7 +89,10 @@ public final class LinkDeadlines {
             .map(connection -> watched((ServiceBusAmqpConnection) connection, watch)));
   }
 
-  /** A refusal is a response too, which the SDK reports itself. */
+  /**
+   * Completes when the attach gets a response. A refusal counts as one, since the SDK reports it
+   * itself.
+   */
   private static Mono<AmqpEndpointState> responseTo(ServiceBusReceiveLink link) {
     return link.getEndpointStates()
         .filter(AmqpEndpointState.ACTIVE::equals)

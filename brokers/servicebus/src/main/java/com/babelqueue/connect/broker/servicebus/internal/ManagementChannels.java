@@ -13,8 +13,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Closes the management channels of a connection when it ends. The SDK never does, and each has a
- * timer that renews its token and keeps the whole connection on the heap. Stateless; for any
- * thread.
+ * timer that renews its token and keeps the whole connection on the heap. Stateless.
  */
 public final class ManagementChannels {
   private static final PrivateField STACK =
@@ -31,11 +30,12 @@ public final class ManagementChannels {
   private ManagementChannels() {}
 
   /**
-   * Builds a client whose connections, those of the SDK's own reconnects too, leave nothing behind.
+   * Builds a client whose management channels are closed with each of its connections, including
+   * the SDK's own reconnects.
    *
-   * @param linkTimeout for their {@link LinkDeadlines}
-   * @param build builds a client of this builder, which does not connect yet
-   * @param close closes one
+   * @param linkTimeout the timeout for the connections' {@link LinkDeadlines}
+   * @param build builds a client from this builder, without connecting
+   * @param close closes such a client
    */
   public static <C> C closedWithConnection(
       ServiceBusClientBuilder builder, Duration linkTimeout, Supplier<C> build, Consumer<C> close) {
@@ -44,7 +44,8 @@ public final class ManagementChannels {
       if (CACHE.isSet(stack)) {
         return build.get();
       }
-      // The first client creates the source of connections and keeps it at once, unobserved.
+      // The first client creates the connection cache and keeps its source before it can be
+      // observed, so that client is discarded.
       C first = build.get();
       try {
         if (CACHE.isSet(stack)) {

@@ -3,12 +3,14 @@ package com.babelqueue.connect.broker.servicebus.internal;
 import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
 
-/** A private field of a client library, checked for its name and type when this is made. */
+/** A private field of a client library, whose name and type are checked on construction. */
 final class PrivateField {
   private final Field field;
 
   /**
-   * @throws IllegalStateException when the library has no such field
+   * Looks up the field.
+   *
+   * @throws IllegalStateException if the library has no such field
    */
   PrivateField(Class<?> owner, String name, Class<?> type) {
     try {
@@ -34,7 +36,7 @@ final class PrivateField {
     return field.getType();
   }
 
-  /** The value; the owner is null for a static field. */
+  /** Returns the field's value; pass a null owner for a static field. */
   Object get(@Nullable Object owner) {
     try {
       return field.get(owner);

@@ -17,18 +17,21 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.concurrent.Queues;
 
-/** What the connectors need of the SDK beyond its API. Stateless; for any thread. */
+/** Gives access to functions of the Service Bus SDK that its API lacks. Stateless. */
 public final class SdkInternals {
   /**
-   * The SDK buffers so many messages of a link. When one more arrives before its threads have
-   * fetched them, it closes the link with every lock still held.
+   * The number of messages that the SDK buffers for a link. If one more arrives before its threads
+   * have drained the buffer, it closes the link with every lock still held.
    */
   public static final int LINK_BUFFER = Queues.SMALL_BUFFER_SIZE;
 
-  /** How the SDK begins to say that a link ended, for no reason, before it was given a session. */
+  /**
+   * The start of the SDK's error message for a link that closed without a cause before it got a
+   * session.
+   */
   static final String WITHOUT_SESSION = "Unable to read session properties. Receive Link";
 
-  /** Where a received message keeps an id that is no text, in its footer. */
+  /** The footer key under which a received message keeps an id that is not a string. */
   static final String TYPED_ID = "babelqueue-typed-id";
 
   static final String TYPED_CORRELATION_ID = "babelqueue-typed-correlation-id";
@@ -50,7 +53,10 @@ public final class SdkInternals {
 
   private SdkInternals() {}
 
-  /** A builder whose clients have all corrections; fails where the SDK is another version. */
+  /**
+   * Returns a builder whose clients have all of this package's workarounds. Fails if the SDK is an
+   * unsupported version.
+   */
   public static ServiceBusClientBuilder builder() {
     WholeBodies.install();
     BodilessMessages.resolve();
@@ -69,9 +75,10 @@ public final class SdkInternals {
   }
 
   /**
-   * Has the client wait longer for a session than it asks Service Bus to. The SDK gives up a second
-   * after the service should, counting the round trips before, and cannot cancel its request: a
-   * session that is granted then stays locked for nobody (azure-sdk-for-java pull request 42838).
+   * Makes the client wait for a session longer than it asks Service Bus to wait. The SDK gives up a
+   * second after the service should, counting the earlier round trips, and cannot cancel its
+   * request. A session granted after that stays locked with no receiver (azure-sdk-for-java pull
+   * request 42838).
    */
   public static void outwaitService(ServiceBusSessionReceiverAsyncClient client, Duration margin) {
     Object acquirer = ACQUIRER.get(client);
@@ -89,12 +96,15 @@ public final class SdkInternals {
     return client.acceptNextSession().onErrorComplete(TimeoutException.class);
   }
 
-  /** The id in its AMQP type. The SDK gives the same text for the number 7 and the string "7". */
+  /**
+   * Returns the message id in its AMQP type. The SDK returns the same text for the number 7 and the
+   * string "7".
+   */
   public static @Nullable Object messageId(ServiceBusReceivedMessage message) {
     return message.getRawAmqpMessage().getFooter().getOrDefault(TYPED_ID, message.getMessageId());
   }
 
-  /** The same for the correlation id. */
+  /** Returns the correlation id in its AMQP type. */
   public static @Nullable Object correlationId(ServiceBusReceivedMessage message) {
     return message
         .getRawAmqpMessage()

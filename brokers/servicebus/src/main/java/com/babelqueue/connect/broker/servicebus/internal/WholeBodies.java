@@ -32,15 +32,14 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Has the AMQP library hand out every message, and with its whole body.
+ * Makes the AMQP library deliver every message, with its whole body.
  *
- * <p>AMQP lets a sender write a body in several sections; the library keeps the first and forgets
- * the others without a word. A section that it cannot read, such as lists nested deeper than it
- * likes, ends the link or is lost with its message, which comes again before all others; so does a
- * body that is null, over which the SDK fails. Neither of them can be told otherwise. So each of
- * the library's decoders, of which every thread has one, gets another way to read sections: those
- * of one body are joined, in place of one that cannot be read stand its bytes, and for null there
- * is an empty one.
+ * <p>AMQP lets a sender write a body in several sections, but the library silently keeps only the
+ * first. An unreadable section, such as lists nested too deeply, ends the link or is lost with its
+ * message, which is then redelivered before all others. So does a null body, on which the SDK
+ * fails. None of this is configurable. So each thread's decoder gets new section readers, which
+ * join the sections of one body, replace an unreadable section with its raw bytes, and replace null
+ * with an empty section.
  */
 public final class WholeBodies {
   /** Stands for a body that is null, which the SDK cannot hold. */
@@ -48,7 +47,10 @@ public final class WholeBodies {
 
   private static final String HOOK = "babelqueue-whole-bodies";
 
-  /** The one property of a message whose properties cannot be read: their bytes. */
+  /**
+   * The property that holds the raw bytes of unreadable application properties. The message then
+   * has no others.
+   */
   private static final String UNREADABLE_PROPERTIES = "servicebus.unreadable.properties";
 
   /** Whether the thread's decoder is prepared. */
@@ -128,7 +130,8 @@ public final class WholeBodies {
         new Sections<>(
             new FastPathFooterType(encoder),
             decoder,
-            // Nobody reads one, and the SDK fails over names in it that are no symbols.
+            // Drops the footer: nothing reads it, and the SDK fails on names in it that are not
+            // symbols.
             footer -> null,
             null,
             bytes -> new Footer(Map.of())));
@@ -136,15 +139,17 @@ public final class WholeBodies {
   }
 
   /**
-   * @param code how AMQP numbers the kind of section
-   * @param name how else a sender may call it
+   * Registers a section reader with its decoder.
+   *
+   * @param code the section's numeric AMQP descriptor
+   * @param name the symbolic descriptor, which a sender may use instead
    */
   private static void register(long code, String name, Sections<?> sections) {
     sections.decoder.register(UnsignedLong.valueOf(code), sections);
     sections.decoder.register(Symbol.valueOf(name), sections);
   }
 
-  /** The library has no other way to it. */
+  /** Returns the current thread's encoder by reflection, since the library has no accessor. */
   private static EncoderImpl encoder() {
     PrivateField codecs = new PrivateField(MessageImpl.class, "tlsCodec", ThreadLocal.class);
     Object codec = ((ThreadLocal<?>) codecs.get(null)).get();
@@ -153,8 +158,8 @@ public final class WholeBodies {
   }
 
   /**
-   * The properties, each with a type of its own replaced by what it stands for. The SDK converts
-   * some wrongly and fails over others, and then every message behind such a one is out of reach.
+   * Returns the properties with each described type replaced by the value that it represents. The
+   * SDK converts some wrongly and fails on others, which blocks every later message.
    */
   private static Map<String, Object> convertible(ApplicationProperties section) {
     Map<String, Object> properties = section.getValue();
@@ -189,19 +194,25 @@ public final class WholeBodies {
     return new AmqpSequence(values);
   }
 
-  /** Reads a section and all of one body that follow. For the thread of its decoder. */
+  /**
+   * Reads a section, and joins it with the following sections of the same body. Used only by its
+   * decoder's thread.
+   */
   private static final class Sections<V> implements FastPathDescribedTypeConstructor<V> {
     private final FastPathDescribedTypeConstructor<V> one;
     private final DecoderImpl decoder;
     private final Function<V, Object> value;
 
-    /** Null where a message has one such section only. */
+    /** Joins several sections; null if a message can have only one of this kind. */
     private final @Nullable Function<List<V>, V> join;
 
-    /** Takes the bytes of a section that cannot be read, or null for one that holds null. */
+    /**
+     * Builds a replacement section from the bytes of an unreadable one, or from null for one that
+     * holds null.
+     */
     private final Function<Binary, V> substitute;
 
-    /** Whether this is called for a section that follows. */
+    /** Whether following sections are being read, so that a nested call reads only one. */
     private boolean following;
 
     Sections(

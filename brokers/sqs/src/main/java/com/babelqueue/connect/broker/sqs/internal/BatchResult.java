@@ -5,9 +5,9 @@ import java.util.Set;
 import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
 
 /**
- * What SQS did with the entries of a batch.
+ * The outcome of a batch call.
  *
- * @param successful the ids of those that it accepted
- * @param failed the others, without SQS's text, which may quote the message
+ * @param successful the ids of the entries that SQS accepted
+ * @param failed the other entries, without SQS's error text, which may quote the message
  */
 public record BatchResult(Set<String> successful, List<BatchResultErrorEntry> failed) {}

@@ -21,10 +21,10 @@ import software.amazon.awssdk.services.sqs.model.ReceiveMessageRequest;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
 /**
- * The calls that are made for every ten messages. The SDK's client resolves endpoint,
- * authentication scheme and marshallers again for each call, which costs more processor time than
- * all the rest of a connector; this one writes the JSON itself. Each method blocks, and throws what
- * the SDK's client would. Thread-safe.
+ * A lightweight client for the SQS calls that are made for every ten messages. The SDK's client
+ * resolves endpoint, authentication scheme and marshallers again for each call, which costs more
+ * processor time than all the rest of a connector; this one writes the JSON itself. Each method
+ * blocks, and throws what the SDK's client would. Thread-safe.
  */
 public final class DirectClient {
   private static final JsonFactory JSON = new JsonFactory();
@@ -32,6 +32,8 @@ public final class DirectClient {
   private final SignedCalls calls;
 
   /**
+   * Creates a client that uses the SDK client's connections and endpoint.
+   *
    * @param http shared with the SDK's client, and closed by the caller
    * @param endpoint an interceptor of that client
    */
@@ -43,7 +45,6 @@ public final class DirectClient {
     this.calls = new SignedCalls(http, endpoint, credentials, clock);
   }
 
-  /** Receives messages. */
   public List<Message> receive(ReceiveMessageRequest request, Duration limit, ResponseGate gate) {
     byte[] body = body(request.queueUrl(), request, DirectClient::write);
     return calls.call(SignedCalls.RECEIVE, body, limit, gate, ResponseJson::messages);

@@ -46,10 +46,16 @@ import software.amazon.awssdk.http.SystemPropertyTlsKeyManagersProvider;
  * fifths of a call's processor time. This one cannot use a proxy. Thread-safe.
  */
 public final class KeepAliveClient implements SdkHttpClient {
-  /** After so long the server may have closed a connection, which takes a millisecond to check. */
+  /**
+   * The idle time after which a connection is checked before reuse, since the server may have
+   * closed it. The check takes a millisecond.
+   */
   private static final long CHECK_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** After so long a gateway may have dropped it without a word. */
+  /**
+   * The idle time after which a connection is discarded, since a gateway may have dropped it
+   * silently.
+   */
   private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private static final int BUFFER_BYTES = 16 * 1024;
@@ -59,18 +65,20 @@ public final class KeepAliveClient implements SdkHttpClient {
   private final int socketMillis;
   private final Semaphore permits;
 
-  /** The most recently used first. */
+  /** The idle connections, the most recently used first. */
   private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
 
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /** Null before the first TLS connection; guarded by this. */
+  /** The TLS socket factory, or null before the first TLS connection. Guarded by this. */
   private @Nullable SSLSocketFactory tls;
 
   /**
+   * Creates a client with an empty pool.
+   *
    * @param poolTimeout the longest wait for a free connection
-   * @param socketTimeout the longest silence
+   * @param socketTimeout the read timeout
    */
   public KeepAliveClient(
       int maxConnections, Duration poolTimeout, Duration connectTimeout, Duration socketTimeout) {
@@ -90,20 +98,20 @@ public final class KeepAliveClient implements SdkHttpClient {
     return "HttpCore";
   }
 
-  /** Also ends the requests in flight. */
+  /** Closes all connections, which also aborts the requests in flight. */
   @Override
   public void close() {
     closed = true;
     sockets.forEach(this::discard);
   }
 
-  /** Closes the socket below TLS, which never blocks. */
+  /** Closes the plain socket underneath TLS, which never blocks. */
   private void discard(Socket socket) {
     sockets.remove(socket);
     try {
       socket.close();
     } catch (IOException e) {
-      // It is closed all the same.
+      // The socket is closed despite the exception.
     }
   }
 
@@ -125,7 +133,9 @@ public final class KeepAliveClient implements SdkHttpClient {
     return null;
   }
 
-  /** With the JVM's trust store and key store, as the SDK's own clients have them. */
+  /**
+   * Returns a socket factory with the JVM's trust store and key store, like the SDK's own clients.
+   */
   private synchronized SSLSocketFactory tls() throws SSLException {
     if (tls == null) {
       try {
@@ -144,7 +154,10 @@ public final class KeepAliveClient implements SdkHttpClient {
     private final DefaultBHttpClientConnection http =
         new DefaultBHttpClientConnection(BUFFER_BYTES);
 
-    /** Written by the thread that returns it to the pool. */
+    /**
+     * When the connection became idle, in nanoseconds. Written by the thread that returns it to the
+     * pool.
+     */
     private volatile long idleSince;
 
     Connection(Socket socket) {
@@ -152,7 +165,7 @@ public final class KeepAliveClient implements SdkHttpClient {
     }
   }
 
-  /** One request and its response. One thread, but for {@link #abort}. */
+  /** One request and its response. Used by one thread, except for {@link #abort}. */
   private final class Exchange implements ExecutableHttpRequest, EofSensorWatcher {
     private final HttpExecuteRequest request;
     private boolean keepAlive;
@@ -206,7 +219,7 @@ public final class KeepAliveClient implements SdkHttpClient {
       return next;
     }
 
-    /** Tries each address of the host. */
+    /** Opens a connection, trying each address of the host in turn. */
     private Connection connect() throws IOException {
       SdkHttpRequest to = request.httpRequest();
       InetAddress[] addresses = InetAddress.getAllByName(to.host());
@@ -266,7 +279,10 @@ public final class KeepAliveClient implements SdkHttpClient {
           .build();
     }
 
-    /** Every request of SQS has a body and no query; the signer has set its Host header. */
+    /**
+     * Builds the HTTP request. Every SQS request has a body and no query, and the signer has set
+     * its Host header.
+     */
     private BasicHttpEntityEnclosingRequest post() throws IOException {
       SdkHttpRequest head = request.httpRequest();
       BasicHttpEntityEnclosingRequest post =
@@ -292,7 +308,7 @@ public final class KeepAliveClient implements SdkHttpClient {
 
     @Override
     public boolean streamClosed(InputStream body) throws IOException {
-      // Whoever read all the JSON may not have seen the end of the stream.
+      // A caller that read all the JSON may not have reached the end of the stream.
       boolean atEnd = false;
       try {
         atEnd = body.read() < 0;

@@ -9,11 +9,14 @@ import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
 
 /**
- * Notes where the SDK's client sends its requests. Direct calls go to the same place, so FIPS,
- * dual-stack, partitions and {@code AWS_ENDPOINT_URL} apply to them too. Thread-safe.
+ * Records the endpoint to which the SDK's client sends its requests. Direct calls use the same one,
+ * so FIPS, dual-stack, partitions and {@code AWS_ENDPOINT_URL} apply to them too. Thread-safe.
  */
 public final class ObservedEndpoint implements ExecutionInterceptor {
-  /** Null before the first request; written by whichever thread makes one. */
+  /**
+   * The endpoint of the latest request, or null before the first. Written by any thread that makes
+   * one.
+   */
   private volatile @Nullable Endpoint last;
 
   @Override
@@ -31,7 +34,10 @@ public final class ObservedEndpoint implements ExecutionInterceptor {
     last = new Endpoint(post, attributes.getAttribute(AwsExecutionAttribute.AWS_REGION).id());
   }
 
-  /** Every queue is looked up with the SDK's client before it is used. */
+  /**
+   * Returns the observed endpoint. There is one, since the SDK's client looks up every queue before
+   * it is used.
+   */
   Endpoint get() {
     Endpoint known = last;
     if (known == null) {
@@ -41,8 +47,10 @@ public final class ObservedEndpoint implements ExecutionInterceptor {
   }
 
   /**
-   * @param post a request with the headers that all have
-   * @param region the one that requests are signed for
+   * The target of direct calls.
+   *
+   * @param post a request template with the URL and the common headers
+   * @param region the region that requests are signed for
    */
   record Endpoint(SdkHttpRequest post, String region) {}
 }

@@ -13,22 +13,30 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.SdkHttpResponse;
 
 /**
- * Decides when a response is read. Between its headers and its body is the only moment at which SQS
- * can be held to a limit in bytes (SOURCE-3).
+ * Decides when a response's body is read. The moment between its headers and its body is the only
+ * one at which a byte limit can be applied to SQS (SOURCE-3).
  */
 @FunctionalInterface
 public interface ResponseGate {
-  /** Gives a call of the SDK's asynchronous client its gate; see {@link Interceptor}. */
+  /**
+   * The attribute that attaches a gate to a call of the SDK's asynchronous client; see {@link
+   * Interceptor}.
+   */
   ExecutionAttribute<ResponseGate> ATTRIBUTE = new ExecutionAttribute<>("babelqueue.response.gate");
 
   /**
-   * Called once for each attempt whose response has a {@code Content-Length}. Must not block.
+   * Requests permission to read a body. Called once for each attempt whose response has a {@code
+   * Content-Length}. Must not block.
    *
-   * @return completes when a body of so many bytes may be read, and fails when it is given up
+   * @return completes when a body of this many bytes may be read, and fails if the read is
+   *     abandoned
    */
   CompletableFuture<?> admit(long length);
 
-  /** The same for a response; the HTTP client has refused a length that is no number. */
+  /**
+   * Admits a response by its {@code Content-Length}, or at once if it has none. The HTTP client has
+   * already refused a length that is not a number.
+   */
   default CompletableFuture<?> admit(SdkHttpResponse response) {
     Optional<String> length = response.firstMatchingHeader("Content-Length");
     return length.isPresent()
@@ -36,7 +44,7 @@ public interface ResponseGate {
         : CompletableFuture.completedFuture(null);
   }
 
-  /** Makes the SDK's asynchronous client heed {@link #ATTRIBUTE}. Stateless. */
+  /** Makes the SDK's asynchronous client apply the gate in {@link #ATTRIBUTE}. Stateless. */
   final class Interceptor implements ExecutionInterceptor {
     @Override
     public Optional<Publisher<ByteBuffer>> modifyAsyncHttpResponseContent(
@@ -61,7 +69,10 @@ public interface ResponseGate {
           });
     }
 
-    /** Only a subscription, cancelled at once, frees the buffers that Netty has filled already. */
+    /**
+     * Discards a body by subscribing and cancelling at once, the only way to free the buffers that
+     * Netty has filled.
+     */
     private static void discard(Publisher<ByteBuffer> content) {
       Future<?> unused = SdkPublisher.adapt(content).limit(0).subscribe(part -> {});
     }

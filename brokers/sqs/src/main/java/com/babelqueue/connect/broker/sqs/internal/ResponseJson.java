@@ -24,9 +24,12 @@ import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 import software.amazon.awssdk.services.sqs.model.SqsException;
 
-/** Reads SQS's responses as a stream; unknown and null members are skipped. One thread. */
+/** Parses SQS's JSON responses as a stream, skipping unknown and null members. Not thread-safe. */
 final class ResponseJson {
-  /** Attribute names are untrusted and without number, so they are not interned. */
+  /**
+   * The parser factory. It does not intern names, since attribute names are untrusted and unlimited
+   * in number.
+   */
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
@@ -42,18 +45,18 @@ final class ResponseJson {
     this.json = json;
   }
 
-  /** The response to {@code ReceiveMessage}. */
+  /** Parses the response to {@code ReceiveMessage}. */
   static List<Message> messages(InputStream body) throws IOException {
     return read(body, ResponseJson::messageList);
   }
 
-  /** The response to any batch call. */
+  /** Parses the response to any batch call. */
   static BatchResult batchResult(InputStream body) throws IOException {
     return read(body, ResponseJson::entryLists);
   }
 
   /**
-   * A response that is no success.
+   * Parses an error response into the SDK's exception.
    *
    * @param skew how far the system's clock is ahead of the time that the request was signed with
    */
@@ -64,7 +67,7 @@ final class ResponseJson {
     try {
       members = read(start, ResponseJson::texts);
     } catch (IOException e) {
-      // A proxy's page: the status has to do.
+      // The body is not JSON, such as a proxy's error page, so the status must suffice.
       members = Map.of();
     }
     String text = members.getOrDefault("message", members.get("Message"));
@@ -83,7 +86,10 @@ final class ResponseJson {
         .build();
   }
 
-  /** Out of {@code Code;Sender}, {@code Code:address} or {@code namespace#Code}. */
+  /**
+   * Extracts the error code from {@code Code;Sender}, {@code Code:address} or {@code
+   * namespace#Code}.
+   */
   private static @Nullable String errorCode(SdkHttpResponse head, @Nullable String type) {
     String code =
         head.firstMatchingHeader("x-amzn-query-error")
@@ -100,7 +106,7 @@ final class ResponseJson {
       }
       return part.read(new ResponseJson(json));
     } catch (JsonProcessingException e) {
-      // Without the cause, which quotes the response.
+      // The cause is omitted because it quotes the response.
       throw new IOException("the response is not valid JSON");
     }
   }

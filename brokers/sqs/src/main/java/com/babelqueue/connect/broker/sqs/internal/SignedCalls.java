@@ -50,7 +50,7 @@ import software.amazon.awssdk.retries.api.TokenAcquisitionFailedException;
 final class SignedCalls {
   static final String RECEIVE = "ReceiveMessage";
 
-  /** For all connectors of the plugin. */
+  /** The timeout watchdog that all connectors of the plugin share. */
   private static final CallTimeouts TIMEOUTS = new CallTimeouts();
 
   private static final AcquireInitialTokenRequest RETRY_SCOPE =
@@ -63,10 +63,13 @@ final class SignedCalls {
   private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
   private final RetryStrategy retries = AwsRetryStrategy.standardRetryStrategy();
 
-  /** Written by any thread that receives. */
+  /** The latest signed receive request, kept for reuse. Written by any thread that receives. */
   private volatile @Nullable Signed lastReceive;
 
-  /** How far this machine's clock is ahead of AWS's; written by any thread that AWS refuses. */
+  /**
+   * How far this machine's clock is ahead of AWS's. Written by any thread whose call fails for
+   * clock skew.
+   */
   private volatile Duration skew = Duration.ZERO;
 
   SignedCalls(
@@ -81,9 +84,9 @@ final class SignedCalls {
   }
 
   /**
-   * Makes one call.
+   * Makes one call, with retries.
    *
-   * @param limit for all attempts together
+   * @param limit the timeout for all attempts together
    * @param gate null to read the response at once
    */
   <R> R call(
@@ -112,7 +115,7 @@ final class SignedCalls {
     }
   }
 
-  /** Waits before the next attempt, or throws the failure where there is to be none. */
+  /** Waits before the next attempt, or throws the failure if it is not to be retried. */
   private RetryToken pause(RetryToken token, SdkException failure, long deadline)
       throws InterruptedException {
     if (Thread.interrupted()) {
@@ -126,7 +129,7 @@ final class SignedCalls {
     } catch (TokenAcquisitionFailedException e) {
       throw failure;
     }
-    // An attempt without time to finish would report a timeout in place of the cause.
+    // An attempt without time to finish would report a timeout instead of the cause.
     if (2 * retry.delay().toNanos() >= deadline - System.nanoTime()) {
       throw failure;
     }
@@ -134,7 +137,10 @@ final class SignedCalls {
     return retry.token();
   }
 
-  /** A busy queue's receives are equal within a second, and so are their signatures. */
+  /**
+   * Returns the signed request. A busy queue's receives are identical within a second, so the last
+   * signature is reused.
+   */
   private HttpExecuteRequest signed(String action, byte[] body) {
     Unsigned call =
         new Unsigned(
@@ -180,7 +186,7 @@ final class SignedCalls {
   private <R> R attempt(
       ExecutableHttpRequest request, long deadline, @Nullable ResponseGate gate, Reader<R> reader)
       throws IOException, InterruptedException {
-    // The SDK tells a skewed clock from other refusals by how far the system's was corrected.
+    // The SDK needs the correction already applied to distinguish clock skew from other refusals.
     Duration offset = Duration.between(clock.instant().minus(skew), Instant.now());
     boolean complete = false;
     TIMEOUTS.add(request, deadline);
@@ -211,7 +217,8 @@ final class SignedCalls {
       throw new IOException("the response was not read in time", e);
     } finally {
       TIMEOUTS.remove(request);
-      // The end of the body returns the connection to the pool; closing it sooner would read on.
+      // Reading to the end returns the connection to the pool. Abort otherwise, since closing the
+      // stream would keep reading.
       if (!complete) {
         request.abort();
       }
@@ -233,7 +240,7 @@ final class SignedCalls {
     return result;
   }
 
-  /** All that a signed request depends on. */
+  /** The inputs that determine a signed request. */
   private record Unsigned(
       String action,
       ByteBuffer body,
