@@ -47,7 +47,8 @@ public final class NameTemplate {
       // A path that begins with an array index needs no dot: body[0].id is body.[0].id.
       String variable = text.substring(open + 2, close).replaceFirst("^(body|key)\\[", "$1.[");
       if (variables.stream().noneMatch(known -> names(known, variable))) {
-        throw new ConfigException(setting, text, "knows only the variables " + sorted(variables));
+        throw new ConfigException(
+            setting, text, "has an unknown variable; use only " + sorted(variables));
       }
       parts.add(text.substring(from, open));
       parts.add(variable);

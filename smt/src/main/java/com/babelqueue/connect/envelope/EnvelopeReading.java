@@ -227,7 +227,7 @@ final class EnvelopeReading {
   /** Returns a warning if {@code job} or {@code urn} is ignored, otherwise null. */
   @Nullable String identityWarning() {
     if (jobMistyped) {
-      return "Key /job is no string and is ignored";
+      return "Key /job is not a string and is ignored";
     }
     return job != null && urn != null
         ? "Key /urn is ignored beside /job and is not written again"

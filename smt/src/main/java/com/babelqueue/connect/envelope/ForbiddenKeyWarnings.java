@@ -19,7 +19,7 @@ public final class ForbiddenKeyWarnings {
     for (String warning : envelope.warnings()) {
       if (reported.add(warning)) {
         LOG.warn(
-            "{}; first found at {}, more of them are not reported",
+            "{}; first found at {}, further occurrences are not logged",
             warning,
             RecordLocation.of(record));
       }

@@ -49,7 +49,8 @@ public final class JsonMembers {
       return null;
     }
     if (refusal != null && refusal.compareTo(Refusal.NOT_AN_OBJECT) < 0) {
-      throw new IllegalArgumentException("is no JSON that can be read: " + refusal.code());
+      throw new IllegalArgumentException(
+          "is not valid JSON, or is nested too deeply: " + refusal.code());
     }
     return ofObject(json, mayRepeat);
   }

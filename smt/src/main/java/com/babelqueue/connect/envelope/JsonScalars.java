@@ -160,7 +160,7 @@ public final class JsonScalars {
       reader.finish();
       return tree;
     } catch (BrokenJson e) {
-      throw new IllegalArgumentException("is no JSON that can be read", e);
+      throw new IllegalArgumentException("is not valid JSON, or is nested too deeply", e);
     }
   }
 

@@ -145,7 +145,7 @@ public final class PayloadReader {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     try {
       if (reader.readValue() != JsonType.OBJECT) {
-        throw new IllegalArgumentException("is no JSON object");
+        throw new IllegalArgumentException("is not a JSON object");
       }
       return object(reader);
     } catch (InexactNumber e) {
@@ -156,7 +156,7 @@ public final class PayloadReader {
               + (e.canRound ? " or round" : ""),
           e);
     } catch (BrokenJson e) {
-      throw new IllegalArgumentException("is no JSON that can be read", e);
+      throw new IllegalArgumentException("is not valid JSON, or is nested too deeply", e);
     }
   }
 
@@ -282,13 +282,13 @@ public final class PayloadReader {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     try {
       if (reader.readValue() != JsonType.OBJECT) {
-        throw new IllegalArgumentException("is no JSON object");
+        throw new IllegalArgumentException("is not a JSON object");
       }
       return structs
           .apply(names, dropped)
           .struct(reader, schema, new StructReader.Pointer(null, ""), closed);
     } catch (BrokenJson e) {
-      throw new IllegalArgumentException("is no JSON that can be read", e);
+      throw new IllegalArgumentException("is not valid JSON, or is nested too deeply", e);
     }
   }
 
@@ -304,7 +304,7 @@ public final class PayloadReader {
           .apply(null, new DroppedMembers(true))
           .read(json, schema, new StructReader.Pointer(null, path));
     } catch (BrokenJson e) {
-      throw new IllegalArgumentException("is no JSON that can be read", e);
+      throw new IllegalArgumentException("is not valid JSON, or is nested too deeply", e);
     }
   }
 }

@@ -60,7 +60,7 @@ public final class PayloadText {
       return json;
     }
     if (wrapField == null) {
-      throw new IllegalArgumentException("the content is no object, and wrap.field is not set");
+      throw new IllegalArgumentException("the content is not an object, and wrap.field is not set");
     }
     if (json != null) {
       StringBuilder out = new StringBuilder("{");

@@ -67,7 +67,7 @@ public final class RecordBody {
       }
     } catch (IllegalArgumentException e) {
       throw ConnectErrors.data(
-          "The value at " + location() + " is no envelope: " + e.getMessage(), e);
+          "The value at " + location() + " is not an envelope: " + e.getMessage(), e);
     }
     throw ConnectErrors.data(
         "The value at "

@@ -51,10 +51,7 @@ public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends Envelo
   private static final Setting<ConnectHeaders> CONNECT_HEADERS =
       Setting.oneOf("connect.headers", ConnectHeaders.REMOVE)
           .medium(
-              "What happens to the __connect.errors. headers once they are in the block: remove or"
-                  + " keep. The block has no place for partition, offset, connector, task and stack"
-                  + " trace; but a record that keeps the headers counts another attempt when it"
-                  + " passes here again.");
+              "Whether to remove or keep the __connect.errors. headers after writing the block. The block omits partition, offset, connector, task and stack trace. A record that keeps the headers counts another attempt if it is transformed again.");
 
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF = Setting.define(baseConfig(), CONNECT_HEADERS);

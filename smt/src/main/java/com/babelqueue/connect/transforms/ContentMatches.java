@@ -65,7 +65,8 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
               ConfigDef.NO_DEFAULT_VALUE,
               ConfigDef.LambdaValidator.with(
                   ContentMatches::checkValues, () -> "values or patterns"))
-          .high("The values that match. A * stands for any text; upper and lower case differ.");
+          .high(
+              "The values or patterns that match. They are case-sensitive, and * stands for any text.");
 
   private static final Setting<Boolean> INVERT =
       Setting.flag("invert", false)
@@ -76,14 +77,12 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
   private static final Setting<Outcome> MISSING =
       Setting.oneOf("missing", Outcome.NO_MATCH)
           .medium(
-              "How a record counts that lacks the header, property, key or field, or whose field is"
-                  + " null, an object or a list; fail raises an error.");
+              "The result (match, no-match or fail) if the header, property, key or field is missing, or the field is null, an object or a list.");
 
   private static final Setting<Outcome> UNREADABLE =
       Setting.oneOf("unreadable", Outcome.FAIL)
           .medium(
-              "How a record counts whose body or key is not the JSON that a path needs, or whose"
-                  + " header or key is not UTF-8; fail raises an error.");
+              "The result (match, no-match or fail) if the body or key is not the JSON that a path needs, or a header or key is not UTF-8.");
 
   /** The settings of this predicate. */
   public static final ConfigDef CONFIG_DEF =

@@ -69,17 +69,12 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<Boolean> HEADERS =
       Setting.flag("headers", true)
           .medium(
-              "Whether the six bq- headers are set from the envelope, with bq-attempts as the record"
-                  + " has it when that is a non-negative integer. meta.queue has no header, and"
-                  + " meta.created_at is the record's timestamp: ProjectHeaders before this sets it.");
+              "Whether to set the six bq- headers from the envelope. An existing bq-attempts is kept if it is a non-negative integer. meta.queue has no header. To keep meta.created_at as the record's timestamp, run ProjectHeaders first.");
 
   private static final Setting<String> DIRECTORY =
       Setting.text(PayloadSchemas.DIRECTORY, null, new PayloadSchemas.Validator())
           .high(
-              "Directory of the payload schemas for format=struct, the same as ValidatePayload reads."
-                  + " Properties with a type become fields, optional where null is a type besides;"
-                  + " those without one are text that holds JSON, and those marked x-gdpr-sensitive"
-                  + " are text, since they are encrypted.");
+              "The directory of payload schemas for format=struct, as for ValidatePayload. Typed properties become fields, optional if the type includes null. Untyped ones become JSON text, and those marked x-gdpr-sensitive become text, since they are encrypted.");
 
   private static final Setting<NoSchema> NO_SCHEMA =
       Setting.oneOf("no.schema", NoSchema.FAIL)
@@ -96,10 +91,7 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<InexactNumbers> INEXACT_NUMBERS =
       Setting.oneOf("inexact.numbers", InexactNumbers.FAIL)
           .medium(
-              "What happens to a number that neither a 64-bit integer nor a double holds exactly: fail"
-                  + " raises an error, text gives its digits as text (in a Struct all number fields"
-                  + " are text then), round gives the nearest double (an integer field of a Struct"
-                  + " fails all the same). Not for format=text and bytes, which keep every digit.");
+              "What happens to a number that neither a 64-bit integer nor a double holds exactly: fail raises an error; text keeps its digits, and makes all number fields of a Struct text; round gives the nearest double, but an integer field still fails. format=text and bytes keep every digit.");
 
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =

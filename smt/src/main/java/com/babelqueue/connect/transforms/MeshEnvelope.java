@@ -81,7 +81,7 @@ final class MeshEnvelope {
       return event.body();
     }
     if (wrapField == null) {
-      throw new MeshViolation("has a payload that is no object, and wrap.field is not set");
+      throw new MeshViolation("has a payload that is not an object, and wrap.field is not set");
     }
     String payload = new String(event.body(), StandardCharsets.UTF_8);
     return ("{\"" + wrapField + "\":" + payload + "}").getBytes(StandardCharsets.UTF_8);

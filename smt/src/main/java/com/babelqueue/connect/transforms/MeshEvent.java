@@ -133,7 +133,8 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
   private void report(@Nullable String causationId) {
     if (causationId != null && !causationReported && !MeshHeaders.isEventId(causationId)) {
       causationReported = true;
-      LOG.warn("Header x-causation-id has another form than x-event-id; it is kept as it is");
+      LOG.warn(
+          "Header x-causation-id does not have the form of an x-event-id; it is kept unchanged");
     }
   }
 

@@ -42,7 +42,7 @@ final class MeshFixture {
   private static @Nullable String text(JsonMembers headers, String name) throws MeshViolation {
     String text = headers.text(name);
     if (text == null && headers.names().contains(name)) {
-      throw new MeshViolation("has a header that is no text");
+      throw new MeshViolation("has a header that is not text");
     }
     return text;
   }

@@ -67,7 +67,7 @@ record MeshHeaders(
     }
     // Neither an envelope nor a Kafka record can hold a time before 1970.
     if (headers.millis() < 0) {
-      throw new MeshViolation("has a header x-time that is no RFC 3339 time since 1970");
+      throw new MeshViolation("has a header x-time that is not an RFC 3339 time since 1970");
     }
     if (!contentType.equals(JSON)) {
       throw new MeshViolation("has a header content-type that is not " + JSON);

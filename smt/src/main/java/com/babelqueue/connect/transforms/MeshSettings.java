@@ -37,10 +37,7 @@ final class MeshSettings {
   private static final Setting<Mode> MODE =
       Setting.oneOf("mode", Mode.VALIDATE)
           .high(
-              "What is done: validate passes mesh events on unchanged and refuses everything"
-                  + " else; from-fixture makes an event of a value with module, key, body"
-                  + " and headers; to-babelqueue makes an envelope of an event,"
-                  + " from-babelqueue an event of an envelope.");
+              "The operation: validate passes mesh events unchanged and refuses other records; from-fixture builds an event from a value with module, key, body and headers; to-babelqueue converts an event to an envelope, and from-babelqueue converts it back.");
 
   private static final Setting<SubjectIn> SUBJECT =
       Setting.oneOf("subject", SubjectIn.TOPIC)
@@ -55,28 +52,24 @@ final class MeshSettings {
   private static final Setting<Key> KEY =
       Setting.oneOf("key", Key.NONE)
           .medium(
-              "Key of an event that is made, of the type that header.type says: none, keep"
-                  + " for the key the record has, event-id, or module to keep the order of"
-                  + " a module's events.");
+              "The record key of a created event, with the type in header.type: none, keep (the existing key), event-id, or module (keeps each module's events in order).");
 
   private static final Setting<String> NODE =
       Setting.text("node")
           .medium(
-              "x-node of an event that is made of an envelope without meta.mesh_node."
-                  + " Without it such an envelope is refused.");
+              "The x-node of an event converted from an envelope without meta.mesh_node. If unset, such an envelope is refused.");
 
   private static final Setting<String> LANG =
       Setting.text(
               "lang",
               EnvelopeWriter.LANG,
               ConfigDef.ValidString.in(EnvelopeWriter.LANGS.toArray(String[]::new)))
-          .low("meta.lang of an envelope that is made of an event.");
+          .low("The meta.lang of an envelope converted from an event.");
 
   private static final Setting<String> WRAP_FIELD =
       Setting.text("wrap.field")
           .low(
-              "Member of data that takes a payload which is no JSON object, and gives it"
-                  + " back. Without it to-babelqueue refuses such a payload.");
+              "The member of data that wraps a non-object payload; from-babelqueue unwraps it. If unset, to-babelqueue refuses such a payload.");
 
   static final ConfigDef DEFINITION =
       RefusedRecords.define(

@@ -78,17 +78,16 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
           .high(
               "A JSON Schema or Avro schema (.avsc) of the body, on every worker. With it the value becomes a Struct,"
                   + " which Avro and Protobuf converters need; without it, a schemaless map. It checks types and"
-                  + " most required properties, but is no validator. See docs/parse-json.md.");
+                  + " most required properties, but is not a full validator. See docs/parse-json.md.");
 
   private static final Setting<String> SCHEMA_JSON =
       Setting.optionalText("schema.json")
-          .medium("The schema itself instead of schema.file, for workers that take no files.");
+          .medium("The schema itself instead of schema.file, for workers without file access.");
 
   private static final Setting<SchemaTypes> SCHEMA_TYPES =
       Setting.oneOf("schema.types", SchemaTypes.BASIC)
           .high(
-              "full gives decimals, timestamps, dates, maps, defaults and unions, and record names that"
-                  + " stay as the schema evolves; use it for new Avro topics. basic gives only strings,"
+              "The Struct's types: full gives decimals, timestamps, dates, maps, defaults, unions and stable record names; use it for new Avro topics. basic gives only strings,"
                   + " booleans, 64-bit integers, doubles, arrays and Structs, and a string of JSON for"
                   + " a property without a single such type. The two schemas are not compatible."
                   + " Ignored for an Avro schema.");
@@ -108,8 +107,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private static final Setting<FieldNames> FIELD_NAMES =
       Setting.oneOf("field.names", FieldNames.SANITIZE)
           .medium(
-              "sanitize replaces what Avro and Protobuf do not allow in a Struct's field names by"
-                  + " underscores (order-id becomes order_id); keep leaves them as in the body.");
+              "How Struct fields are named: sanitize replaces characters that Avro and Protobuf forbid with underscores (order-id becomes order_id); keep uses the body's names.");
 
   private static final Setting<UnknownMembers> UNKNOWN_MEMBERS =
       Setting.oneOf("unknown.members", UnknownMembers.DROP)
@@ -140,8 +138,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   static final Setting<Integer> MAX_ABSENT_FIELDS =
       Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))
           .low(
-              "The most fields that one Struct, with all that is nested in it, may fill with null or"
-                  + " a default. A body that leaves out more is refused, which protects the worker's heap.");
+              "The most fields that one Struct, including nested ones, may fill with null or a default. A body that omits more is refused, which protects the worker's heap.");
 
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =

@@ -72,7 +72,7 @@ final class PayloadSchemas {
               directory,
               "holds "
                   + name
-                  + ", whose $id is an address and no URN: name the file after the URN of the messages, with %3A for each colon");
+                  + ", whose $id is a URL and not a URN: name the file after the URN of the messages, with %3A for each colon");
         }
         if (id.isEmpty() && urn.indexOf(':') < 0) {
           doubts.add(

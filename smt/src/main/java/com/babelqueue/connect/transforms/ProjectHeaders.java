@@ -53,9 +53,7 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<String> TIMESTAMP =
       Setting.text("timestamp", RecordTimestamp.CREATED_AT.text(), TIMESTAMP_SETTING)
           .medium(
-              "Timestamp of the record: created_at takes meta.created_at when the envelope has one"
-                  + " that lies less than an hour ahead, since Kafka refuses later ones; keep"
-                  + " leaves the timestamp as it is.");
+              "The record's timestamp: created_at uses meta.created_at if it is present and less than an hour ahead, since Kafka refuses later ones; keep leaves it unchanged.");
 
   private static final Setting<AttemptsFrom> ATTEMPTS =
       Setting.oneOf("attempts", AttemptsFrom.BODY)

@@ -43,10 +43,7 @@ public final class ReconcileAttempts<R extends ConnectRecord<R>> extends Envelop
   private static final Setting<String> RULE =
       Setting.text("rule", ConfigDef.NO_DEFAULT_VALUE, RULE_SETTING)
           .high(
-              "Rule of the broker the record came from. kafka: the header counts, even if it is lower."
-                  + " sqs, servicebus, artemis-jms: the larger of the body's counter and the count"
-                  + " less one. pulsar, artemis (AMQP), rabbitmq: the larger of both. none: the body's"
-                  + " counter alone.");
+              "How to combine the broker's count with the body's counter. kafka: the header, even if lower. sqs, servicebus, artemis-jms: the larger of the counter and the count minus one. pulsar, artemis (AMQP), rabbitmq: the larger of both. none: the counter alone.");
 
   private static final Setting<String> COUNT_HEADER =
       Setting.text("count.header")
@@ -59,8 +56,7 @@ public final class ReconcileAttempts<R extends ConnectRecord<R>> extends Envelop
   private static final Setting<Target> WRITE =
       Setting.oneOf("write", Target.HEADER)
           .medium(
-              "Where the result is written: header sets bq-attempts and leaves the value alone, body"
-                  + " changes the counter in the value and nothing else of it, both does both.");
+              "Where the result is written: header sets bq-attempts, body changes only the counter in the value, and both does both.");
 
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =

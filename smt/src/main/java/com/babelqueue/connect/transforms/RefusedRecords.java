@@ -32,10 +32,7 @@ final class RefusedRecords {
   private static final Setting<Behavior> BEHAVIOR =
       Setting.oneOf("behavior", Behavior.FAIL)
           .high(
-              "What happens to a record that is refused: fail raises an error, drop discards the"
-                  + " record, route gives it the topic route.topic and the headers bq-error-reason"
-                  + " and bq-error-detail, and the other transforms of this project that follow leave"
-                  + " it as it is.");
+              "What happens to a refused record: fail raises an error, drop discards it, and route sends it to route.topic with the headers bq-error-reason and bq-error-detail. This project's later transforms skip a routed record.");
 
   private static final Setting<String> ROUTE_TOPIC =
       Setting.text(
@@ -43,8 +40,7 @@ final class RefusedRecords {
               TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC,
               new TopicTemplate.Validator(UrnRoute.OWN_VARIABLES))
           .medium(
-              "Topic of routed records, which must be another than their own: a name, or a template"
-                  + " in which ${topic} stands for the topic of the record.");
+              "The topic for routed records, which must differ from their own. ${topic} stands for the record's topic.");
 
   private final Behavior behavior;
   private final TopicTemplate routeTopic;
@@ -102,7 +98,9 @@ final class RefusedRecords {
     }
     if (reported.add(code)) {
       LOG.warn(
-          "A record goes to {} as {}; further ones with this reason are not logged", topic, code);
+          "A refused record was routed to {} with reason {}; further ones with this reason are not logged",
+          topic,
+          code);
     }
     return ChangedRecord.putAside(record, topic, code, "The record " + reason);
   }

@@ -48,15 +48,12 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
               "URN patterns and the topics of their messages, each written pattern=topic; the first"
                   + " that matches wins. In a pattern * stands for any text. A topic may hold"
                   + " ${topic} (the record's own), ${urn}, ${urn.context} and ${urn.name} (the parts of"
-                  + " urn:babel:context:name) and ${meta.queue}; a route is passed over for a message"
-                  + " that lacks what its topic names. Whatever but ${topic} is chosen by whoever writes the"
-                  + " message, and needs topics.allowed.");
+                  + " urn:babel:context:name) and ${meta.queue}; a route is skipped if one of its variables has no value. Every variable except ${topic} is controlled by the message's producer, and needs topics.allowed.");
 
   private static final Setting<List<String>> ALLOWED =
       Setting.list("topics" + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
           .high(
-              "The topics that messages may choose where routes or default.topic take part of a name"
-                  + " from them: names, or patterns such as orders.*. Required there. Kafka cannot create"
+              "The topics that dynamic routing may reach: names, or patterns such as orders.*. Required if routes or default.topic use a variable from the message. Kafka cannot create"
                   + " a topic whose name differs from another's only in . and _, which stalls a source. This"
                   + " project's sources check for such topics during validation, if they have"
                   + " kafka.bootstrap.servers.");
@@ -64,9 +61,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
   private static final Setting<List<String>> DENIED =
       Setting.list("topics.denied", AllowedNames.STATE_TOPICS)
           .medium(
-              "Topics that no message may choose, whatever topics.allowed says: names, or patterns. Add the"
-                  + " topics in which your workers keep connectors, offsets and status if no pattern of the"
-                  + " default fits them. Names that begin with __ are always refused.");
+              "Topics that dynamic routing never reaches, despite topics.allowed: names, or patterns. Add your workers' config, offset and status topics if the default does not match them. Names that begin with __ are always refused.");
 
   private static final Setting<String> DEAD_LETTER_TOPIC =
       Setting.text(
@@ -74,10 +69,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
               TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC,
               new TopicTemplate.Validator(UrnRoute.OWN_VARIABLES))
           .medium(
-              "Where a source connector's record goes whose message chooses a topic that is not allowed, or"
-                  + " no topic at all, with the reason in the header bq-error-reason: a name, or a template"
-                  + " with ${topic}. In a sink connector such a record is an error for Connect's errors.*"
-                  + " settings.");
+              "The topic for a source's records whose routed topic is missing, invalid or not allowed, with the reason in bq-error-reason. It may use ${topic}. In a sink, such a record is handled according to Connect's errors.* settings.");
 
   private static final Setting<NoMatch> NO_MATCH =
       Setting.oneOf("no.match", NoMatch.PASS)
@@ -88,15 +80,12 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
   private static final Setting<String> DEFAULT_TOPIC =
       Setting.text("default.topic", null, new TopicTemplate.Validator(UrnRoute.VARIABLES))
           .medium(
-              "Topic of messages that no route matches, for no.match=default; takes the same"
-                  + " variables. A message that lacks what it names goes to dead.letter.topic.");
+              "The topic for unmatched messages with no.match=default. It takes the variables of routes; if one has no value, the message goes to dead.letter.topic.");
 
   private static final Setting<IllegalTopic> ILLEGAL_TOPIC =
       Setting.oneOf("illegal.topic", IllegalTopic.LEGALIZE)
           .medium(
-              "What happens when a variable gives a name that Kafka refuses: legalize writes _ for"
-                  + " each character Kafka does not take (the colons of ${urn}, for example) and cuts"
-                  + " at 249, fail raises an error.");
+              "What happens when a variable gives a name that Kafka refuses: legalize replaces illegal characters, such as the colons of ${urn}, with _ and cuts at 249 characters; fail raises an error.");
 
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
@@ -169,11 +158,11 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
    */
   private R routed(R record, TopicTemplate template, @Nullable String topic) {
     if (topic == null) {
-      return refused(record, "illegal_topic", "lacks what default.topic names");
+      return refused(record, "illegal_topic", "has no value for a variable of default.topic");
     }
     String legal = legalizes ? TopicTemplate.legalized(topic) : topic;
     if (!TopicTemplate.isLegal(legal)) {
-      String fault = "gets no topic name that Kafka takes, see illegal.topic";
+      String fault = "is routed to a topic name that Kafka refuses; see illegal.topic";
       if (!legalizes) {
         throw RefusedRecords.failure(record, fault);
       }

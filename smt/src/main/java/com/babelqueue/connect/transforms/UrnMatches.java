@@ -31,8 +31,7 @@ public final class UrnMatches<R extends ConnectRecord<R>> extends EnvelopePredic
               ConfigDef.NO_DEFAULT_VALUE,
               ConfigDef.LambdaValidator.with(UrnMatches::checkUrns, () -> "URNs or patterns"))
           .high(
-              "URNs, or patterns of them in which * stands for any text; upper and lower case"
-                  + " differ.");
+              "The URNs or patterns that match. They are case-sensitive, and * stands for any text.");
 
   /** The settings of this predicate. */
   public static final ConfigDef CONFIG_DEF = Setting.define(new ConfigDef(), URNS);

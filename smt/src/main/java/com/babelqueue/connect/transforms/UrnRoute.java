@@ -38,7 +38,7 @@ record UrnRoute(WildcardPattern urns, TopicTemplate topic) {
   private static UrnRoute parse(String setting, String text) {
     int separator = text.lastIndexOf(SEPARATOR);
     if (separator < 1) {
-      throw new ConfigException(setting, text, "must be a URN pattern, =, and a topic");
+      throw new ConfigException(setting, text, "must have the form pattern=topic");
     }
     return new UrnRoute(
         new WildcardPattern(text.substring(0, separator).strip()),

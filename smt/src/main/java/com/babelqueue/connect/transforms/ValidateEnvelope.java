@@ -30,9 +30,7 @@ public final class ValidateEnvelope<R extends ConnectRecord<R>> extends Validati
   private static final Setting<EnvelopeSchema> SCHEMA =
       Setting.oneOf("schema", EnvelopeSchema.NONE)
           .medium(
-              "What is asked for beyond the rules of acceptance: none asks for nothing more,"
-                  + " producer for everything that the contract's JSON Schema demands of a"
-                  + " producer: job and not only urn, attempts, all five meta keys, UUIDs as"
+              "The checks beyond acceptance: none, or producer for all that the contract's JSON Schema requires of a producer: job and not only urn, attempts, all five meta keys, UUIDs as"
                   + " trace_id and meta.id, a known meta.lang, a complete dead_letter.");
 
   /** The settings of this transform. */

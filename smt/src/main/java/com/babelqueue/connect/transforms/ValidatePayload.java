@@ -41,19 +41,12 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
       Setting.text(
               PayloadSchemas.DIRECTORY, ConfigDef.NO_DEFAULT_VALUE, new PayloadSchemas.Validator())
           .high(
-              "Directory of the payload schemas, on each worker: every file *.json directly in"
-                  + " it is a draft-07 JSON Schema of the data of one URN, which is its $id or,"
-                  + " without one and where $id is a URL, the name of the file, in which %3A"
-                  + " may stand for a colon. A URN without a schema passes.");
+              "The directory of payload schemas, on each worker. Each *.json file directly in it is a draft-07 JSON Schema for the URN in its $id. If that is absent or a URL, the file name is the URN, with %3A allowed for a colon. A URN without a schema passes.");
 
   private static final Setting<Keywords> KEYWORDS =
       Setting.oneOf("keywords", Keywords.CONTRACT)
           .medium(
-              "What of a schema counts: contract is what every consumer checks: const, enum, a"
-                  + " single type, required, properties, additionalProperties=false, items,"
-                  + " minLength and minimum; a keyword without its type is ignored, and a log"
-                  + " line for each schema names what is. draft-07 is all of that standard but"
-                  + " format, with $ref only within the file.");
+              "Which schema keywords are enforced. contract is what every consumer checks: const, enum, a single type, required, properties, additionalProperties=false, items, minLength and minimum. Other keywords, and those without their type, are ignored and logged. draft-07 is the whole standard except format, with $ref only within the file.");
 
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
@@ -79,7 +72,7 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
       try {
         schema = JsonTree.read(file.getValue());
       } catch (IOException e) {
-        throw fault(directory, "holds a schema of " + urn + " that is no JSON");
+        throw fault(directory, "holds a schema of " + urn + " that is not valid JSON");
       }
       SchemaViolation violation = schemaOfSchemas.firstViolation(schema);
       if (violation != null) {

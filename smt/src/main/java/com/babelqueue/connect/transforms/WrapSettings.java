@@ -22,8 +22,7 @@ final class WrapSettings {
   private static final Set<String> TRACE_WORDS = Set.of(TRACEPARENT);
   private static final Set<String> DATA_WORDS = Set.of(VALUE);
   private static final String SOURCES =
-      " Each is header:name, field:path (of the value; such as order.lines[0].id), key or key:path; the"
-          + " first that gives a text counts.";
+      " Each entry is header:name, field:path (in the value, such as order.lines[0].id), key or key:path; the first with a value wins.";
 
   private enum Envelopes {
     PASS,
@@ -49,8 +48,7 @@ final class WrapSettings {
   private static final Setting<String> URN =
       Setting.text("urn", null, new NameTemplate.Validator(VARIABLES))
           .high(
-              "URN of the messages, for those that urn.from gives none; ${topic} stands for the topic"
-                  + " of the record. One of the two must be set.");
+              "The URN to use if urn.from finds none; ${topic} stands for the record's topic. Set this, urn.from or both.");
 
   private static final Setting<List<String>> URN_FROM =
       Setting.list("urn.from", List.of(), RecordSource.validator(Set.of()))
@@ -61,15 +59,12 @@ final class WrapSettings {
           .high(
               "Where meta.id is taken from."
                   + SOURCES
-                  + " coordinates, which also follows the others, makes a UUID that is the same"
-                  + " whenever the record is read again: from topic, partition and offset; for a source"
-                  + " record from its source partition and offset, key and value, and random when it"
-                  + " has no source offset.");
+                  + " coordinates, also the fallback, derives a stable UUID from topic, partition and offset. For a source record it uses the source partition and offset, key and value, and is random without a source offset.");
 
   private static final Setting<String> ID_SPACE =
       Setting.text("id.space", "")
           .low(
-              "Goes into the ids that coordinates makes. Set it when topics of the same name in several"
+              "A namespace for the ids from coordinates. Set it when topics of the same name in several"
                   + " clusters feed one consumer.");
 
   private static final Setting<List<String>> TRACE_FROM =
@@ -77,24 +72,22 @@ final class WrapSettings {
           .medium(
               "Where trace_id is taken from."
                   + SOURCES
-                  + " traceparent is the trace id of the W3C header of that name, in the form of a"
-                  + " UUID. When none gives a text, a UUID is made from meta.id.");
+                  + " traceparent takes the trace id of that W3C header, as a UUID. The fallback is a UUID derived from meta.id.");
 
   private static final Setting<String> DATA_FROM =
       Setting.text("data.from", VALUE, RecordSource.validator(DATA_WORDS))
           .medium(
               "What becomes data: value, or a part of the record as in urn.from. A Map or Struct is"
-                  + " encoded; text or bytes that hold a JSON object are taken over byte for byte.");
+                  + " encoded; text or bytes that hold a JSON object are copied unchanged.");
 
   private static final Setting<String> WRAP_FIELD =
       Setting.text("wrap.field", null, new ConfigDef.NonEmptyString())
           .medium(
-              "Name under which content that is no object becomes the only member of data: text as"
-                  + " text, other bytes as Base64, a JSON list as it is. Not set, such a record fails.");
+              "The member of data that wraps non-object content: text as text, other bytes as Base64, a JSON list unchanged. If unset, such a record fails.");
 
   private static final Setting<String> QUEUE =
       Setting.text("queue", "${topic}", new NameTemplate.Validator(VARIABLES))
-          .medium("meta.queue; ${topic} stands for the topic of the record.");
+          .medium("The value of meta.queue; ${topic} stands for the record's topic.");
 
   private static final Setting<String> LANG =
       Setting.text(
@@ -113,9 +106,7 @@ final class WrapSettings {
   private static final Setting<Output> OUTPUT =
       Setting.oneOf("output", Output.AUTO)
           .medium(
-              "Type of the new value: auto writes text where the value was text, and else bytes;"
-                  + " bytes is for a value.converter of ByteArrayConverter, string for"
-                  + " StringConverter, which would write the address of bytes.");
+              "Type of the new value: auto writes text if the value was text, and otherwise bytes. Use bytes with ByteArrayConverter, and string with StringConverter, which cannot write bytes.");
 
   static final ConfigDef CONFIG_DEF =
       Setting.define(

@@ -204,7 +204,7 @@ class ContentMatchesTest {
   @ParameterizedTest
   @CsvSource({
     "body.status, a, must have a variable",
-    "${body.}, a, knows only",
+    "${body.}, a, has an unknown variable",
     "${property.typ}, a, ${property.type}",
     "${key}, '', at least one value",
     "${key}, 'a,', no empty one"

@@ -81,7 +81,7 @@ class PayloadSchemasTest {
     write("urn%3Aa.json", "{\"$id\":\"" + id + "\"}");
     assertThat(PayloadSchemas.load(directory.toString()).byUrn()).containsOnlyKeys("urn:a");
     write("order.json", "{\"$id\":\"" + id + "\"}");
-    assertFault("order.json, whose $id is an address and no URN");
+    assertFault("order.json, whose $id is a URL and not a URN");
   }
 
   @ParameterizedTest

@@ -90,7 +90,9 @@ class RefusedRecordsTest {
         LoggedText.of(
             () -> Stream.of("x", "y").forEach(body -> parse.apply(source(body, headers()))));
 
-    assertThat(log).containsOnlyOnce("WARN A record goes to orders.dlq as malformed_json");
+    assertThat(log)
+        .containsOnlyOnce(
+            "WARN A refused record was routed to orders.dlq with reason malformed_json");
   }
 
   @Test

@@ -50,7 +50,7 @@ record HubManifest(Plugin plugin, String repository, Instant time) {
             "provider_name",
             "BabelQueue",
             "summary",
-            "Questions and faults are taken as issues of the repository.",
+            "Ask questions and report bugs in the repository's issue tracker.",
             "url",
             repository + "/issues",
             "logo",
@@ -83,10 +83,16 @@ record HubManifest(Plugin plugin, String repository, Instant time) {
   }
 
   private String description() {
+    if (plugin.module().endsWith("reinject")) {
+      return "Re-injects records from Kafka retry topics when their delay is over, and redrives dead letters.";
+    }
+    String broker = plugin.title().replaceFirst(" (source|sink)$", "");
     return switch (plugin.type()) {
-      case "source" -> "Brings the messages of queues into Kafka topics. None is lost.";
-      case "sink" -> "Brings the records of Kafka topics onto queues. None is lost.";
-      default -> "Transforms and predicates for messages in the BabelQueue envelope.";
+      case "source" ->
+          "Moves messages from " + broker + " to Kafka topics, with at-least-once delivery.";
+      case "sink" ->
+          "Sends records from Kafka topics to " + broker + ", with at-least-once delivery.";
+      default -> "Transforms and predicates for JSON messages and BabelQueue envelopes.";
     };
   }
 }

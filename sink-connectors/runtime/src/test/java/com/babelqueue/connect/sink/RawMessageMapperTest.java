@@ -497,7 +497,7 @@ class RawMessageMapperTest {
     "headers.rename,a=bq-delay,rely on",
     "headers.set,a,must be name=template",
     "headers.set,mq_type=a,message.type",
-    "headers.set,a=${nothing},knows only"
+    "headers.set,a=${nothing},has an unknown variable"
   })
   void aMistakeInAHeaderSettingIsRefused(String setting, String value, String remedy) {
     assertThatThrownBy(() -> map(record(ORDER), setting, value)).hasMessageContaining(remedy);

@@ -44,8 +44,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
       files("pulsar.decryption.keys")
           .medium(
               "Private keys",
-              "The private keys that decrypt messages, each by the name that producers give it, as"
-                  + " orders=/etc/keys/orders.pem. A message that none of them decrypts is handled"
+              "The private keys that decrypt messages, by the producers' key names, such as orders=/etc/keys/orders.pem. A message that none of them decrypts is handled"
                   + " according to poison.policy, with the headers needed to decrypt it elsewhere.");
 
   /** The public keys with which a sink encrypts. */
@@ -53,10 +52,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
       files("pulsar.encryption.keys")
           .medium(
               "Public keys",
-              "The public keys that messages are encrypted for, each with a name by which consumers"
-                  + " find the private one, as orders=/etc/keys/orders-public.pem. Any one of them"
-                  + " decrypts. A file that is replaced counts within four hours, or after a"
-                  + " restart.");
+              "The public keys that encrypt messages, by the consumers' key names, such as orders=/etc/keys/orders-public.pem. Any one matching private key decrypts. A replaced file takes effect within four hours, or after a restart.");
 
   private static final byte[] NONE = {};
 
@@ -90,7 +86,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
           || parts[0].isBlank()
           || parts[1].isBlank()
           || files.put(parts[0].strip(), parts[1].strip()) != null) {
-        throw new ConfigException(setting, entry, "must be a name of its own, = and a file");
+        throw new ConfigException(setting, entry, "must be name=file, with a unique name");
       }
     }
     return files;

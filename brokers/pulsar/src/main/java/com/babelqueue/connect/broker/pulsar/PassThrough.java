@@ -130,14 +130,16 @@ public final class PassThrough {
               if (!names.contains(name)) {
                 problems.accept(
                     key,
-                    key + " is none of the client settings that pass: " + String.join(", ", names));
+                    key
+                        + " is not a supported client setting; use one of: "
+                        + String.join(", ", names));
                 return;
               }
               try {
                 load(Map.of(name, value));
               } catch (RuntimeException e) {
                 // The exception's message is omitted because it quotes the value.
-                problems.accept(key, key + " is not a value that the client takes");
+                problems.accept(key, key + " has a value that Pulsar's client does not accept");
               }
             });
   }

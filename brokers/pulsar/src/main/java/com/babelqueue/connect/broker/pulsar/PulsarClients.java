@@ -93,7 +93,7 @@ public final class PulsarClients {
       throw BrokerException.misconfigured(
           PulsarSettings.AUTH_PLUGIN.key(), String.valueOf(e.getMessage()), e);
     } catch (PulsarClientException | RuntimeException e) {
-      throw failures.judge("cannot make a client", e);
+      throw failures.judge("cannot create a client", e);
     }
   }
 
@@ -172,7 +172,7 @@ public final class PulsarClients {
   public static void abandon(PulsarClient client) {
     CompletableFuture<Void> closing = client.closeAsync();
     if (closing.isCompletedExceptionally()) {
-      LOG.debug("A client was not closed in good order");
+      LOG.debug("A Pulsar client did not close cleanly");
     }
   }
 
@@ -183,9 +183,9 @@ public final class PulsarClients {
       closed.get(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
       return;
     } catch (ExecutionException e) {
-      LOG.debug("A client was not closed in good order", e);
+      LOG.debug("A Pulsar client did not close cleanly", e);
     } catch (TimeoutException e) {
-      LOG.debug("A client takes its time to close and is shut down");
+      LOG.debug("A Pulsar client did not close in time; shutting it down");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

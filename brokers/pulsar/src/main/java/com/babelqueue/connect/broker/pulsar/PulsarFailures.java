@@ -94,15 +94,14 @@ public final class PulsarFailures {
     }
     if (cause instanceof PulsarClientException.AuthorizationException) {
       return blame(
-          settings.credentialKey(),
-          doing + ": the cluster does not permit it to this login",
-          failure);
+          settings.credentialKey(), doing + ": these credentials lack the permission", failure);
     }
     if (SendRefusal.isOfTopic(cause)) {
       return blame(topicsKey, doing + ": " + topicFault(cause), failure);
     }
     if (cause instanceof PulsarClientException.InvalidServiceURL) {
-      return blame(PulsarSettings.SERVICE_URL.key(), "the client cannot read it", failure);
+      return blame(
+          PulsarSettings.SERVICE_URL.key(), "Pulsar's client cannot parse this URL", failure);
     }
     if (subscriptionTypeKey == null && cause instanceof PulsarClientException.NotAllowedException) {
       return blame(topicsKey, doing + ": the cluster's policies forbid it", failure);
@@ -131,7 +130,7 @@ public final class PulsarFailures {
     }
     if (!said.startsWith("Unable to obtain an access token")
         && !said.startsWith("Unable to retrieve OAuth 2.0")) {
-      return blame(key, "the cluster does not accept the login", failure);
+      return blame(key, "the cluster does not accept the credentials", failure);
     }
     Matcher refusal = OAUTH2_REFUSAL.matcher(said);
     return refusal.find()

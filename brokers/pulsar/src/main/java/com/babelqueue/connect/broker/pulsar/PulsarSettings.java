@@ -38,15 +38,13 @@ public final class PulsarSettings {
       Setting.text("pulsar.service.url", ConfigDef.NO_DEFAULT_VALUE, ServiceUrl.VALIDATOR)
           .high(
               "Service URL",
-              "The cluster's URL, such as pulsar://host:6650 or, with TLS, "
-                  + "pulsar+ssl://host:6651. Separate several hosts with commas.");
+              "The cluster's URL, such as pulsar://host:6650 or, with TLS, pulsar+ssl://host:6651; http:// and https:// work too. Separate several hosts with commas.");
 
   /** The reference page's entry for the settings that are passed to Pulsar's client. */
   public static final Setting<String> CLIENT_SETTINGS =
       Setting.text(PassThrough.CLIENT.prefix() + "*")
           .low(
-              "Settings of Pulsar's client, such as operationTimeoutMs, listenerName or proxyServiceUrl. Validation"
-                  + " lists the supported names when it meets another.");
+              "Settings of Pulsar's client, such as operationTimeoutMs, listenerName or proxyServiceUrl. Validation refuses unsupported names and lists the others.");
 
   static final Setting<Password> AUTH_TOKEN =
       Setting.secret("pulsar.auth.token")
@@ -146,12 +144,13 @@ public final class PulsarSettings {
     if (tls.keyStore().isPem()) {
       problems.accept(
           tls.keyStore().locationKey(),
-          "Pulsar's client takes no PEM here; give all files as pulsar.client.tlsTrustCertsFilePath,"
+          "Pulsar's client does not accept a PEM key store; give all files as pulsar.client.tlsTrustCertsFilePath,"
               + " tlsCertificateFilePath and tlsKeyFilePath");
     } else if (tls.keyStore().location() != null && tls.trustStore().isPem()) {
       problems.accept(
           tls.trustStore().locationKey(),
-          "Pulsar's client takes no PEM here beside " + tls.keyStore().locationKey());
+          "Pulsar's client does not accept a PEM trust store together with "
+              + tls.keyStore().locationKey());
     }
     tls.checkNeeded(PassThrough.CLIENT.given(config, "tls"), problems);
     PassThrough.CLIENT.check(config, problems);

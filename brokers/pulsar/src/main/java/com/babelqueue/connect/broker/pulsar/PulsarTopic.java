@@ -47,7 +47,10 @@ public record PulsarTopic(String name) {
     String path = text.startsWith(PERSISTENT) ? text.substring(PERSISTENT.length()) : text;
     if (path.contains("://")) {
       throw new ConfigException(
-          setting + ": topic " + text + " is not persistent, so the cluster keeps nothing of it");
+          setting
+              + ": topic "
+              + text
+              + " is not persistent, so the cluster does not store its messages");
     }
     String[] parts = path.split("/", -1);
     boolean shortName = parts.length == 1 && path.equals(text);
@@ -56,7 +59,7 @@ public record PulsarTopic(String name) {
           setting
               + ": "
               + text
-              + " is no topic; write orders, tenant/namespace/orders or persistent://tenant/namespace/orders");
+              + " is not a valid topic name; write orders, tenant/namespace/orders or persistent://tenant/namespace/orders");
     }
     return new PulsarTopic(text);
   }

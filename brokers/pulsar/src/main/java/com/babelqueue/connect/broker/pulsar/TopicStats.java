@@ -34,8 +34,7 @@ public final class TopicStats implements AutoCloseable {
       Setting.text("pulsar.admin.url", "", new HttpAddress())
           .low(
               "Admin URL",
-              "The cluster's web service, such as https://pulsar:8443, from which check learns subscriptions and consumers,"
-                  + " and a source the metric QueueDepth of pulsar.topics. It gets the connector's credentials.");
+              "The admin API, such as https://pulsar:8443, from which check reads subscriptions and consumers. A source also reads QueueDepth for pulsar.topics there. Requests carry the connector's credentials.");
 
   private static final int CONNECT_MS = 5_000;
   private static final int MOST_BYTES = 8 << 20;
@@ -81,7 +80,7 @@ public final class TopicStats implements AutoCloseable {
     try {
       stats = JSON.readTree(text);
     } catch (IOException e) {
-      throw BrokerException.misconfigured(ADMIN_URL.key(), "gives no JSON", e);
+      throw BrokerException.misconfigured(ADMIN_URL.key(), "the response is not valid JSON", e);
     }
     Map<String, Subscription> found = new TreeMap<>();
     // Sums the partitions here, since Pulsar's aggregate lacks the type and lists a consumer once
@@ -128,7 +127,7 @@ public final class TopicStats implements AutoCloseable {
       return Optional.empty();
     } catch (IOException e) {
       throw BrokerException.misconfigured(
-          ADMIN_URL.key(), "gives no statistics of topic " + topic.name(), e);
+          ADMIN_URL.key(), "cannot read the statistics of topic " + topic.name(), e);
     }
   }
 

@@ -112,7 +112,7 @@ final class ConnectionString {
       new URI(endpoint).parseServerAuthority();
     } catch (URISyntaxException e) {
       throw malformed(
-          setting, BrokerUri.underscoreInHost(endpoint).orElse("its Endpoint is not an address"));
+          setting, BrokerUri.underscoreInHost(endpoint).orElse("its Endpoint is not a valid URL"));
     }
     if (URI.create(endpoint).getHost() == null) {
       throw malformed(setting, "its Endpoint has no host");

@@ -31,7 +31,7 @@ public record EntityPath(String name, @Nullable String subscription, boolean dea
 
   public static final ConfigDef.Validator LIST =
       ValueCheck.ofList(
-          "names of queues, or TOPIC/subscriptions/NAME, each with /$DeadLetterQueue for its dead letters",
+          "queue names or TOPIC/subscriptions/NAME; append /$DeadLetterQueue for dead letters",
           EntityPath::check);
 
   /**

@@ -45,7 +45,8 @@ final class HttpProxy {
           .low("Proxy user", "The user name for a proxy that requires authentication.");
 
   private static final Setting<Password> PASSWORD =
-      Setting.secret("servicebus.proxy.password").low("Proxy password", "That user's password.");
+      Setting.secret("servicebus.proxy.password")
+          .low("Proxy password", "The proxy user's password.");
 
   private static final int HTTP_PORT = 80;
 
@@ -81,7 +82,9 @@ final class HttpProxy {
       problems.accept(ADDRESS.key(), "needs servicebus.transport=websockets");
     }
     if (url != null && !url.getScheme().equals("http")) {
-      problems.accept(ADDRESS.key(), "must begin with http://; what goes through it is encrypted");
+      problems.accept(
+          ADDRESS.key(),
+          "must begin with http://; the traffic through the proxy is still encrypted");
     }
   }
 

@@ -198,7 +198,9 @@ public final class ServiceBusProjection {
     for (Map.Entry<String, Object> text : texts.entrySet()) {
       if (!ExactText.isWellFormed(text.getKey())
           || (text.getValue() instanceof String value && !ExactText.isWellFormed(value))) {
-        return new Unfit("invalid_message", text.getKey() + " holds half a character");
+        return new Unfit(
+            "invalid_message",
+            text.getKey() + " has an unpaired surrogate, which is not valid Unicode");
       }
     }
     return null;

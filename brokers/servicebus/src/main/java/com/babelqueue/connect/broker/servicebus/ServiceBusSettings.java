@@ -48,15 +48,13 @@ public final class ServiceBusSettings {
               ValueCheck.ofText("a host name", ServiceBusSettings::checkHost))
           .high(
               "Namespace",
-              "The namespace's host name, such as shop.servicebus.windows.net. Credentials then come from Azure's default "
-                  + "chain: environment variables, workload identity, managed identity, Azure CLI; or from an application "
-                  + "that the settings below name.");
+              "The namespace's host name, such as shop.servicebus.windows.net. It authenticates as servicebus.client.id, or else with Azure's default chain: environment variables, workload identity, managed identity, Azure CLI.");
 
   private static final Setting<Transport> TRANSPORT =
       Setting.oneOf("servicebus.transport", Transport.AMQP)
           .low(
               "Transport",
-              "amqp connects with TLS to port 5671; websockets connects to port 443, for firewalls and HTTP proxies.");
+              "How to connect: amqp uses TLS on port 5671; websockets uses port 443, for firewalls and HTTP proxies.");
 
   private static final Setting<String> MANAGEMENT_URL =
       Setting.text("servicebus.management.url", null, new HttpAddress())
@@ -73,7 +71,7 @@ public final class ServiceBusSettings {
       Setting.integer("servicebus.operation.timeout.ms", 5_000, Range.between(1_000, 120_000))
           .low(
               "Operation timeout",
-              "Timeout in ms for connecting, settling a message and renewing a lock. While messages keep arriving ahead of the response, the last two wait longer: up to 36 s by default. Sends have send.timeout.ms instead, and a wait for a session ends when Service Bus ends it.");
+              "Timeout in ms for connecting, settling a message and renewing a lock. Settling and renewing wait longer while messages keep arriving: up to 36 s by default. Sends use send.timeout.ms, and Service Bus times out waits for a session.");
 
   private final AbstractConfig config;
   private final @Nullable ConnectionString connectionString;

@@ -29,7 +29,7 @@ public record SqsQueue(
   private static final int MAX_NAME = 80;
 
   public static final ConfigDef.Validator LIST =
-      ValueCheck.ofList("queue names, URLs or ARNs", SqsQueue::check);
+      ValueCheck.ofList("queues by name, URL or ARN", SqsQueue::check);
 
   /**
    * Matches an AWS host name of SQS and captures its region. The second alternative is the legacy

@@ -41,7 +41,7 @@ public final class SqsSettings {
       Setting.text("sqs.endpoint", null, new HttpAddress())
           .medium(
               "Endpoint",
-              "The http or https address of a VPC endpoint or of an SQS-compatible server. It overrides the region's "
+              "The URL of a VPC endpoint or an SQS-compatible server. It overrides the region's "
                   + "endpoint and the hosts in queue URLs.");
 
   static final Setting<String> ACCESS_KEY_ID =
@@ -57,9 +57,7 @@ public final class SqsSettings {
 
   static final Setting<Password> SESSION_TOKEN =
       Setting.secret("sqs.session.token")
-          .low(
-              "Session token",
-              "The session token, where the static access key is a temporary one.");
+          .low("Session token", "The session token of a temporary access key.");
 
   static final Setting<String> ROLE_ARN =
       Setting.text("sqs.role.arn")
@@ -79,13 +77,11 @@ public final class SqsSettings {
       Setting.integer("sqs.role.duration.seconds", 3600, Range.between(900, 43_200))
           .low(
               "Role session length",
-              "How long the role's temporary credentials last, in seconds; they are renewed in time.");
+              "How long the role's temporary credentials last, in seconds; they are renewed automatically.");
 
   static final Setting<String> STS_ENDPOINT =
       Setting.text("sqs.sts.endpoint", null, new HttpAddress())
-          .low(
-              "STS endpoint",
-              "An http or https address of STS to use in place of the region's own.");
+          .low("STS endpoint", "The URL that overrides the region's STS endpoint.");
 
   private static final Setting<Integer> CONNECT_TIMEOUT =
       Setting.integer("sqs.connect.timeout.ms", 2_000, Range.atLeast(1))
@@ -95,15 +91,13 @@ public final class SqsSettings {
       Setting.integer("sqs.request.timeout.ms", 5_000, Range.atLeast(100))
           .low(
               "Request timeout",
-              "How long one call may take in ms, with its retries but without the wait of a long poll. Giving up a receive "
-                  + "or a delete makes SQS deliver its messages again, so these get up to four times as long. "
-                  + "Giving up a send can duplicate it, so it gets up to eight times as long, within three quarters of send.timeout.ms.");
+              "The timeout of one call in ms, including retries but not a long poll's wait. Since a timeout can duplicate messages, receives and deletes get up to four times as long, and sends up to eight times, within three quarters of send.timeout.ms.");
 
   private static final Setting<Integer> MAX_CONNECTIONS =
       Setting.integer("sqs.max.connections", THREADS_DECIDE, Range.atLeast(THREADS_DECIDE))
           .low(
               "Connections",
-              "The most connections that one task uses at once; 0 lets it use as many as its queues and threads need.");
+              "The most connections that one task uses at once; 0 allows as many as it needs.");
 
   /** The longest timeout of any call, as a multiple of {@link #REQUEST_TIMEOUT}. */
   public static final int MOST_TIMEOUTS = 8;
