@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.types.Password;
@@ -118,7 +120,7 @@ public final class SettingsReference {
                   .replace(",...]", " or more")
                   .replace(",...,", " to ")
                   .replace("]", "");
-    } else if (key.validator != null && !isExplained(key)) {
+    } else if (key.validator != null) {
       values = values(key);
     }
     return "| "
@@ -141,18 +143,19 @@ public final class SettingsReference {
             .replaceFirst("template with \\[.*]", "template")
             .replaceFirst("(, )?non-empty string$", "");
     boolean said =
-        values.isEmpty()
+        namesAll(key.documentation, values)
             || values.startsWith("a list of ")
             || (values.startsWith("names, or patterns") && key.documentation.contains("pattern"))
             || (values.endsWith("name, or a template") && key.documentation.contains("${"));
     return said ? "" : " Values: " + values + ".";
   }
 
-  /** Whether the description already names every choice. */
-  private static boolean isExplained(ConfigKey key) {
-    return key.validator instanceof EnumSetting<?> choices
-        && choices.validValues(key.name, Map.of()).stream()
-            .allMatch(choice -> key.documentation.contains(choice.toString()));
+  /** Whether a description has every word of a validator's text, apart from filler words. */
+  private static boolean namesAll(String description, String values) {
+    return Stream.of(values.replaceFirst("^\\[(.*)]$", "$1").split(",? ", -1))
+        .filter(word -> !word.matches("|an?|the|one|of|or|and|with|such|as|\\.+"))
+        .map(word -> Pattern.compile("(?i)(?<![\\w-])" + Pattern.quote(word) + "(?![\\w-])"))
+        .allMatch(word -> word.matcher(description).find());
   }
 
   private static String defaultOf(ConfigKey key) {
