@@ -153,30 +153,18 @@ final class JsonReader extends JsonCursor {
   }
 
   private JsonType pass(byte first) throws BrokenJson {
-    switch (first) {
+    return switch (first) {
       case '"' -> {
         passString();
-        return JsonType.STRING;
+        yield JsonType.STRING;
       }
-      case '{' -> {
-        return open(JsonType.OBJECT);
-      }
-      case '[' -> {
-        return open(JsonType.ARRAY);
-      }
-      case 't' -> {
-        return passWord("true", JsonType.TRUE);
-      }
-      case 'f' -> {
-        return passWord("false", JsonType.FALSE);
-      }
-      case 'n' -> {
-        return passWord("null", JsonType.NULL);
-      }
-      default -> {
-        return passNumber();
-      }
-    }
+      case '{' -> open(JsonType.OBJECT);
+      case '[' -> open(JsonType.ARRAY);
+      case 't' -> passWord("true", JsonType.TRUE);
+      case 'f' -> passWord("false", JsonType.FALSE);
+      case 'n' -> passWord("null", JsonType.NULL);
+      default -> passNumber();
+    };
   }
 
   private JsonType open(JsonType container) throws BrokenJson {

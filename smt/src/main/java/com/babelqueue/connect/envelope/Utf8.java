@@ -42,21 +42,6 @@ public final class Utf8 {
     return i == to;
   }
 
-  /** A copy in which each byte that belongs to no well-formed sequence became a question mark. */
-  static byte[] withoutInvalid(byte[] bytes) {
-    byte[] copy = bytes.clone();
-    int i = 0;
-    while (i < copy.length) {
-      int length = sequenceLength(bytes, i);
-      if (length == 0) {
-        copy[i] = '?';
-        length = 1;
-      }
-      i += length;
-    }
-    return copy;
-  }
-
   /** The text, or null when the bytes are not valid UTF-8. Does not move the buffer's position. */
   static @Nullable String decode(ByteBuffer bytes) {
     try {

@@ -73,6 +73,14 @@ final class BodySchema {
     }
   }
 
+  /** Refuses a type that JSON Schema does not define. */
+  static void checkType(String type) {
+    if (!TYPES.contains(type)) {
+      throw new IllegalArgumentException(
+          "has a type that JSON Schema does not know; use one of " + String.join(", ", TYPES));
+    }
+  }
+
   /** Returns the error for two properties whose sanitized names are equal. */
   static IllegalArgumentException sameField(String field, String remedy) {
     return new IllegalArgumentException(
@@ -174,9 +182,8 @@ final class BodySchema {
         return schema;
       }
       json.properties().forEach(keyword -> schema.put(keyword.getKey(), plain(keyword.getValue())));
-      if (schema.get("type") instanceof String type && !TYPES.contains(type)) {
-        throw new IllegalArgumentException(
-            "has a type that JSON Schema does not know; use one of " + String.join(", ", TYPES));
+      if (schema.get("type") instanceof String type) {
+        checkType(type);
       }
       Map<String, Object> properties = new LinkedHashMap<>();
       if (json.path("properties").isObject()) {

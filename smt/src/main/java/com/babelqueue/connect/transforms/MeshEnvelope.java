@@ -1,5 +1,7 @@
 package com.babelqueue.connect.transforms;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeWriter;
 import com.babelqueue.connect.envelope.JsonMembers;
@@ -114,10 +116,11 @@ final class MeshEnvelope {
             MeshHeaders.EVENT_ID, id,
             MeshHeaders.SOURCE, subject.module(),
             MeshHeaders.NODE, node,
-            MeshHeaders.TIME, or(meta.text(TIME), MeshTime.text(envelope.createdAt())),
+            MeshHeaders.TIME,
+                requireNonNullElse(meta.text(TIME), MeshTime.text(envelope.createdAt())),
             MeshHeaders.CONTENT_TYPE, MeshHeaders.JSON,
-            MeshHeaders.CAUSATION_ID, or(meta.text(CAUSATION_ID), cause),
-            MeshHeaders.SCHEMA, or(meta.text(SCHEMA), ""));
+            MeshHeaders.CAUSATION_ID, requireNonNullElse(meta.text(CAUSATION_ID), cause),
+            MeshHeaders.SCHEMA, requireNonNullElse(meta.text(SCHEMA), ""));
     byte[] data = Arrays.copyOfRange(envelope.body(), envelope.dataStart(), envelope.dataEnd());
     return MeshMessage.of(subject, MeshHeaders.of(headers::get), unwrapped(data), Map.of());
   }
@@ -129,10 +132,6 @@ final class MeshEnvelope {
             ? null
             : members.bytes(wrapField);
     return payload == null ? data : payload;
-  }
-
-  private static String or(@Nullable String text, String otherwise) {
-    return text == null ? otherwise : text;
   }
 
   private static String hyphenated(String hex) {

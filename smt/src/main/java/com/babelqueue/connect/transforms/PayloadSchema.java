@@ -118,15 +118,16 @@ final class PayloadSchema {
     return switch (type) {
       case OBJECT -> firstInObject(value);
       case ARRAY -> firstInArray(value);
-      case STRING -> minLength == null || hasMinLength(value.textValue()) ? null : of("minLength");
+      case STRING ->
+          minLength == null || hasMinLength(value.textValue())
+              ? null
+              : SchemaViolation.of("minLength");
       case INTEGER, NUMBER ->
-          minimum == null || value.decimalValue().compareTo(minimum) >= 0 ? null : of("minimum");
+          minimum == null || value.decimalValue().compareTo(minimum) >= 0
+              ? null
+              : SchemaViolation.of("minimum");
       case BOOLEAN, NULL -> null;
     };
-  }
-
-  private static SchemaViolation of(String keyword) {
-    return SchemaViolation.of(keyword);
   }
 
   private boolean hasMinLength(String text) {
@@ -144,7 +145,7 @@ final class PayloadSchema {
       PayloadSchema property = properties.get(member.getKey());
       if (property == null) {
         if (closed) {
-          return of("additionalProperties");
+          return SchemaViolation.of("additionalProperties");
         }
         continue;
       }

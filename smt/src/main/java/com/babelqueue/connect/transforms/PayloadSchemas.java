@@ -134,7 +134,7 @@ final class PayloadSchemas {
         && (id.indexOf('/') >= 0 || id.startsWith("#") || id.endsWith(SUFFIX));
   }
 
-  private static ConfigException fault(String directory, String fault) {
+  static ConfigException fault(String directory, String fault) {
     return new ConfigException(DIRECTORY, directory, fault);
   }
 

@@ -8,6 +8,7 @@ import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.RecordBody;
 import java.time.Clock;
+import java.util.Locale;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -28,21 +29,11 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
           + " the record value.";
 
   private static final EnumSetting<RecordTimestamp> TIMESTAMP_SETTING =
-      EnumSetting.of(RecordTimestamp.class, RecordTimestamp::text);
+      EnumSetting.of(RecordTimestamp.class, choice -> choice.name().toLowerCase(Locale.ROOT));
 
   private enum RecordTimestamp {
-    CREATED_AT("created_at"),
-    KEEP("keep");
-
-    private final String text;
-
-    RecordTimestamp(String text) {
-      this.text = text;
-    }
-
-    String text() {
-      return text;
-    }
+    CREATED_AT,
+    KEEP
   }
 
   private enum AttemptsFrom {
@@ -51,7 +42,7 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
   }
 
   private static final Setting<String> TIMESTAMP =
-      Setting.text("timestamp", RecordTimestamp.CREATED_AT.text(), TIMESTAMP_SETTING)
+      Setting.text("timestamp", "created_at", TIMESTAMP_SETTING)
           .medium(
               "The record's timestamp: created_at uses meta.created_at if it is present and less than an hour ahead, since Kafka refuses later ones; keep leaves it unchanged.");
 

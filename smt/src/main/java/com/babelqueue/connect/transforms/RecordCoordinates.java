@@ -48,7 +48,7 @@ final class RecordCoordinates {
   }
 
   private static UUID id(String space, SourceRecord source, String data) {
-    return isKnown(source.sourceOffset())
+    return source.sourceOffset() != null && !source.sourceOffset().isEmpty()
         ? id(
             space,
             source.topic(),
@@ -57,10 +57,6 @@ final class RecordCoordinates {
             source.key(),
             data)
         : UUID.randomUUID();
-  }
-
-  private static boolean isKnown(@Nullable Map<String, ?> offset) {
-    return offset != null && !offset.isEmpty();
   }
 
   private static @Nullable Map<String, ?> sorted(@Nullable Map<String, ?> position) {

@@ -28,9 +28,6 @@ final class SchemaChoices {
    */
   private static final int MOST_STEPS = 300_000;
 
-  private static final List<String> TYPES =
-      List.of("object", "array", "string", "integer", "number", "boolean", "null");
-
   private final SchemaReferences references;
 
   private int steps;
@@ -178,10 +175,7 @@ final class SchemaChoices {
       return choices;
     }
     for (JsonNode type : types.isArray() ? types : NODES.arrayNode().add(types)) {
-      if (!TYPES.contains(type.asText())) {
-        throw new IllegalArgumentException(
-            "has a type that JSON Schema does not know; use one of " + String.join(", ", TYPES));
-      }
+      BodySchema.checkType(type.asText());
       choices.add(copy(schema).put("type", type.asText()));
     }
     return choices;

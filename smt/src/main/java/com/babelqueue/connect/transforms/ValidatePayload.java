@@ -61,7 +61,7 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
     new ConfigDef.NonEmptyString().ensureValid(DIRECTORY.key(), directory);
     PayloadSchemas files = PayloadSchemas.load(directory);
     if (files.byUrn().isEmpty()) {
-      throw fault(directory, "holds no schema: no file ends in .json");
+      throw PayloadSchemas.fault(directory, "holds no schema: no file ends in .json");
     }
     schemas.clear();
     Keywords keywords = KEYWORDS.of(config);
@@ -72,11 +72,12 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
       try {
         schema = JsonTree.read(file.getValue());
       } catch (IOException e) {
-        throw fault(directory, "holds a schema of " + urn + " that is not valid JSON");
+        throw PayloadSchemas.fault(
+            directory, "holds a schema of " + urn + " that is not valid JSON");
       }
       SchemaViolation violation = schemaOfSchemas.firstViolation(schema);
       if (violation != null) {
-        throw fault(
+        throw PayloadSchemas.fault(
             directory, "holds a schema of " + urn + " that is not valid draft-07: " + violation);
       }
       schemas.put(urn, keywords == Keywords.CONTRACT ? ofContract(urn, schema) : full(urn, schema));
@@ -106,10 +107,6 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
       throw new ConfigException(
           DIRECTORY.key(), urn, "is the URN of a schema that " + e.getMessage());
     }
-  }
-
-  private static ConfigException fault(String directory, String fault) {
-    return new ConfigException(DIRECTORY.key(), directory, fault);
   }
 
   @Override

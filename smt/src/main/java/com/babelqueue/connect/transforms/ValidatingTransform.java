@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Configured once, then called by the one task thread that owns the chain.
  */
 abstract class ValidatingTransform<R extends ConnectRecord<R>> extends RecordTransform<R> {
-  /** The reason code of a record that a schema refuses. */
-  private static final String SCHEMA_VIOLATION = "schema_violation";
 
   /**
    * Why a record is refused.
@@ -60,7 +58,7 @@ abstract class ValidatingTransform<R extends ConnectRecord<R>> extends RecordTra
           "has no acceptable envelope: " + refusal.code() + ", " + refusal.description());
     }
     String fault = faultOf(envelope);
-    return fault == null ? null : new Fault(SCHEMA_VIOLATION, fault);
+    return fault == null ? null : new Fault(ParseJson.MISMATCH_REASON, fault);
   }
 
   /** Reads the subclass's own settings. */

@@ -46,7 +46,7 @@ class HostileBytesPropertyTest {
       assertThat(scanner.scan(edited).attempts()).isEqualTo(5);
     }
     if (envelope.refusal() == Refusal.MALFORMED_JSON) {
-      assertThat(isJson(Utf8.withoutInvalid(body))).isFalse();
+      assertThat(isJson(new String(body, UTF_8).getBytes(UTF_8))).isFalse();
     }
     if (envelope.refusal() == Refusal.INVALID_UTF8) {
       assertThat(isUtf8(body)).isFalse();
@@ -65,7 +65,6 @@ class HostileBytesPropertyTest {
     int to = bytes.length - bytes.length / 4;
     assertThat(Utf8.isValid(bytes, from, to))
         .isEqualTo(isUtf8(Arrays.copyOfRange(bytes, from, to)));
-    assertThat(isUtf8(Utf8.withoutInvalid(bytes))).isTrue();
   }
 
   @Example

@@ -135,17 +135,13 @@ public final class ServiceBusSettings {
           TRANSPORT.key(),
           "contradicts TransportType in " + CONNECTION_STRING + "; remove one of them");
     }
-    if (connectionString != null) {
-      connectionString
-          .entityPath()
-          .filter(only -> !entities.stream().allMatch(entity -> entity.name().equals(only)))
-          .ifPresent(
-              only ->
-                  problems.accept(
-                      entitySetting,
-                      "the connection string has EntityPath="
-                          + only
-                          + "; name that entity, or use a connection string of the namespace"));
+    String only = onlyEntity().orElse(null);
+    if (only != null && !entities.stream().allMatch(entity -> entity.name().equals(only))) {
+      problems.accept(
+          entitySetting,
+          "the connection string has EntityPath="
+              + only
+              + "; name that entity, or use a connection string of the namespace");
     }
   }
 

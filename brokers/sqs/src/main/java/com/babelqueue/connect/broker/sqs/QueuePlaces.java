@@ -30,20 +30,17 @@ final class QueuePlaces {
       problems.accept(
           queueSetting, "the queue URLs name more than one server; use one connector per server");
     } else {
-      regions(queues)
-          .findFirst()
-          .filter(found -> settings.region().filter(set -> !set.equals(found)).isPresent())
-          .ifPresent(
-              found ->
-                  problems.accept(
-                      SqsSettings.REGION.key(),
-                      "the queues are in region " + found + "; set that, or remove this setting"));
+      String found = regions(queues).findFirst().orElse(null);
+      if (found != null && !settings.region().orElse(found).equals(found)) {
+        problems.accept(
+            SqsSettings.REGION.key(),
+            "the queues are in region " + found + "; set that, or remove this setting");
+      }
     }
     String ofEndpoint =
         settings.endpoint().map(uri -> SqsQueue.regionOf(uri.getHost())).orElse(null);
     // The SDK treats fips-us-east-1 as us-east-1.
-    if (ofEndpoint != null
-        && settings.region().filter(set -> !set.contains(ofEndpoint)).isPresent()) {
+    if (ofEndpoint != null && !settings.region().orElse(ofEndpoint).contains(ofEndpoint)) {
       problems.accept(
           SqsSettings.REGION.key(),
           SqsSettings.ENDPOINT
