@@ -75,7 +75,8 @@ public final class AllowedNames {
         || refused.stream().anyMatch(pattern -> pattern.matches(folded))) {
       return false;
     }
-    return allowed == null || allowed.stream().anyMatch(pattern -> fits(pattern, name));
+    return allowed == null
+        || allowed.stream().anyMatch(pattern -> matchesWithinSegments(pattern, name));
   }
 
   /**
@@ -90,12 +91,12 @@ public final class AllowedNames {
     }
     return existing.stream()
         .filter(topic -> !allow(topic))
-        .filter(topic -> allowed.stream().anyMatch(name -> clash(name, topic)))
+        .filter(topic -> allowed.stream().anyMatch(name -> collides(name, topic)))
         .sorted()
         .findFirst();
   }
 
-  private static boolean clash(WildcardPattern name, String topic) {
+  private static boolean collides(WildcardPattern name, String topic) {
     return new WildcardPattern(folded(name.toString())).matches(folded(topic));
   }
 
@@ -103,7 +104,7 @@ public final class AllowedNames {
    * Whether a name matches without any star covering a separator. So a star cannot reach another
    * Pulsar namespace, SQS account, or queue of an Artemis address.
    */
-  private static boolean fits(WildcardPattern pattern, String name) {
+  private static boolean matchesWithinSegments(WildcardPattern pattern, String name) {
     return pattern.matches(name) && separators(pattern.toString()) == separators(name);
   }
 

@@ -46,7 +46,7 @@ public final class NameTemplate {
       }
       // A path that begins with an array index needs no dot: body[0].id is body.[0].id.
       String variable = text.substring(open + 2, close).replaceFirst("^(body|key)\\[", "$1.[");
-      if (variables.stream().noneMatch(known -> names(known, variable))) {
+      if (variables.stream().noneMatch(known -> covers(known, variable))) {
         throw new ConfigException(
             setting, text, "has an unknown variable; use only " + sorted(variables));
       }
@@ -58,7 +58,7 @@ public final class NameTemplate {
     return new NameTemplate(setting, List.copyOf(parts));
   }
 
-  private static boolean names(String known, String variable) {
+  private static boolean covers(String known, String variable) {
     return known.endsWith(ANY)
         ? variable.length() >= known.length()
             && variable.startsWith(known.substring(0, known.length() - ANY.length()))

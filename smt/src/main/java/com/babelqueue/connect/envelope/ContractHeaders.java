@@ -90,17 +90,17 @@ public final class ContractHeaders {
    * @param attempts the reconciled counter, which may differ from the body's
    */
   public static void project(Envelope envelope, int attempts, BiConsumer<String, String> header) {
-    give(header, JOB, envelope.urn());
-    give(header, TRACE_ID, envelope.traceId());
-    give(header, MESSAGE_ID, envelope.id());
+    emit(header, JOB, envelope.urn());
+    emit(header, TRACE_ID, envelope.traceId());
+    emit(header, MESSAGE_ID, envelope.id());
     if (envelope.schemaVersion() != 0) {
       header.accept(SCHEMA_VERSION, Integer.toString(envelope.schemaVersion()));
     }
-    give(header, SOURCE_LANG, envelope.lang());
+    emit(header, SOURCE_LANG, envelope.lang());
     header.accept(ATTEMPTS, Integer.toString(attempts));
   }
 
-  private static void give(BiConsumer<String, String> header, String name, @Nullable String value) {
+  private static void emit(BiConsumer<String, String> header, String name, @Nullable String value) {
     if (value != null) {
       header.accept(name, value);
     }

@@ -106,7 +106,7 @@ public final class EnvelopeEdit {
       return;
     }
 
-    if (!isGoodText(job)) {
+    if (!isNonBlankString(job)) {
       splices.replace(
           job.valueStart(),
           job.valueEnd(),
@@ -162,7 +162,7 @@ public final class EnvelopeEdit {
     }
   }
 
-  private boolean isGoodText(Member member) {
+  private boolean isNonBlankString(Member member) {
     return member.type() == JsonType.STRING
         && !AsciiWhitespace.isBlank(
             JsonText.decode(body, member.valueStart() + 1, member.valueEnd() - 1));

@@ -19,7 +19,7 @@ class JsonCursor {
     this.json = json;
   }
 
-  final void passString() throws BrokenJson {
+  final void skipString() throws BrokenJson {
     escaped = false;
     int i = at + 1;
     while (true) {
@@ -62,7 +62,7 @@ class JsonCursor {
     }
   }
 
-  final JsonType passWord(String word, JsonType meaning) throws BrokenJson {
+  final JsonType skipLiteral(String word, JsonType meaning) throws BrokenJson {
     int length = word.length();
     if (at + length > json.length) {
       throw malformed();
@@ -76,19 +76,19 @@ class JsonCursor {
     return meaning;
   }
 
-  final JsonType passNumber() throws BrokenJson {
+  final JsonType skipNumber() throws BrokenJson {
     if (json[at] == '-') {
       at++;
     }
     if (at < json.length && json[at] == '0') {
       at++;
     } else {
-      passDigits();
+      skipDigits();
     }
     JsonType number = JsonType.INTEGER;
     if (at < json.length && json[at] == '.') {
       at++;
-      passDigits();
+      skipDigits();
       number = JsonType.DECIMAL;
     }
     if (at < json.length && (json[at] == 'e' || json[at] == 'E')) {
@@ -96,13 +96,13 @@ class JsonCursor {
       if (at < json.length && (json[at] == '+' || json[at] == '-')) {
         at++;
       }
-      passDigits();
+      skipDigits();
       number = JsonType.DECIMAL;
     }
     return number;
   }
 
-  private void passDigits() throws BrokenJson {
+  private void skipDigits() throws BrokenJson {
     int start = at;
     while (at < json.length && json[at] >= '0' && json[at] <= '9') {
       at++;
@@ -117,14 +117,14 @@ class JsonCursor {
     if (at < json.length && json[at] > ' ') {
       return json[at];
     }
-    passSpace();
+    skipSpace();
     if (at == json.length) {
       throw malformed();
     }
     return json[at];
   }
 
-  final void passSpace() {
+  final void skipSpace() {
     while (at < json.length
         && (json[at] == ' ' || json[at] == '\n' || json[at] == '\r' || json[at] == '\t')) {
       at++;

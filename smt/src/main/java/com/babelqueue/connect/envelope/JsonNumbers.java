@@ -42,7 +42,7 @@ final class JsonNumbers {
   static @Nullable Double exactDouble(String lexeme) {
     BigDecimal number = decimal(lexeme);
     double nearest = number == null ? Double.NaN : Double.parseDouble(lexeme);
-    return number != null && Double.isFinite(nearest) && has(number, Double.toString(nearest))
+    return number != null && Double.isFinite(nearest) && hasValue(number, Double.toString(nearest))
         ? (Double) nearest
         : null;
   }
@@ -61,7 +61,7 @@ final class JsonNumbers {
     if (number == null || !Double.isFinite(nearest)) {
       return null;
     }
-    if (has(number, shortest(nearest)) || has(number, Double.toString(nearest))) {
+    if (hasValue(number, shortest(nearest)) || hasValue(number, Double.toString(nearest))) {
       return nearest;
     }
     return isRounded(number, nearest) ? (Double) nearest : null;
@@ -73,9 +73,9 @@ final class JsonNumbers {
     float nearest = number == null ? Float.NaN : Float.parseFloat(lexeme);
     return number != null
         && Float.isFinite(nearest)
-        && (has(number, NumberOutput.toString(nearest, true))
-            || has(number, Float.toString(nearest))
-            || has(number, shortest(nearest))
+        && (hasValue(number, NumberOutput.toString(nearest, true))
+            || hasValue(number, Float.toString(nearest))
+            || hasValue(number, shortest(nearest))
             || isRounded(number, nearest));
   }
 
@@ -115,7 +115,7 @@ final class JsonNumbers {
    */
   static @Nullable Double shortestDouble(String lexeme) {
     Double printed = printedDouble(lexeme);
-    return printed != null && has(new BigDecimal(lexeme), shortest(printed)) ? printed : null;
+    return printed != null && hasValue(new BigDecimal(lexeme), shortest(printed)) ? printed : null;
   }
 
   /**
@@ -141,7 +141,7 @@ final class JsonNumbers {
    * Whether the two have the same value. {@code compareTo} checks the exponents first, so a huge
    * one costs nothing.
    */
-  private static boolean has(BigDecimal number, String value) {
+  private static boolean hasValue(BigDecimal number, String value) {
     return number.compareTo(new BigDecimal(value)) == 0;
   }
 }

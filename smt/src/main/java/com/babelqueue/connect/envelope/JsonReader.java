@@ -63,7 +63,7 @@ final class JsonReader extends JsonCursor {
     if (!next('}')) {
       return false;
     }
-    passName();
+    skipName();
     nameEscaped = escaped;
     return true;
   }
@@ -100,7 +100,7 @@ final class JsonReader extends JsonCursor {
 
   /** Makes sure that nothing but white space follows. */
   void finish() throws BrokenJson {
-    passSpace();
+    skipSpace();
     if (at < json.length) {
       throw malformed();
     }
@@ -155,15 +155,15 @@ final class JsonReader extends JsonCursor {
   private JsonType pass(byte first) throws BrokenJson {
     return switch (first) {
       case '"' -> {
-        passString();
+        skipString();
         yield JsonType.STRING;
       }
       case '{' -> open(JsonType.OBJECT);
       case '[' -> open(JsonType.ARRAY);
-      case 't' -> passWord("true", JsonType.TRUE);
-      case 'f' -> passWord("false", JsonType.FALSE);
-      case 'n' -> passWord("null", JsonType.NULL);
-      default -> passNumber();
+      case 't' -> skipLiteral("true", JsonType.TRUE);
+      case 'f' -> skipLiteral("false", JsonType.FALSE);
+      case 'n' -> skipLiteral("null", JsonType.NULL);
+      default -> skipNumber();
     };
   }
 
@@ -193,12 +193,12 @@ final class JsonReader extends JsonCursor {
     return true;
   }
 
-  private void passName() throws BrokenJson {
+  private void skipName() throws BrokenJson {
     if (nextByte() != '"') {
       throw malformed();
     }
     nameStart = at;
-    passString();
+    skipString();
     nameEnd = at - 1;
     expect(nextByte(), ':');
   }
@@ -222,7 +222,7 @@ final class JsonReader extends JsonCursor {
     while (true) {
       if (next(object ? '}' : ']')) {
         if (object) {
-          passName();
+          skipName();
         }
         JsonType inner = pass(nextByte());
         if (inner == JsonType.OBJECT || inner == JsonType.ARRAY) {

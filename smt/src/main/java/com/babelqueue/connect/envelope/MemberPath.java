@@ -53,7 +53,7 @@ public final class MemberPath {
   private static final Map<String, MemberPath> PARSED = new ConcurrentHashMap<>();
 
   private static final Map<String, MemberPath> PARSED_WITH_DOTTED_END = new ConcurrentHashMap<>();
-  private static final int MOST_PARSED = 4_096;
+  private static final int MAX_CACHED_PATHS = 4_096;
 
   private final List<Choice> choices;
   private final boolean mayEnd;
@@ -79,7 +79,7 @@ public final class MemberPath {
   private static MemberPath parsed(Map<String, MemberPath> known, String text, boolean dottedEnd) {
     MemberPath path = known.get(text);
     if (path == null) {
-      if (known.size() >= MOST_PARSED) {
+      if (known.size() >= MAX_CACHED_PATHS) {
         known.clear();
       }
       path = parse(text, dottedEnd);

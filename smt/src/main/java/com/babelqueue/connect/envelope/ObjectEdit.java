@@ -115,7 +115,7 @@ final class ObjectEdit {
     }
     Schema original = ((Struct) source).schema();
     Schema schema = schemas.get(original);
-    if (schema == null || !fits(schema)) {
+    if (schema == null || !matchesMembers(schema)) {
       schema = newSchema(original);
       schemas.put(original, schema);
     }
@@ -124,7 +124,7 @@ final class ObjectEdit {
     return copy;
   }
 
-  private boolean fits(Schema schema) {
+  private boolean matchesMembers(Schema schema) {
     List<Field> fields = schema.fields();
     if (fields.size() != members.size()) {
       return false;

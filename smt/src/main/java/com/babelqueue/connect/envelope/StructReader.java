@@ -108,7 +108,7 @@ final class StructReader {
         renamed.add(name, match, reader.lexeme());
       } else if (additional != null) {
         others.put(
-            whole(name, at.child("*")),
+            requireWellFormed(name, at.child("*")),
             value(reader, additional.schema().valueSchema(), at.child("*")));
       } else {
         reader.finishValue();
@@ -218,7 +218,7 @@ final class StructReader {
     }
     boolean sensitive = PayloadReader.SENSITIVE.equals(schema.name());
     if (sensitive && type == JsonType.STRING) {
-      return whole(reader.text(), at);
+      return requireWellFormed(reader.text(), at);
     }
     if (sensitive || PayloadReader.JSON.name().equals(schema.name())) {
       reader.finishValue();
@@ -351,23 +351,23 @@ final class StructReader {
       }
       case MAP -> {
         // The keys are data, so errors do not name them.
-        Pointer any = at.child("*");
+        Pointer wildcard = at.child("*");
         Map<String, @Nullable Object> entries = new LinkedHashMap<>();
         while (reader.nextMember()) {
-          String key = whole(reader.name(), any);
+          String key = requireWellFormed(reader.name(), wildcard);
           reader.readValue();
-          entries.put(key, value(reader, schema.valueSchema(), any));
+          entries.put(key, value(reader, schema.valueSchema(), wildcard));
         }
         yield entries;
       }
       default -> {
         Object scalar = scalars.read(reader, schema);
-        yield scalar instanceof String text ? whole(text, at) : scalar;
+        yield scalar instanceof String text ? requireWellFormed(text, at) : scalar;
       }
     };
   }
 
-  private String whole(String text, Pointer at) {
+  private String requireWellFormed(String text, Pointer at) {
     if (needsUtf8 && !JsonText.isWhole(text)) {
       throw misfit(
           at,

@@ -30,7 +30,7 @@ public final class StructuredEnvelope {
           .field("lang", Schema.STRING_SCHEMA)
           .build();
 
-  private static final int REMEMBERED = 32;
+  private static final int MAX_CACHED_SCHEMAS = 32;
 
   private final Map<Schema, Schema> schemas =
       new LinkedHashMap<>(16, 0.75f, true) {
@@ -38,7 +38,7 @@ public final class StructuredEnvelope {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Schema, Schema> eldest) {
-          return size() > REMEMBERED;
+          return size() > MAX_CACHED_SCHEMAS;
         }
       };
 

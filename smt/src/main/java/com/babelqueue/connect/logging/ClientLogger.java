@@ -35,13 +35,13 @@ public final class ClientLogger implements InvocationHandler {
   private static final Pattern LOSS =
       Pattern.compile("(?i)discard|message was dropped|error on transform");
 
-  private static final Set<String> GRAVE = Set.of("warn", "error");
+  private static final Set<String> WARNING_LEVELS = Set.of("warn", "error");
 
   /**
    * The logger prefix of the JSON Schema validator. It is not demoted, since only it can report the
    * schema keywords that it ignores.
    */
-  private static final String NO_CLIENT = "com.networknt.";
+  private static final String VALIDATOR_PREFIX = "com.networknt.";
 
   /**
    * The loggers that are switched off. AWS's signer and Netty's wire log write whole requests at
@@ -75,7 +75,7 @@ public final class ClientLogger implements InvocationHandler {
   /** Replaces {@code LoggerFactory.getLogger(String)}. */
   public static Logger getLogger(String name) {
     Logger logger = SILENCED.contains(name) ? NOPLogger.NOP_LOGGER : WORKER.getLogger(name);
-    return name.startsWith(NO_CLIENT)
+    return name.startsWith(VALIDATOR_PREFIX)
         ? logger
         : (Logger)
             Proxy.newProxyInstance(
@@ -120,7 +120,7 @@ public final class ClientLogger implements InvocationHandler {
     String level = method.getName();
     if (level.equals("trace")) {
       log.log(LocationAwareLogger.TRACE_INT, logger::trace, format, all.toArray());
-    } else if (GRAVE.contains(level) && LOSS.matcher(format).find()) {
+    } else if (WARNING_LEVELS.contains(level) && LOSS.matcher(format).find()) {
       log.warn(format, all.toArray());
     } else {
       log.debug(format, all.toArray());

@@ -39,8 +39,8 @@ public final class ConnectErrors {
    * @param failure returned unchanged if it is already a {@link ConnectException}
    */
   public static ConnectException unexpected(RuntimeException failure) {
-    return failure instanceof ConnectException foreseen
-        ? foreseen
+    return failure instanceof ConnectException expected
+        ? expected
         : fatal("The task failed unexpectedly", failure);
   }
 

@@ -30,15 +30,15 @@ final class EscapedThrowable extends RuntimeException {
     return Collections.newSetFromMap(new IdentityHashMap<>());
   }
 
-  private static boolean isPrintable(@Nullable Throwable one, Set<Throwable> seen) {
-    if (one == null || !seen.add(one)) {
+  private static boolean isPrintable(@Nullable Throwable throwable, Set<Throwable> seen) {
+    if (throwable == null || !seen.add(throwable)) {
       return true;
     }
-    String text = String.valueOf(one);
-    if (!PrintableText.of(text).equals(text) || !isPrintable(one.getCause(), seen)) {
+    String text = String.valueOf(throwable);
+    if (!PrintableText.of(text).equals(text) || !isPrintable(throwable.getCause(), seen)) {
       return false;
     }
-    for (Throwable suppressed : one.getSuppressed()) {
+    for (Throwable suppressed : throwable.getSuppressed()) {
       if (!isPrintable(suppressed, seen)) {
         return false;
       }
@@ -46,13 +46,14 @@ final class EscapedThrowable extends RuntimeException {
     return true;
   }
 
-  private static @Nullable Throwable copy(@Nullable Throwable one, Set<Throwable> seen) {
-    if (one == null || !seen.add(one)) {
+  private static @Nullable Throwable copy(@Nullable Throwable throwable, Set<Throwable> seen) {
+    if (throwable == null || !seen.add(throwable)) {
       return null;
     }
-    EscapedThrowable copy = new EscapedThrowable(PrintableText.of(one), copy(one.getCause(), seen));
-    copy.setStackTrace(one.getStackTrace());
-    for (Throwable suppressed : one.getSuppressed()) {
+    EscapedThrowable copy =
+        new EscapedThrowable(PrintableText.of(throwable), copy(throwable.getCause(), seen));
+    copy.setStackTrace(throwable.getStackTrace());
+    for (Throwable suppressed : throwable.getSuppressed()) {
       Throwable printable = copy(suppressed, seen);
       if (printable != null) {
         copy.addSuppressed(printable);

@@ -12,7 +12,7 @@ public final class PrintableText {
   static final int LONGEST = 2_000;
 
   /** The characters reserved for the note that says how much was cut. */
-  private static final int NOTE = 40;
+  private static final int TRUNCATION_NOTE_LENGTH = 40;
 
   private static final HexFormat HEX = HexFormat.of();
 
@@ -70,7 +70,7 @@ public final class PrintableText {
       int character = text.codePointAt(at);
       append(printable, character);
       at += Character.charCount(character);
-      if (printable.length() <= longest - NOTE) {
+      if (printable.length() <= longest - TRUNCATION_NOTE_LENGTH) {
         kept = printable.length();
         read = at;
       } else if (printable.length() > longest) {

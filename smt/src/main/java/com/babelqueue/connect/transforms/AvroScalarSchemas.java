@@ -21,7 +21,7 @@ final class AvroScalarSchemas {
    * The limit of a decimal's precision and fixed size, as in PostgreSQL. A short number is padded
    * to its scale and size, so both need a limit.
    */
-  private static final int MOST_DIGITS = 1_000;
+  private static final int MAX_DIGITS = 1_000;
 
   private AvroScalarSchemas() {}
 
@@ -92,9 +92,9 @@ final class AvroScalarSchemas {
       return marked(type, "bytes");
     }
     Schema decimal = decimal(type, json, path);
-    if (size > MOST_DIGITS
+    if (size > MAX_DIGITS
         || BigInteger.TEN.pow(json.path("precision").asInt()).bitLength() >= size * Byte.SIZE) {
-      throw AvroSchema.refusal(path, "needs a size that holds its precision, up to " + MOST_DIGITS);
+      throw AvroSchema.refusal(path, "needs a size that holds its precision, up to " + MAX_DIGITS);
     }
     return decimal;
   }
@@ -102,10 +102,10 @@ final class AvroScalarSchemas {
   private static Schema decimal(SchemaBuilder type, JsonNode json, String path) {
     int precision = json.path("precision").asInt();
     int scale = json.path("scale").asInt();
-    if (precision < 1 || precision > MOST_DIGITS || scale < 0 || scale > precision) {
+    if (precision < 1 || precision > MAX_DIGITS || scale < 0 || scale > precision) {
       throw AvroSchema.refusal(
           path,
-          "needs a precision from 1 to " + MOST_DIGITS + ", and a scale from 0 to its precision");
+          "needs a precision from 1 to " + MAX_DIGITS + ", and a scale from 0 to its precision");
     }
     type.parameter(Decimal.SCALE_FIELD, Integer.toString(scale));
     return marked(type.parameter(JsonHints.PRECISION, Integer.toString(precision)), "decimal");

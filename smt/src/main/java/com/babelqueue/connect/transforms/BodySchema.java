@@ -25,7 +25,7 @@ final class BodySchema {
    * The size limit of a schema. Each reference is expanded, so a small file could describe billions
    * of fields.
    */
-  private static final int MOST_NODES = 100_000;
+  private static final int MAX_NODES = 100_000;
 
   private static final List<String> TYPES =
       List.of("object", "array", "string", "integer", "number", "boolean", "null");
@@ -67,9 +67,8 @@ final class BodySchema {
 
   /** Refuses a schema that has too many fields once its references are resolved. */
   static void checkSize(int nodes, String remedy) {
-    if (nodes > MOST_NODES) {
-      throw new IllegalArgumentException(
-          "describes more than " + MOST_NODES + " fields; " + remedy);
+    if (nodes > MAX_NODES) {
+      throw new IllegalArgumentException("describes more than " + MAX_NODES + " fields; " + remedy);
     }
   }
 

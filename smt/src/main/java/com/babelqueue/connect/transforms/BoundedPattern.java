@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
  * for each further character. Thread-safe.
  */
 final class BoundedPattern implements RegularExpression {
-  private static final long LOOKS = 1_000_000;
-  private static final long LOOKS_PER_CHARACTER = 100;
+  private static final long BASE_READS = 1_000_000;
+  private static final long READS_PER_CHARACTER = 100;
 
   private final Pattern pattern;
 
@@ -25,14 +25,15 @@ final class BoundedPattern implements RegularExpression {
    */
   @Override
   public boolean matches(String text) {
-    return pattern.matcher(new Looks(text, 0, text.length(), new AtomicLong())).find();
+    return pattern.matcher(new CountingText(text, 0, text.length(), new AtomicLong())).find();
   }
 
   /** A text that counts its character reads, including those of its subsequences. */
-  private record Looks(String text, int start, int end, AtomicLong count) implements CharSequence {
+  private record CountingText(String text, int start, int end, AtomicLong count)
+      implements CharSequence {
     @Override
     public char charAt(int index) {
-      if (count.incrementAndGet() > LOOKS + LOOKS_PER_CHARACTER * text.length()) {
+      if (count.incrementAndGet() > BASE_READS + READS_PER_CHARACTER * text.length()) {
         throw new IllegalStateException("The pattern takes too long");
       }
       return text.charAt(start + index);
@@ -45,7 +46,7 @@ final class BoundedPattern implements RegularExpression {
 
     @Override
     public CharSequence subSequence(int from, int to) {
-      return new Looks(text, start + from, start + to, count);
+      return new CountingText(text, start + from, start + to, count);
     }
 
     @Override

@@ -63,7 +63,7 @@ final class ChangedRecord {
    * @param reason a stable code
    * @param detail a sentence that holds nothing of the record's content
    */
-  static <R extends ConnectRecord<R>> R putAside(
+  static <R extends ConnectRecord<R>> R deadLetter(
       R record, String topic, String reason, String detail) {
     HeaderType type = HeaderType.like(record);
     Headers headers = new PutAsideHeaders(record.headers());

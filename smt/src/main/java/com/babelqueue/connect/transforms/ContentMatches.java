@@ -48,7 +48,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
    * The longest number that is parsed. Parsing takes quadratic time, so a longer one is compared as
    * written.
    */
-  private static final int LONGEST_NUMBER = 400;
+  private static final int MAX_NUMBER_LENGTH = 400;
 
   private static final Setting<String> CONTENT =
       Setting.text(
@@ -173,7 +173,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
    */
   private static String normalized(String number) {
     try {
-      return number.length() > LONGEST_NUMBER
+      return number.length() > MAX_NUMBER_LENGTH
           ? number
           : PlainNumbers.text(new BigDecimal(number).stripTrailingZeros());
     } catch (NumberFormatException | ArithmeticException e) {

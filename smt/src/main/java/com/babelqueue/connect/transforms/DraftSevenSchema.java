@@ -33,11 +33,11 @@ final class DraftSevenSchema {
   private static final int MAX_ZEROS = 400;
 
   private final Schema schema;
-  private final boolean foreign;
+  private final boolean userDefined;
 
-  private DraftSevenSchema(Schema schema, boolean foreign) {
+  private DraftSevenSchema(Schema schema, boolean userDefined) {
     this.schema = schema;
-    this.foreign = foreign;
+    this.userDefined = userDefined;
   }
 
   /**
@@ -128,7 +128,7 @@ final class DraftSevenSchema {
    * schema instead, since such a schema may validate members that it does not name.
    */
   private String location(Error error) {
-    if (!foreign) {
+    if (!userDefined) {
       return error.getInstanceLocation().toString();
     }
     String rule = error.getEvaluationPath().toString();

@@ -20,7 +20,7 @@ record MeshSubject(String module, String key) {
    */
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]+");
 
-  private static final int LONGEST_TOPIC = 249;
+  private static final int MAX_TOPIC_LENGTH = 249;
 
   /** Validates a module and a key, and returns their subject. */
   static MeshSubject of(@Nullable String module, @Nullable String key) throws MeshViolation {
@@ -31,8 +31,8 @@ record MeshSubject(String module, String key) {
       throw new MeshViolation("has a key that is not tokens of letters, digits, _ and - with dots");
     }
     MeshSubject subject = new MeshSubject(module, key);
-    if (subject.text().length() > LONGEST_TOPIC) {
-      throw new MeshViolation("has a subject of more than " + LONGEST_TOPIC + " characters");
+    if (subject.text().length() > MAX_TOPIC_LENGTH) {
+      throw new MeshViolation("has a subject of more than " + MAX_TOPIC_LENGTH + " characters");
     }
     return subject;
   }

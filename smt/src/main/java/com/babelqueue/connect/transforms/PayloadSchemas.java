@@ -39,10 +39,10 @@ final class PayloadSchemas {
   private final Map<String, byte[]> byUrn;
 
   /** A warning for each file that has no {@code $id} and whose name is not a URN. */
-  private final List<String> doubts;
+  private final List<String> warnings;
 
-  private PayloadSchemas(Map<String, byte[]> byUrn, List<String> doubts) {
-    this.doubts = doubts;
+  private PayloadSchemas(Map<String, byte[]> byUrn, List<String> warnings) {
+    this.warnings = warnings;
     this.byUrn = byUrn;
   }
 
@@ -54,13 +54,13 @@ final class PayloadSchemas {
    */
   static PayloadSchemas load(String directory) {
     PayloadSchemas schemas = read(directory);
-    schemas.doubts.forEach(doubt -> LOG.warn("{} {}", DIRECTORY, doubt));
+    schemas.warnings.forEach(warning -> LOG.warn("{} {}", DIRECTORY, warning));
     return schemas;
   }
 
   private static PayloadSchemas read(String directory) {
     Map<String, byte[]> byUrn = new LinkedHashMap<>();
-    List<String> doubts = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
     for (Path file : files(directory)) {
       String name = file.getFileName().toString();
       try {
@@ -75,7 +75,7 @@ final class PayloadSchemas {
                   + ", whose $id is a URL and not a URN: name the file after the URN of the messages, with %3A for each colon");
         }
         if (id.isEmpty() && urn.indexOf(':') < 0) {
-          doubts.add(
+          warnings.add(
               "holds "
                   + name
                   + ", which has no $id and so applies only to messages whose URN is "
@@ -89,7 +89,7 @@ final class PayloadSchemas {
         throw fault(directory, "holds " + name + ", which " + e.getMessage());
       }
     }
-    return new PayloadSchemas(Collections.unmodifiableMap(byUrn), doubts);
+    return new PayloadSchemas(Collections.unmodifiableMap(byUrn), warnings);
   }
 
   private static List<Path> files(String directory) {
@@ -152,9 +152,9 @@ final class PayloadSchemas {
 
     @Override
     public void ensureIntended(String key, Object value) {
-      List<String> doubts = read(value.toString()).doubts;
-      if (!doubts.isEmpty()) {
-        throw fault(value.toString(), doubts.get(0));
+      List<String> warnings = read(value.toString()).warnings;
+      if (!warnings.isEmpty()) {
+        throw fault(value.toString(), warnings.get(0));
       }
     }
 

@@ -25,7 +25,7 @@ abstract class RecordTransform<R extends ConnectRecord<R>> implements Transforma
    * The settings of a transform or predicate that Connect itself reads, and passes on with the
    * others.
    */
-  private static final Set<String> CONNECTS_OWN =
+  private static final Set<String> CONNECT_SETTINGS =
       Set.of("type", "predicate", "negate", "plugin.version");
 
   @Override
@@ -40,7 +40,7 @@ abstract class RecordTransform<R extends ConnectRecord<R>> implements Transforma
    */
   static AbstractConfig parse(ConfigDef definition, Map<String, ?> settings) {
     for (String key : new TreeSet<>(settings.keySet())) {
-      if (!definition.names().contains(key) && !CONNECTS_OWN.contains(key)) {
+      if (!definition.names().contains(key) && !CONNECT_SETTINGS.contains(key)) {
         String nearest = NearestName.of(key, definition.names());
         throw new ConfigException(
             "Unknown setting "

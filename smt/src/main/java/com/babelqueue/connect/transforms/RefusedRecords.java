@@ -102,7 +102,7 @@ final class RefusedRecords {
           topic,
           code);
     }
-    return ChangedRecord.putAside(record, topic, code, "The record " + reason);
+    return ChangedRecord.deadLetter(record, topic, code, "The record " + reason);
   }
 
   static DataException failure(ConnectRecord<?> record, String reason) {

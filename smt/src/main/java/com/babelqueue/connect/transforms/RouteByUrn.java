@@ -118,7 +118,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
         TopicTemplate.parse(
             DEFAULT_TOPIC.key(), text == null ? "${topic}" : text, UrnRoute.VARIABLES);
     List<String> names = ALLOWED.of(config);
-    if (names.isEmpty() && messagesChoose()) {
+    if (names.isEmpty() && routesDynamically()) {
       throw new ConfigException(
           ALLOWED.key(), "", "must name the topics that a message may choose, such as orders.*");
     }
@@ -129,7 +129,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
     legalizes = ILLEGAL_TOPIC.of(config) == IllegalTopic.LEGALIZE;
   }
 
-  private boolean messagesChoose() {
+  private boolean routesDynamically() {
     return routes.takeMoreThan(UrnRoute.OWN_VARIABLES)
         || defaultTopic.takesMoreThan(UrnRoute.OWN_VARIABLES);
   }
@@ -193,7 +193,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
       throw RefusedRecords.failure(
           record, fault + "; " + DEAD_LETTER_TOPIC + " names the topic it is on");
     }
-    return ChangedRecord.putAside(record, topic, reason, "The message " + fault);
+    return ChangedRecord.deadLetter(record, topic, reason, "The message " + fault);
   }
 
   @Override

@@ -26,7 +26,7 @@ final class SchemaChoices {
    * The limit of expansion steps. References are copied and combinators multiply, so a small file
    * could describe billions of choices.
    */
-  private static final int MOST_STEPS = 300_000;
+  private static final int MAX_STEPS = 300_000;
 
   private final SchemaReferences references;
 
@@ -156,9 +156,9 @@ final class SchemaChoices {
     }
     for (String combinator : List.of("anyOf", "oneOf")) {
       if (own.has(combinator)) {
-        List<ObjectNode> any = new ArrayList<>();
-        own.path(combinator).forEach(part -> any.addAll(expanded(part)));
-        choices = intersection(choices, any);
+        List<ObjectNode> alternatives = new ArrayList<>();
+        own.path(combinator).forEach(part -> alternatives.addAll(expanded(part)));
+        choices = intersection(choices, alternatives);
       }
     }
     if (own.path("nullable").asBoolean() || own.path("default").isNull()) {
@@ -238,7 +238,7 @@ final class SchemaChoices {
   }
 
   private void step() {
-    if (++steps > MOST_STEPS) {
+    if (++steps > MAX_STEPS) {
       throw new IllegalArgumentException(
           "describes too many fields and alternatives; " + BodySchema.FEWER_FIELDS);
     }

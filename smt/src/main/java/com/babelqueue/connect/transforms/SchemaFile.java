@@ -34,7 +34,7 @@ final class SchemaFile {
   /** The error text for a schema that is too deep; it completes "The file". */
   static final String TOO_DEEP =
       "is nested too deeply; use fewer levels, and at most "
-          + SchemaReferences.LONGEST_CHAIN
+          + SchemaReferences.MAX_REF_CHAIN
           + " $ref in a chain";
 
   private SchemaFile() {}

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SchemaReferences {
 
-  static final int LONGEST_CHAIN = 1_000;
+  static final int MAX_REF_CHAIN = 1_000;
 
   /** The keywords whose values are data, in which an {@code id} identifies no schema. */
   private static final Set<String> DATA = Set.of("default", "const", "enum", "example", "examples");
@@ -85,7 +85,7 @@ final class SchemaReferences {
     if (!open.add(target)) {
       return null;
     }
-    if (open.size() - 1 > LONGEST_CHAIN) {
+    if (open.size() - 1 > MAX_REF_CHAIN) {
       throw new IllegalArgumentException(SchemaFile.TOO_DEEP);
     }
     return target;

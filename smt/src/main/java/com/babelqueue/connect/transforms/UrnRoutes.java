@@ -10,20 +10,20 @@ import java.util.Set;
  * and the cost does not grow with the number of routes. Not thread-safe.
  */
 final class UrnRoutes {
-  private static final int REMEMBERED = 1_000;
+  private static final int MAX_CACHED_URNS = 1_000;
 
   /** The longest URN that is cached, since producers choose the URNs. */
-  private static final int LONGEST = 500;
+  private static final int MAX_CACHED_URN_LENGTH = 500;
 
   private final List<UrnRoute> routes;
 
-  private final Map<String, List<UrnRoute>> found =
+  private final Map<String, List<UrnRoute>> cache =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, List<UrnRoute>> eldest) {
-          return size() > REMEMBERED;
+          return size() > MAX_CACHED_URNS;
         }
       };
 
@@ -38,10 +38,12 @@ final class UrnRoutes {
 
   /** Returns the routes whose pattern matches, in the order of the setting. */
   List<UrnRoute> of(String urn) {
-    return urn.length() > LONGEST ? lookFor(urn) : found.computeIfAbsent(urn, this::lookFor);
+    return urn.length() > MAX_CACHED_URN_LENGTH
+        ? matching(urn)
+        : cache.computeIfAbsent(urn, this::matching);
   }
 
-  private List<UrnRoute> lookFor(String urn) {
+  private List<UrnRoute> matching(String urn) {
     return routes.stream().filter(route -> route.urns().matches(urn)).toList();
   }
 }

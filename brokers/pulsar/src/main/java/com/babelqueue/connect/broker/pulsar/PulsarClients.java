@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class PulsarClients {
   private static final EscapingLogger LOG = EscapingLogger.of(PulsarClients.class);
 
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(3);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
   private final PulsarSettings settings;
   private final PulsarFailures failures;
@@ -121,11 +121,11 @@ public final class PulsarClients {
    */
   public List<List<String>> partitions(PulsarClient client, List<String> topics, Duration limit)
       throws BrokerException {
-    List<CompletableFuture<List<String>>> asked =
+    List<CompletableFuture<List<String>>> lookups =
         topics.stream().map(topic -> client.getPartitionsForTopic(topic, false)).toList();
     List<List<String>> partitions = new ArrayList<>();
     for (int i = 0; i < topics.size(); i++) {
-      partitions.add(await(asked.get(i), limit, "looking for topic " + topics.get(i)));
+      partitions.add(await(lookups.get(i), limit, "looking for topic " + topics.get(i)));
     }
     return partitions;
   }
@@ -155,9 +155,9 @@ public final class PulsarClients {
    * @param doing the operation, for the error message
    * @throws BrokerException as classified by the failure table; an outage on a timeout or interrupt
    */
-  public <T> T await(Future<T> answer, Duration limit, String doing) throws BrokerException {
+  public <T> T await(Future<T> response, Duration limit, String doing) throws BrokerException {
     try {
-      return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return response.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw failures.judge(doing, e.getCause());
     } catch (TimeoutException e) {
@@ -180,7 +180,7 @@ public final class PulsarClients {
   public static void close(PulsarClient client) {
     CompletableFuture<Void> closed = client.closeAsync();
     try {
-      closed.get(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      closed.get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       return;
     } catch (ExecutionException e) {
       LOG.debug("A Pulsar client did not close cleanly", e);

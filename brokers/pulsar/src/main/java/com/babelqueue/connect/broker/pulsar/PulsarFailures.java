@@ -90,7 +90,7 @@ public final class PulsarFailures {
     if (cause instanceof PulsarClientException.AuthenticationException
         || cause instanceof PulsarClientException.GettingAuthenticationDataException
         || cause instanceof PulsarClientException.UnsupportedAuthenticationException) {
-      return judgeLogin(doing, String.valueOf(cause.getMessage()), failure);
+      return judgeAuthentication(doing, String.valueOf(cause.getMessage()), failure);
     }
     if (cause instanceof PulsarClientException.AuthorizationException) {
       return blame(
@@ -121,18 +121,18 @@ public final class PulsarFailures {
    * Classifies an authentication failure by its text, since the OAuth 2 plugin throws one exception
    * type for everything, without a cause.
    */
-  private Optional<BrokerException> judgeLogin(
-      String doing, String said, @Nullable Throwable failure) {
+  private Optional<BrokerException> judgeAuthentication(
+      String doing, String message, @Nullable Throwable failure) {
     String key = settings.credentialKey();
-    if (said.startsWith("Unable to read private key")) {
+    if (message.startsWith("Unable to read private key")) {
       // The rest of the text may quote the key.
       return blame(key, "its privateKey cannot be read; check the URL and its JSON", null);
     }
-    if (!said.startsWith("Unable to obtain an access token")
-        && !said.startsWith("Unable to retrieve OAuth 2.0")) {
+    if (!message.startsWith("Unable to obtain an access token")
+        && !message.startsWith("Unable to retrieve OAuth 2.0")) {
       return blame(key, "the cluster does not accept the credentials", failure);
     }
-    Matcher refusal = OAUTH2_REFUSAL.matcher(said);
+    Matcher refusal = OAUTH2_REFUSAL.matcher(message);
     return refusal.find()
         ? blame(
             key,

@@ -121,15 +121,15 @@ public final class PulsarSettings {
    * @param problems receives the key at fault and a message
    */
   public void check(BiConsumer<String, String> problems) {
-    boolean plugged = AUTH_PLUGIN.of(config) != null;
-    if (plugged && AUTH_TOKEN.of(config) != null) {
+    boolean hasPlugin = AUTH_PLUGIN.of(config) != null;
+    if (hasPlugin && AUTH_TOKEN.of(config) != null) {
       problems.accept(
           AUTH_PLUGIN.key(), "Only one of " + AUTH_TOKEN + " and " + AUTH_PLUGIN + " may be set");
     }
-    if (!plugged && AUTH_PARAMS.of(config) != null) {
+    if (!hasPlugin && AUTH_PARAMS.of(config) != null) {
       problems.accept(AUTH_PARAMS.key(), AUTH_PARAMS + " has no effect without " + AUTH_PLUGIN);
     }
-    if (plugged) {
+    if (hasPlugin) {
       try {
         authentication();
       } catch (ConfigException e) {

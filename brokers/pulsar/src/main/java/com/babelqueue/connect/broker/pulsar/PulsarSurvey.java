@@ -77,7 +77,8 @@ public final class PulsarSurvey implements AutoCloseable {
           List<String> all = new ArrayList<>();
           for (Map.Entry<String, String> namespace : spellings.entrySet()) {
             topicsOf(namespace.getKey())
-                .forEach(one -> all.add(namespace.getValue() + new PulsarTopic(one).queue()));
+                .forEach(
+                    fullName -> all.add(namespace.getValue() + new PulsarTopic(fullName).queue()));
           }
           return all;
         });

@@ -48,10 +48,10 @@ public final class SchemaHeader {
    * The longest definition, in bytes, that is not compressed. Every record carries the header, and
    * other brokers allow only a few tens of KiB for all headers.
    */
-  private static final int LONGEST_PLAIN = 4 * 1024;
+  private static final int MAX_UNCOMPRESSED_BYTES = 4 * 1024;
 
   /** Pulsar's default limit for a command, and so for a definition. */
-  private static final int LONGEST = 5 * 1024 * 1024;
+  private static final int MAX_DEFINITION_BYTES = 5 * 1024 * 1024;
 
   private SchemaHeader() {}
 
@@ -64,7 +64,7 @@ public final class SchemaHeader {
     members.put(TYPE, schema.getType().name());
     byte[] definition = schema.getSchema();
     String text = HeaderText.of(definition);
-    if (definition.length > LONGEST_PLAIN) {
+    if (definition.length > MAX_UNCOMPRESSED_BYTES) {
       members.put(GZIP, compress(definition));
     } else if (text == null || text.indexOf(0) >= 0) {
       members.put(BASE64, definition);
@@ -171,7 +171,7 @@ public final class SchemaHeader {
 
   private static byte[] decompress(byte[] compressed) throws IOException {
     try (InputStream gzip = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
-      byte[] definition = gzip.readNBytes(LONGEST);
+      byte[] definition = gzip.readNBytes(MAX_DEFINITION_BYTES);
       if (gzip.read() >= 0) {
         throw new IOException("the definition is too long");
       }

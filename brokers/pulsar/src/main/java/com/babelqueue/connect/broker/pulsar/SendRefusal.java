@@ -74,11 +74,11 @@ public enum SendRefusal {
    * Classifies a policy violation by its text, since the cluster has one error code for all
    * policies.
    */
-  private static SendRefusal ofPolicy(String said) {
-    if (said.contains("message size")) {
+  private static SendRefusal ofPolicy(String message) {
+    if (message.contains("message size")) {
       return TOO_LARGE;
     }
-    return said.contains("delay") ? DELAY : NOT_ALLOWED;
+    return message.contains("delay") ? DELAY : NOT_ALLOWED;
   }
 
   /**

@@ -75,15 +75,15 @@ final class ServiceUrl {
     String text = url.strip();
     String scheme = scheme(text);
     List<InetSocketAddress> addresses = new ArrayList<>();
-    for (String place : text.substring(scheme.length() + 3).split(",", -1)) {
+    for (String host : text.substring(scheme.length() + 3).split(",", -1)) {
       try {
-        URI one = new URI("any://" + place.strip());
-        if (one.getHost() == null) {
+        URI uri = new URI("any://" + host.strip());
+        if (uri.getHost() == null) {
           return List.of();
         }
         addresses.add(
             InetSocketAddress.createUnresolved(
-                one.getHost(), one.getPort() < 0 ? PORTS.get(scheme) : one.getPort()));
+                uri.getHost(), uri.getPort() < 0 ? PORTS.get(scheme) : uri.getPort()));
       } catch (URISyntaxException e) {
         return List.of();
       }

@@ -37,7 +37,7 @@ public final class TopicStats implements AutoCloseable {
               "The admin API, such as https://pulsar:8443, from which check reads subscriptions and consumers. A source also reads QueueDepth for pulsar.topics there. Requests carry the connector's credentials.");
 
   private static final int CONNECT_MS = 5_000;
-  private static final int MOST_BYTES = 8 << 20;
+  private static final int MAX_RESPONSE_BYTES = 8 << 20;
 
   private static final String PLAIN = "/stats";
   private static final String PARTITIONED = "/partitioned-stats?perPartition=";
@@ -46,7 +46,7 @@ public final class TopicStats implements AutoCloseable {
   private final PulsarSettings settings;
   private final String url;
 
-  private final @Nullable Authentication login;
+  private final @Nullable Authentication authentication;
 
   /** The admin resource (plain or partitioned) that last returned statistics, by topic path. */
   private final Map<String, String> resources = new HashMap<>();
@@ -57,7 +57,7 @@ public final class TopicStats implements AutoCloseable {
     this.settings = settings;
     this.url = url;
 
-    this.login = settings.authentication();
+    this.authentication = settings.authentication();
   }
 
   /** How many entries of the subscription are due and unacknowledged; a batch counts as one. */
@@ -87,13 +87,16 @@ public final class TopicStats implements AutoCloseable {
     // for each partition.
     for (JsonNode part : stats.has("partitions") ? stats.path("partitions") : List.of(stats)) {
       for (Map.Entry<String, JsonNode> entry : part.path("subscriptions").properties()) {
-        JsonNode said = entry.getValue();
+        JsonNode subscription = entry.getValue();
         Subscription sum = found.computeIfAbsent(entry.getKey(), Subscription::new);
         sum.waiting =
-            Objects.requireNonNullElse(sum.waiting, 0L) + said.path("msgBacklogNoDelayed").asLong();
+            Objects.requireNonNullElse(sum.waiting, 0L)
+                + subscription.path("msgBacklogNoDelayed").asLong();
         sum.consumers =
-            Math.max(Objects.requireNonNullElse(sum.consumers, 0), said.path("consumers").size());
-        String type = said.path("type").asText("None");
+            Math.max(
+                Objects.requireNonNullElse(sum.consumers, 0),
+                subscription.path("consumers").size());
+        String type = subscription.path("type").asText("None");
         sum.type = type.equals("None") ? sum.type : type;
       }
     }
@@ -104,8 +107,8 @@ public final class TopicStats implements AutoCloseable {
     String path =
         URLEncoder.encode(topic.fullName().replace("://", "/"), UTF_8).replace("%2F", "/");
     try {
-      if (login != null && !started) {
-        login.start();
+      if (authentication != null && !started) {
+        authentication.start();
         started = true;
       }
       String known = resources.remove(path);
@@ -120,7 +123,7 @@ public final class TopicStats implements AutoCloseable {
         if (call.getResponseCode() != HttpURLConnection.HTTP_NOT_FOUND) {
           resources.put(path, resource);
           try (InputStream body = call.getInputStream()) {
-            return Optional.of(body.readNBytes(MOST_BYTES));
+            return Optional.of(body.readNBytes(MAX_RESPONSE_BYTES));
           }
         }
       }
@@ -135,7 +138,8 @@ public final class TopicStats implements AutoCloseable {
     HttpURLConnection call = settings.tls().call(uri.toString(), CONNECT_MS);
     call.setInstanceFollowRedirects(false);
     call.setRequestProperty("Accept", "application/json");
-    AuthenticationDataProvider data = login == null ? null : login.getAuthData(uri.getHost());
+    AuthenticationDataProvider data =
+        authentication == null ? null : authentication.getAuthData(uri.getHost());
     try {
       if (data != null && data.hasDataForHttp()) {
         data.getHttpHeaders()
@@ -150,8 +154,8 @@ public final class TopicStats implements AutoCloseable {
   @Override
   public void close() {
     try {
-      if (login != null) {
-        login.close();
+      if (authentication != null) {
+        authentication.close();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

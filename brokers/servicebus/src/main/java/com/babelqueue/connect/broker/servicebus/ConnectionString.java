@@ -145,9 +145,9 @@ final class ConnectionString {
   /** Returns the namespace's unresolved address. */
   InetSocketAddress address(AmqpTransportType transport) {
     URI endpoint = URI.create(parts.get(ENDPOINT));
-    int usual = isOfEmulator() ? EMULATOR_PORT : port(transport);
+    int defaultPort = isOfEmulator() ? EMULATOR_PORT : port(transport);
     return InetSocketAddress.createUnresolved(
-        endpoint.getHost(), endpoint.getPort() < 0 ? usual : endpoint.getPort());
+        endpoint.getHost(), endpoint.getPort() < 0 ? defaultPort : endpoint.getPort());
   }
 
   static int port(AmqpTransportType transport) {

@@ -135,9 +135,13 @@ public final class EntityCounts {
     return entity.subscription() == null
         ? client
             .getQueueRuntimeProperties(entity.name())
-            .map(one -> dead ? one.getDeadLetterMessageCount() : one.getActiveMessageCount())
+            .map(queue -> dead ? queue.getDeadLetterMessageCount() : queue.getActiveMessageCount())
         : client
             .getSubscriptionRuntimeProperties(entity.name(), entity.subscription())
-            .map(one -> dead ? one.getDeadLetterMessageCount() : one.getActiveMessageCount());
+            .map(
+                subscription ->
+                    dead
+                        ? subscription.getDeadLetterMessageCount()
+                        : subscription.getActiveMessageCount());
   }
 }

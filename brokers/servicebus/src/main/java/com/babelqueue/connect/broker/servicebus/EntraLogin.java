@@ -166,7 +166,7 @@ final class EntraLogin {
    * Returns the setting to blame for refused credentials, or empty if the identity comes from the
    * environment alone.
    */
-  Optional<String> proof() {
+  Optional<String> credentialKey() {
     return Stream.of(SECRET, CERTIFICATE, MANAGED_IDENTITY)
         .filter(setting -> text(setting).isPresent())
         .map(Setting::key)

@@ -56,14 +56,14 @@ public final class ServiceBusClients {
    * The link timeout, as a multiple of the operation timeout. The response that opens a link may be
    * queued behind other links' messages.
    */
-  private static final int TIMEOUTS_OF_A_LINK = 4;
+  private static final int LINK_TIMEOUT_FACTOR = 4;
 
   private final ServiceBusClientBuilder builder;
   private final Duration linkTimeout;
 
   private ServiceBusClients(ServiceBusClientBuilder builder, Duration timeout) {
     this.builder = builder;
-    this.linkTimeout = timeout.multipliedBy(TIMEOUTS_OF_A_LINK);
+    this.linkTimeout = timeout.multipliedBy(LINK_TIMEOUT_FACTOR);
   }
 
   /** How long each request that opens a link may take. */
@@ -158,14 +158,14 @@ public final class ServiceBusClients {
     settings.proxy().forHttp().ifPresent(builder::httpClient);
     String url = settings.managementUrl();
     if (url != null) {
-      URI there = URI.create(url);
+      URI target = URI.create(url);
       builder.addPolicy(
           (context, next) -> {
             // Rewrites the URL, since the SDK always uses TLS and port 443.
             UrlBuilder to = UrlBuilder.parse(context.getHttpRequest().getUrl());
-            to.setScheme(there.getScheme())
-                .setHost(there.getHost())
-                .setPort(there.getPort() < 0 ? "" : Integer.toString(there.getPort()));
+            to.setScheme(target.getScheme())
+                .setHost(target.getHost())
+                .setPort(target.getPort() < 0 ? "" : Integer.toString(target.getPort()));
             context.getHttpRequest().setUrl(to.toString());
             return next.process();
           });

@@ -163,7 +163,7 @@ public final class ServiceBusSettings {
   /** Returns the key of the setting to blame for refused credentials. */
   String loginKey() {
     return addressKey().equals(NAMESPACE.key())
-        ? login.proof().orElse(NAMESPACE.key())
+        ? login.credentialKey().orElse(NAMESPACE.key())
         : CONNECTION_STRING.key();
   }
 

@@ -22,7 +22,7 @@ import reactor.core.publisher.Sinks;
  * Thread-safe.
  */
 final class TokenRequests implements HttpClient {
-  private final HttpClient usual = HttpClient.createDefault();
+  private final HttpClient defaultClient = HttpClient.createDefault();
   private final HttpClient toEntra;
   private final @Nullable String authorityHost;
 
@@ -46,7 +46,7 @@ final class TokenRequests implements HttpClient {
 
   TokenRequests(HttpProxy proxy, String authority) {
     authorityHost = URI.create(authority).getHost();
-    toEntra = proxy.forHttp().orElse(usual);
+    toEntra = proxy.forHttp().orElse(defaultClient);
   }
 
   @Override
@@ -56,9 +56,9 @@ final class TokenRequests implements HttpClient {
 
   @Override
   public Mono<HttpResponse> send(HttpRequest request, Context context) {
-    boolean local = isOfMachine(request.getUrl().toString());
+    boolean local = isIdentityEndpoint(request.getUrl().toString());
     int refused = local ? HttpURLConnection.HTTP_BAD_REQUEST : HttpURLConnection.HTTP_PROXY_AUTH;
-    return (local ? usual : toEntra)
+    return (local ? defaultClient : toEntra)
         .send(request, context)
         .doOnNext(response -> refusal = response.getStatusCode() == refused ? response : null)
         .doOnNext(response -> unreachable = null)
@@ -76,7 +76,7 @@ final class TokenRequests implements HttpClient {
    * Whether a URL is the machine's identity endpoint. Entra always uses TLS, and an identity
    * endpoint only if the environment names it.
    */
-  private static boolean isOfMachine(String url) {
+  private static boolean isIdentityEndpoint(String url) {
     String named =
         Configuration.getGlobalConfiguration().get(Configuration.PROPERTY_IDENTITY_ENDPOINT, "");
     return url.startsWith("http:") || (!named.isEmpty() && url.startsWith(named));

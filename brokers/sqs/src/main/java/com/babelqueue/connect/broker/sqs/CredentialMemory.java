@@ -34,13 +34,13 @@ final class CredentialMemory {
   AwsCredentialsProvider over(AwsCredentialsProvider provider) {
     return () -> {
       AwsCredentials known = last;
-      if (holds(known, RENEW_BEFORE)) {
+      if (isValidFor(known, RENEW_BEFORE)) {
         return known;
       }
       try {
         return remember(provider.resolveCredentials());
       } catch (RuntimeException e) {
-        if (holds(known, Duration.ZERO)) {
+        if (isValidFor(known, Duration.ZERO)) {
           return known;
         }
         throw e;
@@ -61,7 +61,7 @@ final class CredentialMemory {
     return resolved;
   }
 
-  private boolean holds(@Nullable AwsCredentials credentials, Duration margin) {
+  private boolean isValidFor(@Nullable AwsCredentials credentials, Duration margin) {
     Instant needed = clock.instant().plus(margin);
     return credentials != null && credentials.expirationTime().orElseThrow().isAfter(needed);
   }

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  */
 public final class LinkCapacity {
   /** The lowest limit, which applies when the network has carried nothing recently. */
-  private static final long LEAST_BYTES = 256 * 1024;
+  private static final long MIN_BYTES = 256 * 1024;
 
   private final double periodNanos;
   private final LongSupplier ticker;
@@ -39,8 +39,8 @@ public final class LinkCapacity {
 
   /** How many bytes may be in flight now. */
   public synchronized long limit() {
-    age();
-    return Math.max(LEAST_BYTES, (long) carried);
+    decay();
+    return Math.max(MIN_BYTES, (long) carried);
   }
 
   /** Returns the limit minus the bytes in flight, which is negative if they exceed it. */
@@ -54,7 +54,7 @@ public final class LinkCapacity {
     return new Transfer(bytes);
   }
 
-  private void age() {
+  private void decay() {
     long now = ticker.getAsLong();
     carried *= Math.exp((updatedAt - now) / periodNanos);
     updatedAt = now;
@@ -62,7 +62,7 @@ public final class LinkCapacity {
 
   /** A call in flight. */
   public final class Transfer {
-    private final long begun = ticker.getAsLong();
+    private final long startNanos = ticker.getAsLong();
     private final long expected;
 
     private Transfer(long expected) {
@@ -72,11 +72,11 @@ public final class LinkCapacity {
     /** Ends the call. Call it once, with the bytes that were transferred, or 0 after a failure. */
     public void end(long bytes) {
       synchronized (LinkCapacity.this) {
-        age();
+        decay();
         inFlight -= expected;
         // The bytes travelled throughout the call, so the earliest have already decayed in the
         // average.
-        double periods = Math.max(1, updatedAt - begun) / periodNanos;
+        double periods = Math.max(1, updatedAt - startNanos) / periodNanos;
         carried += bytes * -Math.expm1(-periods) / periods;
       }
     }

@@ -70,7 +70,7 @@ public final class SqsFailures {
       Set.of("OverLimit", "RequestThrottled", "KmsThrottled", "KMS.ThrottlingException");
 
   /** The other error codes that are transient. */
-  private static final Set<String> PASSING = Set.of("RequestExpired", "RequestTimeTooSkewed");
+  private static final Set<String> TRANSIENT = Set.of("RequestExpired", "RequestTimeTooSkewed");
 
   /** The error codes for invalid content in a call, which neither a setting nor a retry fixes. */
   private static final Set<String> CONTENT =
@@ -108,8 +108,8 @@ public final class SqsFailures {
    * @param failure the SDK's exception
    */
   public BrokerException of(String attempted, SdkException failure) {
-    AwsServiceException answer = cause(failure, AwsServiceException.class);
-    return answer == null ? noAnswer(attempted, failure) : judge(attempted, answer);
+    AwsServiceException response = cause(failure, AwsServiceException.class);
+    return response == null ? noResponse(attempted, failure) : judge(attempted, response);
   }
 
   /**
@@ -149,14 +149,14 @@ public final class SqsFailures {
    * @return null for any other failure
    */
   public static @Nullable String throttling(SdkException failure) {
-    AwsServiceException answer = cause(failure, AwsServiceException.class);
-    return answer != null && isThrottling(code(answer)) ? code(answer) : null;
+    AwsServiceException response = cause(failure, AwsServiceException.class);
+    return response != null && isThrottling(code(response)) ? code(response) : null;
   }
 
   /** Whether SQS says that the queue does not exist. */
   public static boolean isMissingQueue(SdkException failure) {
-    AwsServiceException answer = cause(failure, AwsServiceException.class);
-    return answer != null && MISSING_QUEUE.contains(code(answer));
+    AwsServiceException response = cause(failure, AwsServiceException.class);
+    return response != null && MISSING_QUEUE.contains(code(response));
   }
 
   /**
@@ -165,17 +165,17 @@ public final class SqsFailures {
    * @return null for any other failure
    */
   public static @Nullable String contentFault(SdkException failure) {
-    AwsServiceException answer = cause(failure, AwsServiceException.class);
-    return answer != null && CONTENT.contains(code(answer)) ? code(answer) : null;
+    AwsServiceException response = cause(failure, AwsServiceException.class);
+    return response != null && CONTENT.contains(code(response)) ? code(response) : null;
   }
 
   /** Whether SQS authenticated the caller but denied this operation. */
   public static boolean isDenied(SdkException failure) {
-    AwsServiceException answer = cause(failure, AwsServiceException.class);
-    return answer != null && DENIED.contains(code(answer));
+    AwsServiceException response = cause(failure, AwsServiceException.class);
+    return response != null && DENIED.contains(code(response));
   }
 
-  private BrokerException noAnswer(String attempted, SdkException failure) {
+  private BrokerException noResponse(String attempted, SdkException failure) {
     if (cause(failure, UnknownHostException.class) != null) {
       return BrokerException.outage(
           attempted
@@ -210,72 +210,73 @@ public final class SqsFailures {
     return given.isEmpty() ? "" : "; check the scheme and port of " + String.join(" and ", given);
   }
 
-  private BrokerException judge(String attempted, AwsServiceException answer) {
-    String code = code(answer);
-    String said = attempted + " failed: " + code;
-    if (answer.statusCode() == HttpURLConnection.HTTP_PROXY_AUTH) {
-      said +=
+  private BrokerException judge(String attempted, AwsServiceException response) {
+    String code = code(response);
+    String message = attempted + " failed: " + code;
+    if (response.statusCode() == HttpURLConnection.HTTP_PROXY_AUTH) {
+      message +=
           "; the worker's proxy refused the authentication, so check http.proxyUser and http.proxyPassword, or the user in HTTP_PROXY";
     }
     if (BAD_SIGNATURE.contains(code)) {
       settings.credentialMemory().forget();
       return BrokerException.misconfigured(
-          credentialSetting(SqsSettings.SECRET_ACCESS_KEY.key()), said, null);
+          credentialSetting(SqsSettings.SECRET_ACCESS_KEY.key()), message, null);
     }
-    if (passes(code, answer)) {
-      return BrokerException.outage(said, answer);
+    if (isTransient(code, response)) {
+      return BrokerException.outage(message, response);
     }
     settings.credentialMemory().forget();
     if (BAD_TOKEN.contains(code)) {
       return settings.sessionToken().isPresent()
-          ? BrokerException.misconfigured(SqsSettings.SESSION_TOKEN.key(), said, answer)
-          : BrokerException.outage(said, answer);
+          ? BrokerException.misconfigured(SqsSettings.SESSION_TOKEN.key(), message, response)
+          : BrokerException.outage(message, response);
     }
     if (MISSING_QUEUE.contains(code)) {
       return BrokerException.unusable(
           queueSetting,
-          said
-              + detail(answer)
+          message
+              + detail(response)
               + "; check the queue's name and region, and that the credentials have permission to use it",
-          answer);
+          response);
     }
-    String setting = settingAtFault(code, answer);
+    String setting = settingAtFault(code, response);
     // Throttling has been ruled out. A plain denial names the action, such as kms:Decrypt.
-    if (isOfQueue(code) || (DENIED.contains(code) && detail(answer).contains(" kms:"))) {
+    if (isOfQueue(code) || (DENIED.contains(code) && detail(response).contains(" kms:"))) {
       return BrokerException.unusable(
               setting,
-              said
-                  + detail(answer)
+              message
+                  + detail(response)
                   + "; check that the queue's KMS key is enabled, and grant kms:Decrypt on it, for a sink also kms:GenerateDataKey",
-              answer)
+              response)
           .onlyWithMessages();
     }
     boolean ofQueue =
-        UNFIT_QUEUE.contains(code) || (DENIED.contains(code) && !(answer instanceof StsException));
+        UNFIT_QUEUE.contains(code)
+            || (DENIED.contains(code) && !(response instanceof StsException));
     return ofQueue
-        ? BrokerException.unusable(setting, said + detail(answer), answer)
-        : BrokerException.misconfigured(setting, said + detail(answer), answer);
+        ? BrokerException.unusable(setting, message + detail(response), response)
+        : BrokerException.misconfigured(setting, message + detail(response), response);
   }
 
-  private static boolean passes(String code, AwsServiceException answer) {
-    return PASSING.contains(code)
+  private static boolean isTransient(String code, AwsServiceException response) {
+    return TRANSIENT.contains(code)
         || THROTTLED.contains(code)
-        || RetryUtils.isThrottlingException(answer)
-        || answer.statusCode() >= 500
-        || answer.statusCode() == 408;
+        || RetryUtils.isThrottlingException(response)
+        || response.statusCode() >= 500
+        || response.statusCode() == 408;
   }
 
-  private String settingAtFault(String code, AwsServiceException answer) {
+  private String settingAtFault(String code, AwsServiceException response) {
 
     if (UNKNOWN_KEY.contains(code)) {
       return credentialSetting(SqsSettings.ACCESS_KEY_ID.key());
     }
-    if (answer instanceof StsException) {
+    if (response instanceof StsException) {
       return code.startsWith(NO_CODE) && settings.stsEndpoint().isPresent()
           ? SqsSettings.STS_ENDPOINT.key()
           : SqsSettings.ROLE_ARN.key();
     }
-    if (DENIED.contains(code) || answer.statusCode() == 401 || answer.statusCode() == 403) {
+    if (DENIED.contains(code) || response.statusCode() == 401 || response.statusCode() == 403) {
       return settings.roleArn().isPresent()
           ? SqsSettings.ROLE_ARN.key()
           : SqsSettings.ACCESS_KEY_ID.key();
@@ -289,13 +290,15 @@ public final class SqsFailures {
     return settings.accessKeyId().isPresent() ? key : SqsSettings.ACCESS_KEY_ID.key();
   }
 
-  private static String code(AwsServiceException answer) {
-    String code = answer.awsErrorDetails() == null ? null : answer.awsErrorDetails().errorCode();
-    return code == null || code.isBlank() ? NO_CODE + answer.statusCode() : code;
+  private static String code(AwsServiceException response) {
+    String code =
+        response.awsErrorDetails() == null ? null : response.awsErrorDetails().errorCode();
+    return code == null || code.isBlank() ? NO_CODE + response.statusCode() : code;
   }
 
-  private static String detail(AwsServiceException answer) {
-    String text = answer.awsErrorDetails() == null ? null : answer.awsErrorDetails().errorMessage();
+  private static String detail(AwsServiceException response) {
+    String text =
+        response.awsErrorDetails() == null ? null : response.awsErrorDetails().errorMessage();
     return text == null || text.isBlank() ? "" : " (" + text.strip() + ")";
   }
 

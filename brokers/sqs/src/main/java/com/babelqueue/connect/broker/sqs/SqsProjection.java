@@ -48,7 +48,7 @@ public record SqsProjection(
    * @param headers the headers to send, sorted by name
    */
   public static SqsProjection of(@Nullable Envelope envelope, List<NativeHeader> headers) {
-    return of(envelope, headers, SqsProjection::isOwn, MAX_ATTRIBUTES);
+    return of(envelope, headers, SqsProjection::isReserved, MAX_ATTRIBUTES);
   }
 
   /**
@@ -61,8 +61,9 @@ public record SqsProjection(
     SqsProjection all = of(envelope, headers);
     return encoded == null && all.dropped().isEmpty()
         ? all
-        : of(envelope, headers, SqsProjection::isOwn, MAX_ATTRIBUTES - 1)
-            .packing(headers.stream().filter(header -> !isOwn(header.name())).toList(), encoded);
+        : of(envelope, headers, SqsProjection::isReserved, MAX_ATTRIBUTES - 1)
+            .packing(
+                headers.stream().filter(header -> !isReserved(header.name())).toList(), encoded);
   }
 
   /** Projects an ordinary message: its own headers come before those that carry its properties. */
@@ -133,7 +134,7 @@ public record SqsProjection(
   }
 
   /** Whether a name is reserved for the contract or the packed attribute. */
-  private static boolean isOwn(String header) {
+  private static boolean isReserved(String header) {
     return SqsBinding.BINDING.contractNames().contains(header)
         || header.equals(PackedAttribute.NAME);
   }

@@ -28,7 +28,7 @@ public final class SqsSettings {
   private static final String DEFAULT_SESSION_NAME = "babelqueue-kafka-connect";
 
   /** The value of {@code sqs.max.connections} that allows a connection for each calling thread. */
-  private static final int THREADS_DECIDE = 0;
+  private static final int UNLIMITED_CONNECTIONS = 0;
 
   static final Setting<String> REGION =
       Setting.text("sqs.region", null, RegionCode.VALIDATOR)
@@ -94,7 +94,8 @@ public final class SqsSettings {
               "The timeout of one call in ms, including retries but not a long poll's wait. Since a timeout can duplicate messages, receives and deletes get up to four times as long, and sends up to eight times, within three quarters of send.timeout.ms.");
 
   private static final Setting<Integer> MAX_CONNECTIONS =
-      Setting.integer("sqs.max.connections", THREADS_DECIDE, Range.atLeast(THREADS_DECIDE))
+      Setting.integer(
+              "sqs.max.connections", UNLIMITED_CONNECTIONS, Range.atLeast(UNLIMITED_CONNECTIONS))
           .low(
               "Connections",
               "The most connections that one task uses at once; 0 allows as many as it needs.");
@@ -103,10 +104,10 @@ public final class SqsSettings {
   public static final int MOST_TIMEOUTS = 8;
 
   /** SQS's longest wait for messages. */
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
+  private static final Duration MAX_POLL_WAIT = Duration.ofSeconds(20);
 
   /** The minimum number of concurrent calls of one kind that a connection limit must allow for. */
-  private static final int LEAST_CALLS = 16;
+  private static final int MIN_CALLS = 16;
 
   private final AbstractConfig config;
   private final CredentialMemory credentialMemory = new CredentialMemory(Clock.systemUTC());
@@ -222,13 +223,13 @@ public final class SqsSettings {
 
   /** Returns the socket's read timeout. Each call's own timeout expires sooner. */
   public Duration socketTimeout() {
-    return requestTimeout().multipliedBy(MOST_TIMEOUTS).plus(LONGEST_WAIT);
+    return requestTimeout().multipliedBy(MOST_TIMEOUTS).plus(MAX_POLL_WAIT);
   }
 
   /** The most connections that one task opens. */
   public int maxConnections() {
     int set = MAX_CONNECTIONS.of(config);
-    return set == THREADS_DECIDE ? Integer.MAX_VALUE : set;
+    return set == UNLIMITED_CONNECTIONS ? Integer.MAX_VALUE : set;
   }
 
   /**
@@ -239,7 +240,7 @@ public final class SqsSettings {
    *     number that is too low
    */
   public static int calls(int wanted, int connections) {
-    return Math.min(wanted, Math.max(LEAST_CALLS, connections));
+    return Math.min(wanted, Math.max(MIN_CALLS, connections));
   }
 
   /**

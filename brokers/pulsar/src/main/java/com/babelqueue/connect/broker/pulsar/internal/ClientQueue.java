@@ -29,7 +29,7 @@ public final class ClientQueue {
    * The time of the consumer's last disconnect, as seen at the last {@link #resize}; -1 if it was
    * not connected then.
    */
-  private long lastLoss = -1;
+  private long lastDisconnect = -1;
 
   /** Creates a queue that is sized by {@link ReceiverQueues#within}. */
   public ClientQueue(int share, int partitions) {
@@ -97,11 +97,11 @@ public final class ClientQueue {
       return;
     }
     delivered = false;
-    long loss = consumer.isConnected() ? consumer.getLastDisconnectedTimestamp() : -1;
+    long disconnect = consumer.isConnected() ? consumer.getLastDisconnectedTimestamp() : -1;
     // A consumer that shrinks while it connects deducts the difference twice, and may receive
     // nothing more.
-    boolean steady = loss >= 0 && loss == lastLoss;
-    lastLoss = loss;
+    boolean steady = disconnect >= 0 && disconnect == lastDisconnect;
+    lastDisconnect = disconnect;
     List<? extends Consumer<byte[]>> parts = parts();
     if (wanted == share && parts.size() == partitions) {
       return;

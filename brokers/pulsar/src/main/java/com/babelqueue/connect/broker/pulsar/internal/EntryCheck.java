@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class EntryCheck {
 
   /** A producer's default limit of messages in a batch. */
-  private static final int LARGEST_BATCH = 1_000;
+  private static final int MAX_BATCH_MESSAGES = 1_000;
 
   private EntryCheck() {}
 
@@ -40,7 +40,7 @@ public final class EntryCheck {
       int start = entry.readerIndex();
       Commands.parseMessageMetadata(entry, metadata);
       if (!intact) {
-        return corrupt(metadata, Math.min(LARGEST_BATCH, metadata.getNumMessagesInBatch()));
+        return corrupt(metadata, Math.min(MAX_BATCH_MESSAGES, metadata.getNumMessagesInBatch()));
       }
       ByteBuf stored = metadataAt(entry, start);
       binary = BinaryStrings.ENTRY.areIn(stored);

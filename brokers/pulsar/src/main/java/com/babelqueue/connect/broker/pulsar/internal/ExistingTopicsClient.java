@@ -35,17 +35,17 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
    * lookups find the topic until it is complete. A client is not notified of that, and cannot
    * distinguish a deletion from a move to another broker.
    */
-  private static final Duration DELETION = Duration.ofSeconds(2);
+  private static final Duration DELETION_WAIT = Duration.ofSeconds(2);
 
   /**
    * The size limit of {@link #latest}. Nothing reports that a producer has closed, and records may
    * name any number of topics.
    */
-  private static final int MOST_PARTITIONS = 10_000;
+  private static final int MAX_PARTITIONS = 10_000;
 
   /** The latest connection of each producer, by its topic or partition. Thread-safe. */
   private final Map<String, ClientCnx> latest =
-      Collections.synchronizedMap(BoundedMap.byInsertion(MOST_PARTITIONS));
+      Collections.synchronizedMap(BoundedMap.byInsertion(MAX_PARTITIONS));
 
   private ExistingTopicsClient(ClientConfigurationData settings) throws PulsarClientException {
     super(settings);
@@ -87,7 +87,8 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
       return CompletableFuture.completedFuture(false);
     }
     CompletableFuture<Boolean> waited = new CompletableFuture<>();
-    timer().newTimeout(due -> waited.complete(true), DELETION.toMillis(), TimeUnit.MILLISECONDS);
+    timer()
+        .newTimeout(due -> waited.complete(true), DELETION_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     return waited;
   }
 

@@ -33,9 +33,9 @@ public final class PermitRotation {
     unanswered
         .entrySet()
         .removeIf(
-            one ->
-                one.getKey().getAvailablePermits() > 0
-                    || now - one.getValue().at() > RESPONSE_TIME.toNanos());
+            entry ->
+                entry.getKey().getAvailablePermits() > 0
+                    || now - entry.getValue().at() > RESPONSE_TIME.toNanos());
     int free = capacity - unanswered.values().stream().mapToInt(Grant::permits).sum();
     for (int i = 0; i < consumers.size() && free > 0; i++) {
       turn = (turn + 1) % consumers.size();

@@ -15,7 +15,7 @@ package com.babelqueue.connect.broker.pulsar.internal;
  */
 public record ReceiverQueues(int size, int reserve) {
   /** The client's minimum size of the common queue. */
-  private static final int LEAST_COMMON = 2;
+  private static final int MIN_COMMON_SIZE = 2;
 
   /**
    * Returns the largest queues that stay within a share, or else the smallest possible.
@@ -43,7 +43,7 @@ public record ReceiverQueues(int size, int reserve) {
 
   /** The size of the common queue. */
   static int common(int size, int partitions) {
-    return Math.max(LEAST_COMMON, Math.max(size, partitions));
+    return Math.max(MIN_COMMON_SIZE, Math.max(size, partitions));
   }
 
   private static int reserve(int size, int partitions) {

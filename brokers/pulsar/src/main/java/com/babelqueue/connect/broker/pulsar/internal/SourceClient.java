@@ -122,7 +122,9 @@ public final class SourceClient extends PulsarClientImpl {
         .exceptionallyCompose(
             failure -> {
               List<CompletableFuture<Void>> probes =
-                  first.getTopicNames().stream().map(one -> probe(settings, schema, one)).toList();
+                  first.getTopicNames().stream()
+                      .map(topic -> probe(settings, schema, topic))
+                      .toList();
               // If there are no topics to probe, the listing itself failed.
               return probes.isEmpty()
                   ? CompletableFuture.failedFuture(failure)

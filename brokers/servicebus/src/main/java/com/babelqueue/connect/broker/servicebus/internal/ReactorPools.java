@@ -16,12 +16,13 @@ final class ReactorPools implements Schedulers.Factory {
    * The thread limits by pool name. The pumps only put messages into a buffer. Calls may block in
    * {@code boundedElastic}, so it gets its default size for one core.
    */
-  static final Map<String, Integer> MOST_THREADS = Map.of("receiverPump", 2, "boundedElastic", 10);
+  static final Map<String, Integer> MAX_THREADS = Map.of("receiverPump", 2, "boundedElastic", 10);
 
   @Override
-  public Scheduler newBoundedElastic(int most, int queued, ThreadFactory threads, int idleSeconds) {
+  public Scheduler newBoundedElastic(
+      int maxThreads, int queued, ThreadFactory threads, int idleSeconds) {
     Object name = threads instanceof Supplier<?> named ? named.get() : "";
     return Schedulers.Factory.super.newBoundedElastic(
-        MOST_THREADS.getOrDefault(String.valueOf(name), most), queued, threads, idleSeconds);
+        MAX_THREADS.getOrDefault(String.valueOf(name), maxThreads), queued, threads, idleSeconds);
   }
 }

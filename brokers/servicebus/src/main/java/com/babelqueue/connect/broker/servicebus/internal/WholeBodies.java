@@ -199,7 +199,7 @@ public final class WholeBodies {
    * decoder's thread.
    */
   private static final class Sections<V> implements FastPathDescribedTypeConstructor<V> {
-    private final FastPathDescribedTypeConstructor<V> one;
+    private final FastPathDescribedTypeConstructor<V> delegate;
     private final DecoderImpl decoder;
     private final Function<V, Object> value;
 
@@ -216,12 +216,12 @@ public final class WholeBodies {
     private boolean following;
 
     Sections(
-        FastPathDescribedTypeConstructor<V> one,
+        FastPathDescribedTypeConstructor<V> delegate,
         DecoderImpl decoder,
         Function<V, Object> value,
         @Nullable Function<List<V>, V> join,
         Function<Binary, V> substitute) {
-      this.one = one;
+      this.delegate = delegate;
       this.decoder = decoder;
       this.value = value;
       this.join = join;
@@ -248,11 +248,11 @@ public final class WholeBodies {
       ReadableBuffer buffer = decoder.getBuffer();
       int start = buffer.position();
       try {
-        V section = one.readValue();
+        V section = delegate.readValue();
         return value.apply(section) == null ? substitute.apply(null) : section;
       } catch (RuntimeException | StackOverflowError e) {
         buffer.position(start);
-        one.skipValue();
+        delegate.skipValue();
         byte[] bytes = new byte[buffer.position() - start];
         buffer.position(start);
         buffer.get(bytes, 0, bytes.length);
@@ -275,17 +275,17 @@ public final class WholeBodies {
 
     @Override
     public void skipValue() {
-      one.skipValue();
+      delegate.skipValue();
     }
 
     @Override
     public boolean encodesJavaPrimitive() {
-      return one.encodesJavaPrimitive();
+      return delegate.encodesJavaPrimitive();
     }
 
     @Override
     public Class<V> getTypeClass() {
-      return one.getTypeClass();
+      return delegate.getTypeClass();
     }
   }
 }

@@ -44,9 +44,9 @@ class SdkInternalsTest {
   @Test
   void thePoolsAreStillLimitedByTheirNames() {
     assertThat(threadsOf(ReceiversPumpingScheduler.instance()))
-        .isEqualTo(ReactorPools.MOST_THREADS.get("receiverPump").longValue());
+        .isEqualTo(ReactorPools.MAX_THREADS.get("receiverPump").longValue());
     assertThat(threadsOf(Schedulers.boundedElastic()))
-        .isEqualTo(ReactorPools.MOST_THREADS.get("boundedElastic").longValue());
+        .isEqualTo(ReactorPools.MAX_THREADS.get("boundedElastic").longValue());
   }
 
   /** Each worker that is not disposed gets a thread of its own, up to the pool's limit. */

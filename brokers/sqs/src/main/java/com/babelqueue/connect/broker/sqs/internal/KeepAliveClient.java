@@ -173,7 +173,7 @@ public final class KeepAliveClient implements SdkHttpClient {
     // All three are guarded by this.
     private @Nullable Connection connection;
     private boolean permitted;
-    private boolean over;
+    private boolean ended;
 
     Exchange(HttpExecuteRequest request) {
       this.request = request;
@@ -181,17 +181,17 @@ public final class KeepAliveClient implements SdkHttpClient {
 
     @Override
     public HttpExecuteResponse call() throws IOException {
-      boolean answered = false;
+      boolean responded = false;
       try {
         acquirePermit();
         Connection known = reusable();
         HttpExecuteResponse response = exchange((known == null ? connect() : use(known)).http);
-        answered = true;
+        responded = true;
         return response;
       } catch (HttpException e) {
         throw new IOException("the server does not speak HTTP", e);
       } finally {
-        if (!answered) {
+        if (!responded) {
           abort();
         }
       }
@@ -213,7 +213,7 @@ public final class KeepAliveClient implements SdkHttpClient {
 
     private synchronized Connection use(Connection next) throws IOException {
       connection = next;
-      if (over || closed) {
+      if (ended || closed) {
         throw new SocketException("the request was aborted");
       }
       return next;
@@ -330,7 +330,7 @@ public final class KeepAliveClient implements SdkHttpClient {
     }
 
     private synchronized void end(boolean reuse) {
-      over = true;
+      ended = true;
       if (connection != null && reuse) {
         connection.idleSince = System.nanoTime();
         idle.addFirst(connection);

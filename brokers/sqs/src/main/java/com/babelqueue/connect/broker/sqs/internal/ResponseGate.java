@@ -59,8 +59,8 @@ public interface ResponseGate {
           reader -> {
             Future<?> unused =
                 admitted.whenComplete(
-                    (any, givenUp) -> {
-                      if (givenUp == null) {
+                    (ignored, failure) -> {
+                      if (failure == null) {
                         content.subscribe(reader);
                       } else {
                         discard(content);
