@@ -25,8 +25,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +57,8 @@ final class QueueInspection {
   private final RabbitMqFailures failures;
   private final Connection connection;
 
-  /** Queues of which the broker does not say how they were declared; any of the threads adds. */
-  private final Queue<String> untold = new ConcurrentLinkedQueue<>();
+  /** Queues that need a dead-letter exchange and do not show their arguments; any thread adds. */
+  private final Set<String> untold = ConcurrentHashMap.newKeySet();
 
   /**
    * @param connection open; each look takes a channel of its own, since a refusal closes it
@@ -86,12 +86,15 @@ final class QueueInspection {
     }
     warnOfDrops(traits);
     if (!untold.isEmpty()) {
-      PluginFindings.report(
-          config,
-          Finding.warning(
-              config.rejectingSetting(),
-              "The broker does not tell whether queues " + untold + " have a dead-letter exchange",
-              "without one it drops what " + config.rejectingSetting() + " rejects"));
+      // No finding, since the set-up may be right: check lists it as not seen.
+      String text =
+          "Cannot see whether queues such as %s have a dead-letter exchange, without which RabbitMQ drops what is rejected or exceeds a delivery limit. Grant the configure permission to find out"
+              .formatted(untold.iterator().next());
+      if (drops()) {
+        LOG.warn("{}", text);
+      } else {
+        LOG.info("{}", text);
+      }
     }
     return traits;
   }
@@ -117,7 +120,7 @@ final class QueueInspection {
   private void warnOfDrops(Map<String, QueueTraits> traits) {
     List<String> dropping =
         traits.entrySet().stream()
-            .filter(queue -> queue.getValue().limit().drops())
+            .filter(queue -> queue.getValue().limit().drops() && !untold.contains(queue.getKey()))
             .map(queue -> queue.getKey() + " (limit " + queue.getValue().limit().count() + ")")
             .toList();
     if (dropping.isEmpty()) {
@@ -143,10 +146,15 @@ final class QueueInspection {
     List<String> unseen =
         IntStream.range(0, queues.size()).filter(i -> !seen.get(i)).mapToObj(queues::get).toList();
     if (!unseen.isEmpty()) {
-      boolean classic = ask(unseen, this::requireReadable).contains(Kind.OTHER);
+      List<Kind> kinds = ask(unseen, this::requireReadable);
       survey.unseen(
           "whether a queue has a single active consumer"
-              + (classic ? ", or is auto-delete, so that a stop deletes it with its messages" : "")
+              + (drops() || kinds.contains(Kind.QUORUM)
+                  ? ", or a dead-letter exchange, without which RabbitMQ can drop messages"
+                  : "")
+              + (kinds.contains(Kind.OTHER)
+                  ? ", or is auto-delete, so that a stop deletes it with its messages"
+                  : "")
               + " (needs RabbitMQ's configure permission)");
     }
   }
@@ -267,14 +275,20 @@ final class QueueInspection {
     }
     boolean quorum = kind == Kind.QUORUM;
     Optional<QueueProperties> properties = QueueProperties.of(queue, quorum, connection, failures);
-    requireKeeping(queue, properties);
-    return new QueueTraits(
-        quorum,
+    DeliveryLimit limit =
         quorum
             ? limit(
                 properties.map(QueueProperties::deliveryLimit).orElse(null),
                 properties.filter(QueueProperties::deadLetters).isPresent())
-            : DeliveryLimit.NONE,
+            : DeliveryLimit.NONE;
+    if (properties.isPresent()) {
+      requireKeeping(queue, properties.get());
+    } else if (drops() || limit.drops()) {
+      untold.add(queue);
+    }
+    return new QueueTraits(
+        quorum,
+        limit,
         properties.filter(QueueProperties::singleActiveConsumer).isPresent(),
         // A wildcard matches no auto-delete queue. Other brokers lose one in requireReadable.
         !quorum
@@ -321,15 +335,8 @@ final class QueueInspection {
   }
 
   /** Makes sure that the queue keeps its messages, and what is rejected. */
-  private void requireKeeping(String queue, Optional<QueueProperties> properties)
-      throws BrokerException {
-    if (properties.isEmpty()) {
-      if (drops()) {
-        untold.add(queue);
-      }
-      return;
-    }
-    if (properties.get().autoDelete()) {
+  private void requireKeeping(String queue, QueueProperties properties) throws BrokerException {
+    if (properties.autoDelete()) {
       throw BrokerException.unusable(
           RabbitMqSourceConfig.QUEUES.key(),
           "queue "
@@ -338,7 +345,7 @@ final class QueueInspection {
               + " this connector stops; declare it without auto-delete",
           null);
     }
-    if (drops() && !properties.get().deadLetters()) {
+    if (drops() && !properties.deadLetters()) {
       throw dropping(queue);
     }
   }

@@ -2,6 +2,8 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
@@ -111,6 +113,23 @@ class AutoDeleteQueueTest extends ReceiverFixture {
         .contains("single active consumer")
         .doesNotContain("auto-delete");
     assertThat(unseen(Map.of())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"dead-letter", "reject"})
+  void aDeadLetterExchangeThatCannotBeSeenIsNotCalledAbsent(String policy) throws Exception {
+    broker.createQueue(queue, Map.of("x-queue-type", "quorum", "x-dead-letter-exchange", "dead"));
+    Map<String, String> settings =
+        reader(List.of(queue), "poison.policy", policy, CheckKey.WARNINGS.key(), "true");
+    RabbitMqSourceConfig config = config(settings);
+
+    new RabbitMqSourceConnector().tryConnection(config);
+
+    assertThat(PluginFindings.of(config)).isEmpty();
+    assertThat(unseen(settings))
+        .singleElement()
+        .asString()
+        .contains("dead-letter exchange", "configure");
   }
 
   private List<String> unseen(Map<String, String> settings) throws Exception {
