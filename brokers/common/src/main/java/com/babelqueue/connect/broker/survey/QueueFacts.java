@@ -51,6 +51,9 @@ public final class QueueFacts {
 
   public @Nullable Long waiting;
 
+  /** The unsettled messages that consumers hold, which are SQS's only sign of a consumer. */
+  public @Nullable Long inFlight;
+
   /** All that a stream holds, read or not. */
   public @Nullable Long entries;
 

@@ -48,6 +48,11 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
  * shows there and not in the first receive.
  */
 public final class SqsClients implements AutoCloseable {
+  private static final QueueAttributeName VISIBLE =
+      QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES;
+  private static final QueueAttributeName IN_FLIGHT =
+      QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES_NOT_VISIBLE;
+
   /** What every server that speaks SQS's protocol takes, for one that does not tell its limit. */
   private static final String DEFAULT_MAX_MESSAGE_BYTES = "262144";
 
@@ -186,7 +191,7 @@ public final class SqsClients implements AutoCloseable {
     }
   }
 
-  /** Adds whether queues exist and about how many messages wait. SQS knows no consumers. */
+  /** Adds whether queues exist and about how many messages wait or are in flight. */
   public void describe(List<String> names, String setting, QueueSurvey survey)
       throws BrokerException {
     SideBySide.ask(
@@ -197,16 +202,17 @@ public final class SqsClients implements AutoCloseable {
               "what waits (needs sqs:GetQueueAttributes)",
               () -> {
                 SqsQueue queue = SqsQueue.parse(setting, name);
-                Long depth = depth(queue).orElse(null);
+                Map<QueueAttributeName, String> counts = counts(queue);
                 QueueFacts facts = new QueueFacts(name, null);
-                if (depth != null || find(queue).isPresent()) {
+                if (!counts.isEmpty() || find(queue).isPresent()) {
                   facts.state = State.EXISTS;
                 } else if (isSurelyMissing(queue)) {
                   facts.state = State.MISSING;
                 } else {
                   survey.unseen("whether a queue is missing or forbidden, which SQS reports alike");
                 }
-                facts.waiting = depth;
+                facts.waiting = count(counts, VISIBLE);
+                facts.inFlight = count(counts, IN_FLIGHT);
                 survey.add(facts);
               });
           return name;
@@ -272,18 +278,24 @@ public final class SqsClients implements AutoCloseable {
 
   /** About how many messages are visible; empty for a queue that is missing or forbidden. */
   public Optional<Long> depth(SqsQueue queue) throws BrokerException {
-    QueueAttributeName count = QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES;
+    return Optional.ofNullable(count(counts(queue), VISIBLE));
+  }
+
+  private static @Nullable Long count(
+      Map<QueueAttributeName, String> counts, QueueAttributeName name) {
+    return counts.containsKey(name) ? Long.valueOf(counts.get(name)) : null;
+  }
+
+  private Map<QueueAttributeName, String> counts(SqsQueue queue) throws BrokerException {
     try {
       String url = queue.url() == null ? lookUp(queue) : queue.url();
-      return Optional.ofNullable(
-              sqs.getQueueAttributes(request -> request.queueUrl(url).attributeNames(count))
-                  .attributes()
-                  .get(count))
-          .map(Long::valueOf);
+      return sqs.getQueueAttributes(
+              request -> request.queueUrl(url).attributeNames(VISIBLE, IN_FLIGHT))
+          .attributes();
     } catch (SdkException e) {
       BrokerException failure = failures.of("counting queue " + queue.name(), e);
       if (failure.isOfPlace()) {
-        return Optional.empty();
+        return Map.of();
       }
       throw failure;
     }

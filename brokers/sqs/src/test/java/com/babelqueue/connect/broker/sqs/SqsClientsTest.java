@@ -114,6 +114,20 @@ class SqsClientsTest {
   }
 
   @Test
+  void describesTheMessagesInFlight() throws BrokerException {
+    broker.createQueue("busy");
+    broker.send("busy", List.of("1", "2", "3"));
+    broker.client().receiveMessage(request -> request.queueUrl(broker.url("busy")));
+    QueueSurvey survey = new QueueSurvey();
+    try (SqsClients clients = open()) {
+      clients.describe(List.of("busy"), Settings.QUEUES, survey);
+    }
+
+    assertThat(survey.result().json().at("/queues/0").toString())
+        .contains("\"waiting\":2", "\"in_flight\":1");
+  }
+
+  @Test
   void sqsIsReachedWhetherOrNotQueuesMayBeListed() throws BrokerException {
     try (SqsClients clients = open()) {
       clients.reach();
