@@ -104,7 +104,7 @@ public final class ServiceBusFailures {
       return BrokerException.outage(
           attempted + " failed: the host name is unknown; check " + settings.addressKey(), failure);
     }
-    return judge(said, failure);
+    return judge(attempted, said, failure);
   }
 
   /**
@@ -140,7 +140,7 @@ public final class ServiceBusFailures {
         .orElse(0);
   }
 
-  private BrokerException judge(String said, @Nullable Throwable failure) {
+  private BrokerException judge(String attempted, String said, @Nullable Throwable failure) {
     Optional<AmqpException> amqp = find(failure, AmqpException.class);
     AmqpErrorCondition condition = amqp.map(AmqpException::getErrorCondition).orElse(null);
     if (condition == AmqpErrorCondition.UNAUTHORIZED_ACCESS) {
@@ -150,7 +150,11 @@ public final class ServiceBusFailures {
           : BrokerException.misconfigured(settings.addressKey(), said, failure);
     }
     if (condition == AmqpErrorCondition.NOT_FOUND && !amqp.get().isTransient()) {
-      return BrokerException.unusable(entitySetting, said, failure);
+      return BrokerException.unusable(
+          entitySetting,
+          attempted
+              + " failed: the entity could not be found. A source needs a queue or TOPIC/subscriptions/NAME, and a sink a queue or topic",
+          failure);
     }
     // Throttling, quotas, disabled entities and time-outs end without a change of settings.
     return BrokerException.outage(said, failure);

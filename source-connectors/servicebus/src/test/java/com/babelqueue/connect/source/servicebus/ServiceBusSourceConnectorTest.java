@@ -141,6 +141,29 @@ class ServiceBusSourceConnectorTest {
   }
 
   @Test
+  void aTopicOrAShortPathGetsTheFormOfASubscription() {
+    ServiceBusEmulator emulator = ServiceBusEmulator.start();
+    try (ServiceBusTestBroker broker = ServiceBusTestBroker.on(emulator)) {
+      emulator.createTopic("events");
+      emulator.createSubscription("events", "to-kafka", EntityOptions.standard());
+      String there = broker.connection(broker.address()).get("servicebus.connection.string");
+
+      for (String name : List.of("events", "events/to-kafka")) {
+        assertThat(
+                errors(
+                        "servicebus.connection.string", there,
+                        "servicebus.queues", name,
+                        "validate.connection", "true")
+                    .get("servicebus.queues"))
+            .singleElement()
+            .asString()
+            .contains(name, "TOPIC/subscriptions/NAME")
+            .doesNotContain("$management", "CREDIT", "validate.connection");
+      }
+    }
+  }
+
+  @Test
   void validationTakesNoSessionFromATask() throws Exception {
     try (ServiceBusTestBroker broker = ServiceBusTestBroker.on(ServiceBusEmulator.start())) {
       broker.createQueue("held", EntityOptions.standard().withSessions());
