@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * Redis's failure table: which failures time can cure, and which setting to change for the others.
@@ -110,6 +113,23 @@ public final class RedisFailures {
           failure);
     }
     return refused(doing, refusal.get(), settings.usernameKey(), settings.passwordKey());
+  }
+
+  /** Judges a failed check of one key, and names a wrong type if the user may ask for it. */
+  public BrokerException ofKey(
+      Connection connection, String key, String doing, String keySetting, JedisException failure) {
+    try {
+      if (failure instanceof JedisDataException refusal && code(refusal).equals("WRONGTYPE")) {
+        String type = new Jedis(connection).type(key);
+        // The command may have failed on another key of the queue.
+        if (!type.matches("none|" + EnumSetting.text(settings.queueType()))) {
+          return inUse(doing + " (its type is " + type + ")", keySetting, failure);
+        }
+      }
+    } catch (JedisException e) {
+      // The permission for TYPE is optional.
+    }
+    return inUse(doing, keySetting, failure);
   }
 
   /**

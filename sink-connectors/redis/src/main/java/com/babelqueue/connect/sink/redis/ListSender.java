@@ -98,7 +98,13 @@ final class ListSender implements Sender {
       Connection connection = transactions.holding(nodes, list);
       if (fixed) {
         Command length = config.writesStreams() ? Command.XLEN : Command.LLEN;
-        connection.executeCommand(new CommandArguments(length).add(list.getBytes(UTF_8)));
+        try {
+          connection.executeCommand(new CommandArguments(length).add(list.getBytes(UTF_8)));
+        } catch (JedisException e) {
+          throw connections
+              .failures()
+              .ofKey(connection, list, "checking queue " + list, RedisSinkConfig.QUEUE.key(), e);
+        }
       }
     } catch (JedisException e) {
       close();

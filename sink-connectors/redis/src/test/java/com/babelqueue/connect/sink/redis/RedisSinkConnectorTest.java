@@ -39,6 +39,7 @@ class RedisSinkConnectorTest {
     "redis.queue, ' ', redis.queue, name",
     "redis.queue, '${queue}', redis.queue, '${meta.queue}'",
     "redis.queue, text, redis.queue, list",
+    "redis.queue, text, redis.queue, its type is string",
     "redis.max.element.bytes, 0, redis.max.element.bytes, 1024",
     "redis.host.and.ports, 127.0.0.1:1, redis.host.and.ports, redis.host.and.ports",
     "redis.password, wrong, redis.password, password",

@@ -162,7 +162,7 @@ final class ProcessingList {
     try {
       length(answer);
     } catch (JedisException e) {
-      throw failures.inUse("looking at list " + list, setting, e);
+      throw failures.ofKey(connection, list, "looking at list " + list, setting, e);
     }
   }
 

@@ -137,7 +137,12 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
         connection.executeCommand(command);
       } catch (JedisException e) {
         BrokerException judged =
-            failures.inUse("checking stream " + keys.queue(), RedisSourceConfig.QUEUES.key(), e);
+            failures.ofKey(
+                connection,
+                keys.queue(),
+                "checking stream " + keys.queue(),
+                RedisSourceConfig.QUEUES.key(),
+                e);
         if (!judged.isRetriable() || !(e instanceof JedisDataException)) {
           throw judged;
         }

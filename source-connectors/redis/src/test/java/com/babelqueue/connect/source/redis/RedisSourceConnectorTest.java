@@ -42,6 +42,7 @@ class RedisSourceConnectorTest {
     "redis.queues, '', redis.queues, at least one",
     "redis.queues, 'a,a', redis.queues, twice",
     "redis.queues, text, redis.queues, list",
+    "redis.queues, text, redis.queues, its type is string",
     "redis.host.and.ports, 127.0.0.1:1, redis.host.and.ports, redis.host.and.ports",
     "redis.host.and.ports, localhost, redis.host.and.ports, host:port",
     "redis.password, wrong, redis.password, password",
@@ -58,6 +59,18 @@ class RedisSourceConnectorTest {
 
     assertThat(errors).containsOnlyKeys(fault);
     assertThat(errors.get(fault)).anyMatch(message -> message.contains(word));
+  }
+
+  @Test
+  void aStreamSourceNamesTheKeysTypeIfTheUserMayAsk() {
+    broker.run(Command.ACL, "SETUSER", "untyped", "on", ">secret", "~*", "+@all", "-type");
+
+    assertThat(errors("redis.queues", "text", "redis.queue.type", "stream").get("redis.queues"))
+        .anyMatch(message -> message.contains("its type is string"));
+    assertThat(
+            errors("redis.queues", "text", "redis.username", "untyped", "redis.password", "secret")
+                .get("redis.queues"))
+        .anyMatch(message -> message.contains("text: the key holds something else than a list"));
   }
 
   @ParameterizedTest
