@@ -369,16 +369,20 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
     @Override
     public void connect(SourceConfig parsed) throws BrokerException, InterruptedException {
-      if (patterns.any()) {
-        tryPatterns(parsed);
-      } else {
+      if (!patterns.any()) {
         tryConnection(parsed);
+      } else if (!patterns.names().isEmpty()) {
+        // New queues are tried before they are read; those that are named have to be there now.
+        SourceConfig named = configure(patterns.with(parsed.originalsStrings(), patterns.names()));
+        tryConnection(named);
+        PluginFindings.of(parsed).addAll(PluginFindings.of(named));
       }
     }
 
     @Override
     public List<OtherServer> otherServers(SourceConfig parsed) {
       return List.of(
+          new OtherServer(listingSetting(parsed), () -> tryListing(parsed)),
           new OtherServer(KafkaSettings.BOOTSTRAP_SERVERS, () -> SourceTopicRules.run(parsed)),
           new OtherServer(IdempotencySettings.STORE.key(), parsed.idempotency()::tryConnection));
     }
@@ -404,14 +408,16 @@ public abstract class BridgeSourceConnector extends SourceConnector {
       }
     }
 
-    /** New queues are tried before they are read; those that are named have to be there now. */
-    private void tryPatterns(SourceConfig parsed) throws BrokerException, InterruptedException {
-      patterns.in(Objects.requireNonNull(listing()), parsed);
-      if (!patterns.names().isEmpty()) {
-        SourceConfig named = configure(patterns.with(parsed.originalsStrings(), patterns.names()));
-        tryConnection(named);
-        PluginFindings.of(parsed).addAll(PluginFindings.of(named));
+    private void tryListing(SourceConfig parsed) throws BrokerException {
+      if (patterns.any()) {
+        patterns.in(Objects.requireNonNull(listing()), parsed);
       }
+    }
+
+    /** The key that holds the address of the server that lists the queues. */
+    private String listingSetting(SourceConfig parsed) {
+      String key = addressSetting().replaceFirst("\\..*", ".management.url");
+      return asPosted(posted).has(key) ? key : addressSetting(parsed);
     }
 
     @Override
@@ -421,7 +427,9 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
     @Override
     public String address(SourceConfig parsed) {
-      return addressSetting(parsed);
+      return patterns.any() && patterns.names().isEmpty()
+          ? listingSetting(parsed)
+          : addressSetting(parsed);
     }
   }
 }

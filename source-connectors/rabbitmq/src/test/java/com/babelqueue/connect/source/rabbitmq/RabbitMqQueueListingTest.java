@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
+import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.Channel;
@@ -15,6 +16,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLConnection;
 import java.util.List;
@@ -22,6 +24,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which queues of a real server are to be read. */
 @SystemTest
@@ -173,6 +177,21 @@ class RabbitMqQueueListingTest {
     assertFault("rabbitmq.management.url", "rabbitmq.virtual.host", "nowhere");
     assertFault("rabbitmq.username", "rabbitmq.username", "stranger");
     assertFault(null, "rabbitmq.management.url", "http://127.0.0.1:1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"frozen-*", "frozen-*,thawed"})
+  void validationBlamesAFrozenManagementPortOnItsSetting(String queues) throws Exception {
+    broker.createQueue("thawed", Map.of());
+    try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      Map<String, String> settings = broker.source(queues, broker.address());
+      settings.put("kafka.topic", "orders");
+      settings.put("rabbitmq.management.url", "http://127.0.0.1:" + frozen.getLocalPort());
+      settings.put("validate.connection.timeout.ms", "2000");
+
+      assertThat(ConfigErrors.byKey(new RabbitMqSourceConnector(), settings))
+          .containsOnlyKeys("rabbitmq.management.url");
+    }
   }
 
   private static void assertFault(String blamed, String key, String value) {
