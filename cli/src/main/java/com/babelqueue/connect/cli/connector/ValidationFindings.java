@@ -51,6 +51,16 @@ public final class ValidationFindings {
         }
       }
     }
+    // A misspelled setting explains why the right one is missing.
+    List<String> causes = found.stream().map(Finding::cause).toList();
+    found.removeIf(
+        missing ->
+            missing.cause().startsWith(REQUIRED)
+                && causes.stream()
+                    .anyMatch(
+                        cause ->
+                            cause.startsWith("Unknown")
+                                && cause.contains(" " + missing.setting())));
     CheckKey.UNKNOWN
         .answersIn(result)
         .forEach((key, text) -> found.add(Finding.warning(key, text, "")));

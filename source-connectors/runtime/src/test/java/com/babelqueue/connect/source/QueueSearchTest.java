@@ -335,9 +335,7 @@ class QueueSearchTest {
     assertThat(validated("order").recommendedValues()).containsExactly("orders-1", "orders-2");
 
     listing.failure = BrokerException.outage("away", null);
-    assertThat(validated("order").errorMessages())
-        .containsExactly(
-            "scripted.queues: is not there. To skip this check, set validate.connection=false");
+    assertThat(validated("order").errorMessages()).containsExactly("scripted.queues: is not there");
     assertThat(validated("order").recommendedValues()).isEmpty();
   }
 

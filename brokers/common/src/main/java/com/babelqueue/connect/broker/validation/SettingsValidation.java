@@ -137,10 +137,12 @@ public final class SettingsValidation {
                   "The connection check of {} failed: {}",
                   settings.text("name", "a connector"),
                   failure.message());
-              // Skipping the check is no remedy for a running connector, about which status asks.
+              // Skipping the check is no remedy for a setting that the server has refused, which
+              // begins the message, nor for a running connector, about which status asks.
               problems.add(
                   failure.setting(),
-                  CheckKey.TASKS.isAskedIn(settings.asMap())
+                  failure.message().startsWith(failure.setting() + ": ")
+                          || CheckKey.TASKS.isAskedIn(settings.asMap())
                       ? failure.message()
                       : RestErrors.joined(failure.message(), SKIP_CHECK));
               failure.addCode(settings.asMap(), result);

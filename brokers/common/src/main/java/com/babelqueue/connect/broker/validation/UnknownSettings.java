@@ -2,7 +2,6 @@ package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.NearestName;
@@ -127,9 +126,6 @@ public final class UnknownSettings {
                             (unknown.advice().contains(ours) && !unknown.advice().endsWith("?")
                                     ? unknown.advice()
                                     : "use " + ours)
-                                + (props.containsKey(MessageFormat.SETTING.key())
-                                    ? ""
-                                    : ", and set message.format=raw for ordinary messages")
                                 + ". babelqueue-connect init --from converts another connector's file"))
                 .orElse(unknown));
       } else {
@@ -186,7 +182,7 @@ public final class UnknownSettings {
           "use " + KafkaSettings.CLIENT_PREFIX + plain.replaceFirst("^kafka\\.", ""));
     }
     if (plain.equals("topic") && ours.contains(Keys.KAFKA_TOPIC)) {
-      return new Unknown(key, false, "records go to kafka.topic, so remove it");
+      return new Unknown(key, false, "use kafka.topic");
     }
     if (plain.matches("(\\w+\\.)?(queues?|topics?)\\.excluded?") && ours.contains(EXCLUDE)) {
       boolean typo = NearestName.isTypoOf(plain, EXCLUDE);
@@ -206,11 +202,16 @@ public final class UnknownSettings {
       }
     }
     boolean likeOurs = beginsLikeOurs(key, ours);
+    String queueKey = Pattern.quote(segment(key, 0)) + "\\.(queues?|topics?|entity)";
     return new Unknown(
         key,
         likeOurs,
         ours.stream()
-            .filter(own -> likeOurs && own.startsWith(plain + "."))
+            .filter(
+                own ->
+                    likeOurs
+                        && (own.startsWith(plain + ".")
+                            || (own.matches(queueKey) && plain.matches(queueKey))))
             .findFirst()
             .map(own -> "did you mean " + own + "?")
             .orElse("remove it, or look up its name in docs/reference"));

@@ -106,7 +106,7 @@ class UnknownSettingsTest {
   }
 
   @Test
-  void anotherVendorsKeyNamesOursAndTheMessageFormat() {
+  void anotherVendorsKeyNamesOursAndLeavesTheFormatToItsOwnRule() {
     ConfigDef sqs =
         Setting.define(
             new ConfigDef(DEFINITION),
@@ -117,8 +117,26 @@ class UnknownSettingsTest {
         .map(Unknown::message)
         .singleElement()
         .asString()
-        .contains("sqs.queues", "message.format=raw")
-        .doesNotContain("sqs.endpoint");
+        .contains("sqs.queues")
+        .doesNotContain("sqs.endpoint", "message.format");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "servicebus.queue, servicebus.entity",
+    "servicebus.topic, servicebus.entity",
+    "servicebus.entity, servicebus.queues",
+    "pulsar.queue, pulsar.topic",
+    "pulsar.queues, pulsar.topics",
+    "artemis.topic, artemis.queue",
+    "redis.topics, redis.queues"
+  })
+  void anotherBrokersWordForTheQueueGetsOurs(String key, String ours) {
+    ConfigDef def = Setting.define(new ConfigDef(DEFINITION), Setting.text(ours).low(""));
+
+    assertThat(UnknownSettings.in(Map.of(key, "x"), def, List.of()))
+        .map(Unknown::advice)
+        .containsExactly("did you mean " + ours + "?");
   }
 
   @ParameterizedTest
