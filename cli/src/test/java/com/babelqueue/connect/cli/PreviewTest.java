@@ -95,6 +95,29 @@ class PreviewTest {
   }
 
   @Test
+  void leavesTheVersionsToTheJson() throws IOException {
+    Path body = file(new byte[] {'x'});
+
+    assertThat(preview(body).exits(0).err()).doesNotContain("This ran");
+    assertThat(preview(body, "--json").exits(0).json().path("unknown").toString())
+        .contains("This ran");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop-eu, false", "orders, true"})
+  void notesATopicThatTheRegexDoesNotMatch(String topic, boolean noted) throws IOException {
+    Run run =
+        preview(
+            file(new byte[] {'x'}),
+            "--set=topics=",
+            "--set=topics.regex=shop-.*",
+            "--topic",
+            topic);
+
+    assertThat(run.exits(0).err().contains("topics.regex does not")).as("%s", run).isEqualTo(noted);
+  }
+
+  @Test
   void refusesSamplesThatAreTooLargeTooManyTooDeepOrMissing() throws IOException {
     assertThat(preview(file(new byte[16 * 1024 * 1024 + 1])).failure(1))
         .contains("larger than 16 MiB");

@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.offline.OfflineConnector;
 import com.babelqueue.connect.cli.offline.PluginPath;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -50,8 +52,8 @@ final class LocalWorker {
   private final RecordPart headers;
   private final ProducerLimits limits;
 
-  /** The place of the current sample among all. */
-  private long index;
+  /** The place of the current sample among all; -1 before the first. */
+  private long index = -1;
 
   /** Its outcome if Connect fails the task, whatever the plugin makes of a refusal. */
   private @Nullable Map<String, Object> fatal;
@@ -61,8 +63,13 @@ final class LocalWorker {
 
   /**
    * @param unknown takes a sentence for each thing that a preview cannot know
+   * @param general takes those of them too that hold for every file of the connector's class
    */
-  LocalWorker(OfflineConnector connector, ProducerLimits limits, Consumer<String> unknown) {
+  LocalWorker(
+      OfflineConnector connector,
+      ProducerLimits limits,
+      Consumer<String> unknown,
+      Consumer<String> general) {
     this.connector = connector;
     this.settings = connector.settings();
     this.unknown = unknown;
@@ -71,7 +78,8 @@ final class LocalWorker {
     this.headers = new RecordPart(connector, Keys.HEADER_CONVERTER, unknown);
     this.limits = limits;
     Class<?> type = settings.isReinjector() ? null : connector.type().orElse(null);
-    unknown.accept(
+    Consumer<String> both = unknown.andThen(general);
+    both.accept(
         "This ran %sthe transforms and converters of Kafka %s. A worker of another version may ignore settings of its transforms, which check with that worker finds."
             .formatted(
                 type == null
@@ -79,7 +87,7 @@ final class LocalWorker {
                     : type.getSimpleName() + " " + PluginPath.versionOf(type) + " with ",
                 WorkerVersion.current()));
     if (type != null) {
-      Function<Object, Map<String, Object>> opened = PluginPath.call(type, () -> open(type));
+      Function<Object, Map<String, Object>> opened = PluginPath.call(type, () -> open(type, both));
       this.plugin = given -> PluginPath.call(type, () -> opened.apply(given));
     } else if (connector.isSource()) {
       throw new CommandFailure(
@@ -99,7 +107,7 @@ final class LocalWorker {
   }
 
   @SuppressWarnings("unchecked") // Preview describes the boundary.
-  private Function<Object, Map<String, Object>> open(Class<?> type)
+  private Function<Object, Map<String, Object>> open(Class<?> type, Consumer<String> general)
       throws ReflectiveOperationException {
     ClassLoader loader = type.getClassLoader();
     Class<?> shared =
@@ -116,15 +124,18 @@ final class LocalWorker {
             .getConstructor()
             .newInstance();
     Object made = type.getConstructor().newInstance();
+    // A broker's own preview gives its assumptions before the first sample.
+    Consumer<String> notes =
+        note -> (index < 0 && preview.getClass() != shared ? general : unknown).accept(note);
     Function<SourceRecord, Map<String, Object>> worker = this::produce;
     return (Function<Object, Map<String, Object>>)
         (connector.isSource()
             ? shared
                 .getMethod("open", Connector.class, Map.class, Function.class, Consumer.class)
-                .invoke(preview, made, settings.asMap(), worker, unknown)
+                .invoke(preview, made, settings.asMap(), worker, notes)
             : shared
                 .getMethod("open", Connector.class, Map.class, Consumer.class)
-                .invoke(preview, made, settings.asMap(), unknown));
+                .invoke(preview, made, settings.asMap(), notes));
   }
 
   private static Optional<Class<?>> load(ClassLoader loader, String name) {
@@ -260,8 +271,11 @@ final class LocalWorker {
           "the sink does not list its topics, so name the sample's topic with --topic");
     } else if (topic == null) {
       topic = topics.get(0);
-    } else if (!topics.isEmpty() && !topics.contains(topic)) {
-      unknown.accept("topics does not name " + topic + ", so this sink may never get its records.");
+    } else if (ConnectorState.ofFile(settings.asMap()).topicsRead(Set.of(topic)).isEmpty()) {
+      unknown.accept(
+          (topics.isEmpty() ? "topics.regex does not match " : "topics does not name ")
+              + topic
+              + ", so this sink may never get its records.");
     }
     SchemaAndValue key = keys.read(topic, null, sample.key());
     SchemaAndValue value = values.read(topic, null, sample.body());

@@ -62,6 +62,9 @@ public final class PreviewCommand implements Callable<Integer> {
   /** What the preview cannot know, each said once. */
   private final Set<String> unknown = new LinkedHashSet<>();
 
+  /** Those of them that say nothing about this file, and that only the JSON has. */
+  private final Set<String> general = new LinkedHashSet<>();
+
   @Parameters(index = "0", paramLabel = "FILE", description = "The connector, as for check.")
   Path file = Path.of("");
 
@@ -210,7 +213,7 @@ public final class PreviewCommand implements Callable<Integer> {
             .collect(Collectors.joining(" "));
     try {
       if (!incomplete) {
-        return Optional.of(new LocalWorker(connector, limits, unknown::add));
+        return Optional.of(new LocalWorker(connector, limits, unknown::add, general::add));
       }
     } catch (ConfigException e) {
       cause = e.getMessage();
@@ -238,7 +241,7 @@ public final class PreviewCommand implements Callable<Integer> {
       }
     }
     unknown.add(
-        "Each topic is taken to exist, and to have no lower limits than the file implies. %s stands for the current time, and %s for a generated id."
+        "Each queue and topic is taken to exist, and to accept what the file allows. %s stands for the current time, and %s for a generated id."
             .formatted(Preview.TIME, Preview.ID));
   }
 
@@ -251,6 +254,7 @@ public final class PreviewCommand implements Callable<Integer> {
     }
     OutcomeView view = new OutcomeView(terminal);
     result.path("results").forEach(one -> view.print((ObjectNode) one));
+    unknown.removeAll(general);
     unknown.forEach(sentence -> terminal.note("note: " + sentence));
     problems.forEach(one -> terminal.note("problem: " + one.setting() + ": " + one.line()));
   }
