@@ -195,8 +195,13 @@ class ProducerSettingsIT {
       source.putAll(redis.source("orders", redis.address()));
       JSON.writeValue(folder.resolve("orders.json").toFile(), source);
       assertThat(source).as("the variable alone changes nothing").containsEntry(BATCH, "65536");
-      assertThat(cli.run("check orders.json" + at).exits(0).err())
-          .contains(BATCH + "=943700, " + COMPRESSION + "=lz4, " + SEND_BUFFER + "=-1");
+      assertThat(
+              settings(
+                  cli.run("check orders.json --json" + at)
+                      .exits(0)
+                      .json()
+                      .at("/producer_advice/0/settings")))
+          .containsAllEntriesOf(Map.of(BATCH, "943700", COMPRESSION, "lz4", SEND_BUFFER, "-1"));
 
       far.delayAnswers(Duration.ofMillis(100));
       redis.send("orders", Collections.nCopies(6_000, "x".repeat(22_000)));
@@ -215,7 +220,8 @@ class ProducerSettingsIT {
                   .json()
                   .at("/connectors/0/producer_advice/settings")));
       JSON.writeValue(folder.resolve("orders.json").toFile(), source);
-      assertThat(cli.run("check orders.json" + at).exits(0).toString()).doesNotContain("tip:");
+      assertThat(cli.run("check orders.json --json" + at).exits(0).json().path("producer_advice"))
+          .isEmpty();
       worker.rest().put("orders", source);
       Await.until("the queue is empty", LIMIT, () -> redis.unsettled("orders") == 0);
       assertThat(cli.run("status" + at).exits(0).out()).doesNotContain("limited");

@@ -43,6 +43,7 @@ class SeveralFilesTest {
   private final Map<String, String> configs = new ConcurrentHashMap<>();
 
   private volatile String queues;
+  private volatile String deployed = "{}";
 
   @BeforeEach
   void start() throws IOException {
@@ -87,6 +88,8 @@ class SeveralFilesTest {
     } else if (path.endsWith("/config")) {
       status = configs.containsKey(name) ? 200 : 404;
       text = configs.getOrDefault(name, "{}");
+    } else if (path.equals("/connectors")) {
+      text = deployed;
     } else if (path.endsWith("/status")) {
       status = 404;
     }
@@ -151,7 +154,7 @@ class SeveralFilesTest {
   }
 
   @Test
-  void aFolderGetsALineForEachConnectorOneTipAndTheVerdictLast() throws IOException {
+  void aFolderGetsALineForEachConnectorAndTheVerdictLast() throws IOException {
     queues =
         """
         {"queues":[{"name":"jobs","state":"exists","waiting":1200}],"queue_count":1,"skipped_count":2,"unseen":["the consumers"]}""";
@@ -173,7 +176,64 @@ class SeveralFilesTest {
 
             3 files checked, 1 with problems
             """);
-    assertThat(run.err()).containsOnlyOnce("tip:").containsOnlyOnce("Not seen: the consumers.");
+    assertThat(run.err()).containsOnlyOnce("Not seen: the consumers.").doesNotContain("tip:");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      RabbitMqSink rabbitmq.exchange=x rabbitmq.routing.key=order.craeted | routing key order.craeted
+      RabbitMqSink rabbitmq.exchange=x rabbitmq.routing.key=eu.${key} | routing key eu.${key}
+      RabbitMqSink rabbitmq.exchange=x | empty routing key
+      RabbitMqSink rabbitmq.queue=q rabbitmq.queue.bindings=x=a | binding x=a
+      RabbitMqSource rabbitmq.queues=q rabbitmq.queue.bindings=x=a.#,y | binding x=a.#, binding y with an empty key
+      RabbitMqSource rabbitmq.queues=q rabbitmq.queue.bindings=y= | binding y= with an empty key
+      """)
+  void printsTheFilesRoutesAloneAndInAFolder(String settings, String routes) throws IOException {
+    Path file = write("a.properties", "connector.class=" + settings.replace(' ', '\n'));
+
+    assertThat(run("check", file).exits(0).out()).contains("  " + routes + "\n");
+    assertThat(run("check", folder).exits(0).out()).contains("; " + routes + "\n");
+  }
+
+  @Test
+  void showsMessagesInFlight() throws IOException {
+    queues =
+        """
+        {"queues":[{"name":"jobs","waiting":0,"in_flight":17}],"queue_count":1,"skipped_count":0,"unseen":[]}""";
+    Path file = write("a.properties", SOURCE);
+
+    assertThat(run("check", file).exits(0).out()).contains("jobs  0 waiting, 17 in flight\n");
+    assertThat(run("check", folder).exits(0).out()).contains("jobs (0 waiting, 17 in flight)");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "${env:TOPIC}, from a config provider",
+    "${header:type}, depends on each queue or message"
+  })
+  void saysWhyATopicIsUnknown(String topic, String reason) throws IOException {
+    Path file = write("a.properties", SOURCE.replace("orders", topic));
+
+    assertThat(run("check", file).exits(0).out()).contains(topic + "  " + reason + "\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--json", "--no-check"})
+  void applyKeepsTheSubscriptionOfAStoppedSource(String option) throws IOException {
+    String config = "{\"connector.class\":\"PulsarSource\",\"pulsar.topics\":\"a\"}";
+    configs.put("n", config);
+    deployed =
+        """
+        {"stopped":{"status":{"type":"source","connector":{"state":"STOPPED"}},"info":{"config":%s}}}"""
+            .formatted(config);
+    Path file = write("n.properties", "connector.class=PulsarSource\npulsar.topics=b");
+
+    assertThat(run("apply", file, "--dry-run", option).exits(0).toString())
+        .contains("a will no longer be read")
+        .doesNotContain("unsubscribe");
   }
 
   @Test

@@ -280,10 +280,9 @@ class WorkerCommandsTest {
     assertThat(check("a.properties", (source + five).getBytes(UTF_8)).exits(0).out())
         .contains("KAFKA-15591", "Remove it");
     assertThat(check("a.properties", source.getBytes(UTF_8)).exits(0).err().lines())
-        .filteredOn(line -> !line.contains("not checked"))
-        .singleElement()
-        .asString()
-        .contains("producer.override.batch.size=65536, producer.override.linger.ms=0")
+        .allMatch(line -> line.contains("not checked"));
+    assertThat(advice(source))
+        .contains("batch.size\":\"65536\"", "linger.ms\":\"0\"")
         .doesNotContain(five);
     assertThat(
             check("a.properties", (source + once).getBytes(UTF_8), "--json")
@@ -292,10 +291,10 @@ class WorkerCommandsTest {
                 .at("/producer_advice/0/remark")
                 .asText())
         .contains(five, "transaction.version=2");
-    Run tuned = check("a.properties", (source + once + five).getBytes(UTF_8)).exits(0);
+    Run tuned = check("a.properties", (source + once + five).getBytes(UTF_8), "--json").exits(0);
     assertThat(tuned.out() + tuned.err()).doesNotContain("requests.per.connection");
     String sink = source.replace("Source", "Sink") + "topics=orders\n" + five;
-    assertThat(check("a.properties", sink.getBytes(UTF_8)).toString())
+    assertThat(check("a.properties", sink.getBytes(UTF_8), "--json").toString())
         .doesNotContain("KAFKA-15591", "zstd");
   }
 
@@ -308,10 +307,16 @@ class WorkerCommandsTest {
       throws IOException {
     String file = "connector.class=%s\nmessage.format=raw\n%s\n".formatted(type, more);
 
-    assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).err())
-        .contains("is faster with " + buffer + "=-1. ");
-    assertThat(check("a.properties", (file + buffer + "=4096").getBytes(UTF_8)).exits(0).err())
-        .doesNotContain("tip:");
+    assertThat(advice(file)).contains("{\"" + buffer + "\":\"-1\"}");
+    assertThat(advice(file + buffer + "=4096")).isEqualTo("[]");
+  }
+
+  private String advice(String file) throws IOException {
+    return check("a.properties", file.getBytes(UTF_8), "--json")
+        .exits(0)
+        .json()
+        .path("producer_advice")
+        .toString();
   }
 
   @Test

@@ -29,7 +29,7 @@ final class ChangeRules {
           "\\w+\\.(queues?|queue\\.(type|bindings)|topics?|topics\\.pattern|entity|exchange|routing\\.(key|type)"
               + "|subscription(\\.name)?|selector|stream\\.group|virtual\\.host|database)|queues\\.(ex|in)clude.*|topics(\\.regex)?");
 
-  private static final String BINDINGS = "rabbitmq.queue.bindings";
+  static final String BINDINGS = "rabbitmq.queue.bindings";
 
   private final ConnectorState before;
   private final ConnectorState after;

@@ -131,12 +131,6 @@ final class CheckReport {
     return Stream.of(unchecked.stream(), unseen, remarks.stream()).flatMap(lines -> lines);
   }
 
-  Stream<String> tips() {
-    return tips.entrySet().stream()
-        .filter(any -> isValid())
-        .map(tip -> tip.getValue().line(tip.getKey()));
-  }
-
   void printFindings() {
     KINDS.forEach(kind -> forEach(kind, this::print));
   }

@@ -41,10 +41,12 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
         settings.broker().readsStreams(settings)
             || !settings.broker().subscriptionOf(settings).isEmpty();
     boolean removes = source && (!keeps || settings.is("redis.stream.delete.acknowledged", "true"));
+    List<Map.Entry<String, String>> queueRows = rows(queues);
+    routes().ifPresent(text -> queueRows.add(Map.entry("", text)));
     terminal.say(Style.BOLD, "", removes ? "Reads and removes" : "Reads");
-    Table.fields(terminal, "  ", rows(source ? queues : topics));
+    Table.fields(terminal, "  ", source ? queueRows : rows(topics));
     terminal.say(Style.BOLD, "", "Writes");
-    Table.fields(terminal, "  ", rows(source ? topics : queues));
+    Table.fields(terminal, "  ", source ? rows(topics) : queueRows);
     unseen().ifPresent(terminal::say);
   }
 
@@ -57,7 +59,21 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
   String line() {
     boolean source = connector.isSource();
     return "reads %s, writes %s"
-        .formatted(brief(source ? queues : topics), brief(source ? topics : queues));
+            .formatted(brief(source ? queues : topics), brief(source ? topics : queues))
+        + routes().map(text -> "; " + text).orElse("");
+  }
+
+  /** The file's routing key and bindings, which no validation can prove right. */
+  private Optional<String> routes() {
+    List<String> routes = new ArrayList<>();
+    String key = connector.setting("rabbitmq.routing.key");
+    if (connector.view().has("rabbitmq.exchange")) {
+      routes.add(key.isEmpty() ? "empty routing key" : "routing key " + key);
+    }
+    for (String binding : connector.list(ChangeRules.BINDINGS)) {
+      routes.add("binding " + binding + (binding.matches("[^=]*=?") ? " with an empty key" : ""));
+    }
+    return routes.stream().reduce((first, next) -> first + ", " + next);
   }
 
   ObjectNode json() {
@@ -71,6 +87,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
   private static String brief(SurveyResult all) {
     List<QueueFacts> used = all.used().toList();
     List<String> facts = new ArrayList<>(waiting(used, all.queueCount()).stream().toList());
+    inFlight(used).ifPresent(facts::add);
     long missing =
         used.stream()
             .filter(one -> one.state == State.MISSING || one.state == State.CREATED)
@@ -145,14 +162,29 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
 
   /** The sum of the known counts, which is no more than a minimum if one is unknown. */
   private static Optional<String> waiting(List<QueueFacts> queues, long count) {
-    List<Long> known = queues.stream().flatMap(one -> Stream.ofNullable(waiting(one))).toList();
+    List<QueueFacts> known = queues.stream().filter(queue -> waiting(queue) != null).toList();
     return known.stream()
+        .flatMap(queue -> Stream.ofNullable(waiting(queue)))
         .reduce(Long::sum)
         .map(
             sum ->
-                Terminal.number(sum)
-                    + " waiting"
+                waiting(sum, known.get(0))
                     + (known.size() < count ? " in " + known.size() + " of them" : ""));
+  }
+
+  /** A Kafka topic's count is of offsets, which include aborted and compacted records. */
+  private static String waiting(long count, QueueFacts queue) {
+    return (count > 0 && queue.partitions != null ? "up to " : "")
+        + Terminal.number(count)
+        + " waiting";
+  }
+
+  private static Optional<String> inFlight(List<QueueFacts> queues) {
+    return queues.stream()
+        .flatMap(queue -> Stream.ofNullable(queue.inFlight))
+        .reduce(Long::sum)
+        .filter(sum -> sum > 0)
+        .map(sum -> Terminal.number(sum) + " in flight");
   }
 
   private static @Nullable Long waiting(QueueFacts queue) {
@@ -169,7 +201,8 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
             QueueFacts.PATTERN.equals(queue.kind) ? null : queue.kind,
             state(queue),
             queue.partitions == null ? null : Terminal.count(queue.partitions, "partition"),
-            queue.waiting == null ? null : Terminal.number(queue.waiting) + " waiting",
+            queue.waiting == null ? null : waiting(queue.waiting, queue),
+            inFlight(List.of(queue)).orElse(null),
             queue.entries == null ? null : entries(queue.entries),
             consumers(queue.consumers),
             Boolean.TRUE.equals(queue.sessions) ? "sessions" : null,

@@ -3,7 +3,6 @@ package com.babelqueue.connect.cli.check;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
-import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Terminal.Style;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The files that {@code check} and {@code apply} were given, checked together. For one thread. */
 final class FileSet {
@@ -118,7 +118,8 @@ final class FileSet {
     return entries().stream().map(ConnectorFile.Entry::connector).toList();
   }
 
-  void check(Inspection servers) throws InterruptedException {
+  /** Adds the worker's connectors to the topology, and returns them; null if it does not tell. */
+  @Nullable List<ConnectorState> addDeployed(Inspection servers) throws InterruptedException {
     List<ConnectorState> deployed;
     try {
       deployed = BridgeStatus.of(servers.worker(), null).connectors();
@@ -131,8 +132,13 @@ final class FileSet {
                       "Whether another connector creates its topics or uses its queues is unknown. "
                           + e.getMessage()));
     }
+    topology = new Topology(Objects.requireNonNullElse(deployed, List.of()), planned());
+    return deployed;
+  }
+
+  void check(Inspection servers) throws InterruptedException {
+    List<ConnectorState> deployed = addDeployed(servers);
     List<ConnectorState> planned = planned();
-    topology = new Topology(Objects.requireNonNullElse(deployed, List.of()), planned);
     for (ConnectorState source : topology.competingWildcards()) {
       topology.addSkipped(source, FileFindings.survey(servers.worker(), source));
     }
@@ -175,9 +181,6 @@ final class FileSet {
     if (json) {
       return;
     }
-    List<String> tips = reports.stream().flatMap(CheckReport::tips).toList();
-    // Unwrapped, so that a setting can be copied.
-    terminal.note(tips.size() > 1 ? List.of(ProducerTip.line(tips.size())) : tips);
     reports.forEach(CheckReport::printFindings);
     long invalid = reports.stream().filter(report -> !report.isValid()).count();
     if (single) {

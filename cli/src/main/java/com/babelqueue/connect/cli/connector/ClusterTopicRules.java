@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.kafka.TopicState;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.GroupRules;
 import com.babelqueue.connect.broker.rules.Keys;
@@ -13,6 +14,7 @@ import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import com.babelqueue.connect.config.WildcardPattern;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * connectors, and needs no {@code kafka.bootstrap.servers}. For one thread.
  */
 public final class ClusterTopicRules {
+  /** Stands for a queue's wildcard in a topic's name, which must be legal to be derived. */
+  private static final String ANY = "ANY_TEXT";
 
   private final KafkaSession kafka;
   private final Set<String> existing;
@@ -34,7 +38,7 @@ public final class ClusterTopicRules {
   /** Empty where this user may not read the brokers' settings. */
   private final Optional<Boolean> brokersCreate;
 
-  /** The topics that the first record of a source will create. */
+  /** The topics that the first record of a source will create; {@code *} stands for any text. */
   private final Set<String> coming = new HashSet<>();
 
   /** The topics that our sources on the same workers write. */
@@ -63,10 +67,10 @@ public final class ClusterTopicRules {
     this.topics = topics;
     this.brokersCreate = kafka.admin().createsTopics();
     for (ConnectorState other : neighbours) {
-      if (other.isSource() && (other.createsTopics() || brokersCreate.orElse(false))) {
-        coming.addAll(other.namedTopics().keySet());
-      }
       if (other.isSource() && other.isOurs()) {
+        if (other.createsTopics() || brokersCreate.orElse(false)) {
+          addComing(other.view());
+        }
         Set<String> written = new SourceTopics(other.view()).named(other.view().queues()).keySet();
         fed.addAll(written);
         if (other.view().broker().readsGroups(other.view())) {
@@ -74,6 +78,18 @@ public final class ClusterTopicRules {
         }
       }
     }
+  }
+
+  private void addComing(ConnectorSettings source) {
+    List<String> queues = new ArrayList<>(source.queues());
+    source
+        .list("pulsar.topics.pattern")
+        .forEach(regex -> queues.add(regex.replaceFirst(".*/", "").replace(".*", "*")));
+    queues.replaceAll(queue -> queue.replace("*", ANY));
+    new SourceTopics(source)
+        .named(queues)
+        .keySet()
+        .forEach(topic -> coming.add(topic.replace(ANY, "*")));
   }
 
   /** Named topics that are missing, or that look like a typing mistake. Asks Kafka nothing. */
@@ -90,7 +106,10 @@ public final class ClusterTopicRules {
     }
     List<Finding> problems = new ArrayList<>();
     named.forEach(topic -> read(connector, topic).ifPresent(problems::add));
-    if (connector.view().has(Keys.TOPICS_REGEX) && connector.topicsRead(existing).isEmpty()) {
+    if (connector.view().has(Keys.TOPICS_REGEX)
+        && !connector.view().isUnknown(Keys.TOPICS_REGEX)
+        && connector.topicsRead(existing).isEmpty()
+        && connector.topicsRead(coming).isEmpty()) {
       problems.add(
           Finding.warning(Keys.TOPICS_REGEX, "No topic matches topics.regex", "Check it."));
     }
@@ -259,7 +278,9 @@ public final class ClusterTopicRules {
   }
 
   private Optional<Finding> read(ConnectorState sink, String topic) {
-    if (coming.contains(topic) || topics.isHidden(topic) || sink.createsRetryTopics()) {
+    if (coming.stream().anyMatch(name -> new WildcardPattern(name).matches(topic))
+        || topics.isHidden(topic)
+        || sink.createsRetryTopics()) {
       return Optional.empty();
     }
     Set<String> others = new HashSet<>(existing);

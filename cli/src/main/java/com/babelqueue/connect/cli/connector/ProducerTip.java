@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +81,8 @@ public record ProducerTip(Map<String, String> settings, String remark) {
   }
 
   /**
-   * The advice of {@code check}; empty unless other settings would make the connector faster.
+   * The advice of {@code check --json}; empty unless other settings would make the connector
+   * faster.
    *
    * @param kafka null if the topics cannot be looked up
    * @param findings takes what is wrong with the connector's own settings
@@ -111,22 +111,6 @@ public record ProducerTip(Map<String, String> settings, String remark) {
     }
     return Optional.of(
         new ProducerTip(tip.settings(), (tip.remark() + " " + requests.orElse("")).strip()));
-  }
-
-  /** All that {@code check} tells people of it. */
-  public String line(String connector) {
-    String which =
-        settings.isEmpty()
-            ? "other settings"
-            : settings.entrySet().stream().map(String::valueOf).collect(Collectors.joining(", "));
-    return "tip: With a distant Kafka, %s is faster with %s. For details add --json."
-        .formatted(connector, which);
-  }
-
-  /** In place of the lines of several connectors. */
-  public static String line(int connectors) {
-    return "tip: With a distant Kafka, %s connectors are faster with other settings. For details add --json, or check one file."
-        .formatted(connectors);
   }
 
   /** Ready to paste into a JSON file. */

@@ -62,11 +62,12 @@ public final class TopicSurvey {
       survey.add(topic);
     }
     if (names.isEmpty()) {
+      String key = connector.isSource() ? Keys.KAFKA_TOPIC : Keys.TOPICS_REGEX;
+      String reason =
+          connector.isSource() ? "depends on each queue or message" : "no match was seen";
       survey.update(
-          connector.setting(connector.isSource() ? Keys.KAFKA_TOPIC : Keys.TOPICS_REGEX),
-          topic ->
-              topic.reason =
-                  connector.isSource() ? "depends on each queue or message" : "no match was seen");
+          connector.setting(key),
+          topic -> topic.reason = settings.isUnknown(key) ? "from a config provider" : reason);
     }
     return survey;
   }
@@ -98,7 +99,10 @@ public final class TopicSurvey {
         } else if (!offsets.isHidden(topic.name)) {
           topic.state = State.EXISTS;
           topic.partitions = offsets.partitionCount(topic.name);
-          groups.forEach(group -> addBacklog(connector, topic, offsets));
+          for (String group : groups) {
+            offsets.discountAborted(kafka, group, Set.of(topic.name));
+            addBacklog(connector, topic, offsets);
+          }
         }
       }
     } catch (BrokerException e) {

@@ -20,6 +20,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.junit.jupiter.api.AfterAll;
@@ -73,7 +76,8 @@ class DescriptionsIT {
       site.fill("filled", Duration.ZERO, 30, i -> null, i -> "{}");
       Map<String, String> sink = site.init("sink", sqs, "shop-eu", "filled");
       assertThat(site.describe(sink))
-          .startsWith("Reads\n filled 6 partitions, 30 waiting\nWrites\n shop-eu 12 waiting\n");
+          .startsWith(
+              "Reads\n filled 6 partitions, up to 30 waiting\nWrites\n shop-eu 12 waiting\n");
       assertThat(site.describe(with(sink, "sqs.queue", "to-${topic}")))
           .contains(" to-filled does not exist\n");
       assertThat(sqs.ready("shop-eu")).isEqualTo(12);
@@ -201,6 +205,59 @@ class DescriptionsIT {
               " many:\\u001b[2J\\u000aforged list, 3 waiting\n",
               " (10,001 in all) 102 waiting in 100 of them")
           .hasSizeLessThan(1_000);
+    }
+  }
+
+  @Test
+  void aSinkIsNotWarnedOfTopicsThatASourceCreates() throws Exception {
+    RedisTestBroker.assumeServer();
+    try (RedisTestBroker redis = RedisTestBroker.start()) {
+      site.post(
+          with(
+              site.init("source", redis, "new:*,single", "orders"),
+              "kafka.topic",
+              "${queue}",
+              "kafka.topic.sanitize",
+              "true",
+              "topic.creation.default.partitions",
+              "1",
+              "topic.creation.default.replication.factor",
+              "1"));
+      Map<String, String> sink = site.init("sink", redis, "out", "single");
+
+      assertThat(site.check(with(sink, "topics", "single,new_eu"))).isEmpty();
+      sink.remove("topics");
+      assertThat(site.check(with(sink, "topics.regex", "new_.*"))).isEmpty();
+      assertThat(site.check(with(sink, "topics.regex", "old_.*")))
+          .singleElement(STRING)
+          .contains("No topic matches");
+      deleteConnectors();
+    }
+  }
+
+  @Test
+  void abortedRecordsDoNotWait() throws Exception {
+    RedisTestBroker.assumeServer();
+    site.kafka.createTopic("aborted", 1, Map.of());
+    try (RedisTestBroker redis = RedisTestBroker.start();
+        var producer =
+            new KafkaProducer<>(
+                Map.of("bootstrap.servers", site.kafka.bootstrapServers(), "transactional.id", "a"),
+                new StringSerializer(),
+                new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      for (String body : messages(5)) {
+        producer.send(new ProducerRecord<>("aborted", body)).get();
+      }
+      producer.abortTransaction();
+      // The next transaction starts only when the first one's marker is written.
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("aborted", "{}")).get();
+      producer.abortTransaction();
+
+      assertThat(site.describe(site.init("sink", redis, "out", "aborted")))
+          .contains(" aborted 1 partition, 0 waiting\n");
     }
   }
 
