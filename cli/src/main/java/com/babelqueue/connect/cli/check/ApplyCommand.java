@@ -89,7 +89,9 @@ public final class ApplyCommand implements Callable<Integer> {
       }
     }
     try (Inspection inspection = servers.open(context, HealthWait.REUSE)) {
-      if (!unchecked) {
+      if (unchecked) {
+        files.addDeployed(inspection);
+      } else {
         files.check(inspection);
       }
       if (!files.isValid()) {
