@@ -6,14 +6,13 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker client's failure after the broker's own failure table has judged it: either an outage
- * that a later attempt can cure, or a misconfiguration that only a person can.
+ * A broker client's failure, classified by the broker's failure table: an outage, which a retry can
+ * cure, or a misconfiguration, which a person must fix.
  *
- * <p>The runtimes know no broker; this is all that they need to decide between a backoff and a
- * failed task. Messages name settings, queues and message ids, never credentials or payloads, since
- * they end in logs and in the status a worker reports over REST; what a broker says in them is
- * {@link PrintableText}. An {@link EnvironmentFault} among the causes replaces the message, which
- * would blame the broker.
+ * <p>The runtimes know no broker, and need only this to choose between a backoff and a failed task.
+ * Messages name settings, queues and message ids, never credentials or payloads, since they end up
+ * in logs and in the worker's REST status. They are escaped as {@link PrintableText}. An {@link
+ * EnvironmentFault} among the causes replaces the message, which would blame the broker.
  */
 public final class BrokerException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -22,16 +21,13 @@ public final class BrokerException extends Exception {
   private final boolean ofPlace;
   private final @Nullable String setting;
 
-  /** Set before it is thrown. */
+  /** The queue at fault. This field and the next three are set before the exception is thrown. */
   private @Nullable String queue;
 
-  /** Set before it is thrown. */
   private @Nullable String attempted;
 
-  /** Set before it is thrown. */
   private boolean timeout;
 
-  /** Set before it is thrown. */
   private boolean ofMessages;
 
   private BrokerException(
@@ -52,7 +48,8 @@ public final class BrokerException extends Exception {
   }
 
   /**
-   * A failure that time can cure: a dropped connection, a throttled call, a broker that restarts.
+   * Returns a retriable failure, such as a dropped connection, a throttled call or a broker
+   * restart.
    *
    * @param message what was attempted and against which queue or address
    * @param cause the client's exception; null when there is none
@@ -62,7 +59,7 @@ public final class BrokerException extends Exception {
   }
 
   /**
-   * The outage that an interrupted wait ends in. Restores the thread's interrupt flag.
+   * Returns the outage for an interrupted wait, and restores the thread's interrupt flag.
    *
    * @param what the activity, as the beginning of a sentence
    */
@@ -94,10 +91,10 @@ public final class BrokerException extends Exception {
   }
 
   /**
-   * The same for one queue, topic or exchange that is not there or that the user may not use: no
-   * fault of the settings where a message has named it.
+   * Returns a misconfiguration of one queue, topic or exchange that is missing or that the user may
+   * not use. The settings are not at fault if a message chose that destination.
    *
-   * @param setting the key to change where the settings have named it
+   * @param setting the key to change if the settings name the destination
    */
   public static BrokerException unusable(
       String setting, String message, @Nullable Throwable cause) {
@@ -110,7 +107,7 @@ public final class BrokerException extends Exception {
     return String.valueOf(super.getMessage());
   }
 
-  /** Whether it is about one queue, topic or exchange, while others may be fine. */
+  /** Whether the failure concerns one queue, topic or exchange, while others may work. */
   public boolean isOfPlace() {
     return ofPlace;
   }
@@ -125,7 +122,7 @@ public final class BrokerException extends Exception {
     return setting;
   }
 
-  /** The same failure as one queue's own, for a refusal that only reading that queue shows. */
+  /** Returns a copy that blames one queue, for a refusal that only reading that queue reveals. */
   public BrokerException ofQueue(String name) {
     BrokerException own = new BrokerException(retriable, true, setting, getMessage(), getCause());
     own.queue = name;
@@ -138,20 +135,22 @@ public final class BrokerException extends Exception {
     return queue;
   }
 
-  /** The outage of a server that did not respond within a limit of ours. */
+  /**
+   * Returns the outage for a server that did not respond within one of the connector's timeouts.
+   */
   public static BrokerException timeout(String message) {
     BrokerException silence = outage(message, new TimeoutException());
     silence.timeout = true;
     return silence;
   }
 
-  /** Whether it comes from {@link #timeout}, so that the server may only be slow. */
+  /** Whether this failure comes from {@link #timeout}, so the server may only be slow. */
   public boolean isTimeout() {
     return timeout;
   }
 
   /**
-   * Notes that only a request that carries or finds messages fails so, and returns this failure.
+   * Marks this failure as affecting only requests that send or receive messages, and returns it.
    */
   public BrokerException onlyWithMessages() {
     ofMessages = true;
@@ -169,7 +168,7 @@ public final class BrokerException extends Exception {
     return this;
   }
 
-  /** What was tried, for whoever words the failure differently; null if that was not noted. */
+  /** The activity given to {@link #during}, for callers that reword the failure; null if none. */
   public @Nullable String attempted() {
     return attempted;
   }

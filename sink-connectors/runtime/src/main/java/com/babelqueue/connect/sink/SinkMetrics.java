@@ -40,29 +40,29 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   /** Records that Connect has skipped without a dead letter. */
   volatile long skippedAfterErrors;
 
-  /** See {@link StallReports}. */
+  /** The stall that {@link StallReports} has found. */
   volatile Stall blocked = Stall.NONE;
 
   /** Why a record last had to wait for another attempt. */
   private volatile String obstacle = "";
 
-  /** Ticker value. */
+  /** The ticker's value when the obstacle was recorded. */
   private long obstacleAt;
 
   /**
-   * @param ticker gives nanoseconds that only ever grow
+   * @param ticker a monotonic clock in nanoseconds
    */
   public SinkMetrics(LongSupplier ticker) {
     super(ticker);
   }
 
-  /** Notes why a record has to wait for another attempt, and what to do about it. */
+  /** Records why a record must wait for a retry, with the remedy. */
   public void obstacle(String cause) {
     obstacle = cause;
     obstacleAt = now();
   }
 
-  /** The latest {@link #obstacle}, unless it is older than this. */
+  /** Returns the latest {@link #obstacle}, unless it is older than this. */
   Optional<String> obstacleWithin(Duration time) {
     return obstacle.isEmpty() || now() - obstacleAt > time.toNanos()
         ? Optional.empty()
@@ -129,7 +129,10 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
     return unrouted.sum();
   }
 
-  /** Connect's count of errors includes the records that the task has reported to it. */
+  /**
+   * Updates the counts of sent and failed records. Connect's error count includes those that the
+   * task has reported to it.
+   */
   void noteOutcomes(long errorsOfConnect) {
     long deadLetters = getDeadLettered().values().stream().mapToLong(Long::longValue).sum();
     outcomes(getSent(), Math.max(errorsOfConnect, Math.max(getFaults(), deadLetters)));
@@ -166,7 +169,7 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
     return new TaskDetails(losses, List.of());
   }
 
-  /** Gives each kind of loss that a sink counts, also with a count of zero. */
+  /** Passes the count of each kind of loss to a consumer, even if it is zero. */
   void forEachLoss(ObjLongConsumer<Loss> counts) {
     counts.accept(Loss.UNROUTED, getUnrouted());
     counts.accept(Loss.SKIPPED, skippedAfterErrors);

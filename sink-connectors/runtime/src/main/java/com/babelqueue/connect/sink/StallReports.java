@@ -26,7 +26,7 @@ final class StallReports {
 
   private Set<TopicPartition> reported = Set.of();
 
-  /** Ticker value; meaningless while nothing is reported. */
+  /** The ticker's value at the last report; meaningless while nothing is reported. */
   private long reportedAt;
 
   StallReports(SinkTaskContext context, OffsetTracker offsets, SinkMetrics metrics, Clock clock) {
@@ -37,7 +37,7 @@ final class StallReports {
   }
 
   /**
-   * Updates the metrics, and asks for a commit when there is news, since Connect's own may be a
+   * Updates the metrics, and requests a commit when a report is due, since Connect's own may be a
    * minute away.
    *
    * @param obstacle what records wait for other than the broker; empty for nothing

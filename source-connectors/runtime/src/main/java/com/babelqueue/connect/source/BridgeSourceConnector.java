@@ -47,8 +47,8 @@ import org.apache.kafka.connect.source.SourceConnector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one source connector: validates settings as a whole and deals the queues out to tasks. A
- * broker's connector adds its definition, its cross-key checks and a way to try the connection.
+ * The base of all source connectors: it validates the settings as a whole and assigns queues to
+ * tasks. A broker's connector adds its definition, its cross-key checks and a connection test.
  *
  * <p>Called by the worker's herder threads, one call at a time.
  */
@@ -58,7 +58,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
   private Map<String, String> settings = Map.of();
 
-  /** With an example for each pattern. */
+  /** The parsed settings, with example names in place of each wildcard. */
   private SourceConfig config;
 
   /**
@@ -69,7 +69,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   protected abstract SourceConfig configure(Map<String, String> props);
 
   /**
-   * Adds what single-key validators cannot see. Called only when every key is good by itself.
+   * Checks combinations of settings. Called only when every key is valid by itself.
    *
    * @param parsed the settings
    * @param problems takes one message per key at fault
@@ -77,11 +77,11 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   protected abstract void crossCheck(SourceConfig parsed, ConfigErrors problems);
 
   /**
-   * Reaches the broker with these settings and looks for the queues. Runs on a thread of its own
-   * that is interrupted when its time is up.
+   * Connects to the broker and checks that the queues exist. Runs on a separate thread, which is
+   * interrupted at the timeout.
    *
    * @throws BrokerException naming the setting at fault, or an outage
-   * @throws InterruptedException when the time is up
+   * @throws InterruptedException at the timeout
    */
   protected abstract void tryConnection(SourceConfig parsed)
       throws BrokerException, InterruptedException;
@@ -89,19 +89,25 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   /** The key that holds the broker's address, blamed when the broker cannot be reached. */
   protected abstract String addressSetting();
 
-  /** The same where the settings choose among several such keys. */
+  /**
+   * Returns the address key in use, for brokers that have several; by default {@link
+   * #addressSetting()}.
+   */
   protected String addressSetting(SourceConfig parsed) {
     return addressSetting();
   }
 
   /**
-   * Prefixes, with their dot, of keys that go to the client's own loader unseen; none by default.
+   * Returns the prefixes, with their dot, of keys that are passed unchecked to the client; none by
+   * default.
    */
   protected List<String> passThroughPrefixes() {
     return List.of();
   }
 
-  /** How to list the broker's queues; null, the default, where its client cannot. */
+  /**
+   * Returns the listing of the broker's queues; null, the default, if its client cannot list them.
+   */
   protected @Nullable QueueListing listing() {
     return null;
   }
@@ -136,9 +142,9 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Adds what the broker tells of these queues, under their names in {@link SourceConfig#queues},
-   * and changes nothing. Only {@code check} and {@code apply} ask, and a failure costs them only
-   * facts. By default it adds the depths and the consumers. Any thread.
+   * Adds the broker's facts about the queues to the survey, under their names in {@link
+   * SourceConfig#queues}, and changes nothing. Only {@code check} and {@code apply} call it, and a
+   * failure only leaves facts out. By default it adds depths and consumer counts. Any thread.
    */
   protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
     countConsumers(parsed)
@@ -149,14 +155,14 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Reports as {@link PluginFindings} what takes requests that a validation does not need. Called
-   * like {@link #describeQueues}; does nothing by default.
+   * Reports {@link PluginFindings} that need more requests than a validation makes. Called like
+   * {@link #describeQueues}; does nothing by default.
    */
   protected void surveyQueues(SourceConfig parsed) throws BrokerException {}
 
   /**
-   * Finds out for a running task whether it can read these queues now. By default the same as
-   * {@link #tryConnection}; override it where a validation spares the queues a real consumer.
+   * Checks for a running task whether it can read these queues now. By default it calls {@link
+   * #tryConnection}; override it if that method avoids opening a real consumer.
    */
   protected void probeQueues(SourceConfig parsed) throws BrokerException, InterruptedException {
     tryConnection(parsed);
@@ -177,7 +183,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
     settings = Map.copyOf(props);
     config = configure(QueuePatterns.of(props, listing()).withExamples(props));
-    // Configurations from before this rule were accepted without it.
+    // Checked again at the start, since configurations older than this rule were not validated
+    // against it.
     SourceTopicRules.settings(config, SettingsValidation.failing());
   }
 
@@ -189,8 +196,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   /**
    * {@inheritDoc}
    *
-   * <p>Where there are patterns each task finds its own queues, so that Connect need not stop all
-   * tasks when a queue comes (CONNECT-22).
+   * <p>With wildcards each task finds its own queues, so that a new queue does not restart all
+   * tasks (CONNECT-22).
    */
   @Override
   public final List<Map<String, String>> taskConfigs(int maxTasks) {
@@ -203,7 +210,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Every source has it (SOURCE-10); {@link #validate} names the setting that stands in its way.
+   * Returns {@code SUPPORTED} for every source (SOURCE-10); {@link #validate} names any conflicting
+   * setting.
    */
   @Override
   public final ExactlyOnceSupport exactlyOnceSupport(Map<String, String> props) {
@@ -217,8 +225,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Lets an operator reset offsets, after which messages that are in Kafka and unsettled come
-   * twice, and store what a task could have written.
+   * Lets an operator reset offsets, or store ones that a task could have written. A reset
+   * duplicates the messages that are in Kafka and not settled.
    *
    * @throws ConnectException naming what is wrong with an offset
    */
@@ -246,7 +254,10 @@ public abstract class BridgeSourceConnector extends SourceConnector {
         .orElseGet(() -> withJmxWarning(validateSettings(props), props));
   }
 
-  /** Only the worker knows its reporters, so {@code check} asks for this warning. */
+  /**
+   * Adds the warning about a worker without JMX, if {@code check} asks for it. Only the worker
+   * knows its reporters.
+   */
   private static Config withJmxWarning(Config checked, Map<String, String> props) {
     if (CheckKey.JMX.isAskedIn(props) && !ErrorCounter.workerHasJmx()) {
       SourceSettingRules.withoutJmx(new ConnectorSettings(props))
@@ -270,7 +281,10 @@ public abstract class BridgeSourceConnector extends SourceConnector {
         : checked;
   }
 
-  /** Any worker can tell the depth, also when the task's own is dead. */
+  /**
+   * Adds the total queue depth to a validation. Any worker can measure it, even if the task's
+   * worker is down.
+   */
   private Config withDepth(Config checked, SourceConfig parsed) {
     List<ConfigValue> values = new CopyOnWriteArrayList<>(checked.configValues());
     if (ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
@@ -287,7 +301,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     return new Config(new ArrayList<>(values));
   }
 
-  /** Names the broker's queues where all that is wrong is that none is given, or a missing one. */
+  /** Recommends the broker's queues if the only error is in the setting that lists the queues. */
   private void offerQueues(Config checked, Map<String, String> props) {
     QueueListing listing = listing();
     List<ConfigValue> wrong = ConfigErrors.in(checked);
@@ -304,7 +318,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
       return;
     }
     if (ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
-      // Without an answer the error stands alone.
+      // If the listing fails, the error gets no recommendations.
       ConnectionCheck.run(
           () -> wrong.get(0).recommendedValues(List.copyOf(patterns.in(listing, parsed))),
           addressSetting(),
@@ -372,7 +386,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
       if (!patterns.any()) {
         tryConnection(parsed);
       } else if (!patterns.names().isEmpty()) {
-        // New queues are tried before they are read; those that are named have to be there now.
+        // Tests the listing and the named queues, which must exist now. Tasks probe the matches
+        // before reading them.
         SourceConfig named = configure(patterns.with(parsed.originalsStrings(), patterns.names()));
         tryConnection(named);
         PluginFindings.of(parsed).addAll(PluginFindings.of(named));

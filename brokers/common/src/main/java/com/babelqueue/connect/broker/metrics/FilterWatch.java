@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class FilterWatch {
   private static final EscapingLogger LOG = EscapingLogger.of(FilterWatch.class);
 
-  /** Few enough to show in a first trial. */
+  /** The number of drops that causes the warning; low enough to be reached in a first trial. */
   private static final int MANY = 20;
 
   /** The ticker's value when the drops reached {@link #MANY}. For the writing thread only. */
@@ -24,7 +24,9 @@ final class FilterWatch {
   volatile boolean droppedAll;
 
   /**
-   * @param oldest the ticker's value when the oldest message in flight came; null without one
+   * Updates the warning.
+   *
+   * @param oldest the ticker's value when the oldest message in flight arrived; null without one
    */
   void update(long dropped, boolean passedAny, long now, @Nullable Long oldest) {
     droppedAll = !passedAny && dropped > 0;
@@ -46,7 +48,7 @@ final class FilterWatch {
     }
   }
 
-  /** Follows the task's name in a sentence; empty without one. */
+  /** The warning, worded to follow the task's name; empty if there is none. */
   String warning() {
     return warning;
   }

@@ -12,25 +12,25 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
 
 /**
- * What a task tells the command line's {@code status}. It travels as the answer to {@link
+ * A task's report to the command line's {@code status}, sent as the response to {@link
  * CheckKey#REPORTS}.
  *
  * @param depth the messages that wait in a source task's queues; -1 if unknown
- * @param age of a source's latest message when it was received, in seconds; -1 if unknown
- * @param text for people; follows the task's name in a sentence
+ * @param age the age of a source's latest message when it was received, in seconds; -1 if unknown
+ * @param text the explanation for users, worded to follow the task's name
  */
 public record TaskReport(int task, Code code, long depth, long age, String text) {
 
   /**
-   * The text of a source that is slow, with {@link Code#OK}. With a code of its own, older command
-   * lines would call its flow unknown.
+   * The text for a slow source. Its code is {@link Code#OK}, since older command lines would show
+   * the flow as unknown for a new code.
    */
   public static final String LIMITED = "is limited by Connect's producer";
 
   private static final Pattern LINE =
       Pattern.compile("(?s)(\\d{1,9}) (\\w+) (-?\\d{1,18}) (-?\\d{1,18}) (.*)");
 
-  /** What is wrong, the most urgent first. */
+  /** The kinds of stall, most urgent first. */
   public enum Code {
     NO_CONNECTION,
     DROPPING,
@@ -40,14 +40,14 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
     DELIVERS_NOTHING,
     HELD,
     NOT_RECEIVING,
-    /** One that a later release has added. */
+    /** A code that a later release has added. */
     OTHER,
     OK
   }
 
   /**
-   * The reports and {@link TaskDetails} of this worker's tasks; empty unless the settings ask for
-   * them.
+   * Returns the reports and {@link TaskDetails} of this worker's tasks as a validation result;
+   * empty unless the settings ask for them.
    */
   public static <T extends TaskState> Optional<Config> asValidation(
       Map<String, String> settings, Class<T> type, BiFunction<Integer, T, TaskReport> reporter) {
@@ -69,7 +69,7 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
     return Optional.of(new Config(List.of(CheckKey.REPORTS.answer(reports))));
   }
 
-  /** Whether it has a warning that is no stall. Older command lines ignore that. */
+  /** Whether this report is a warning and no stall. Older command lines ignore such warnings. */
   public boolean isWarning() {
     return code == Code.OK && !text.isEmpty() && !text.equals(LIMITED);
   }
@@ -78,7 +78,7 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
     return task + " " + code + " " + depth + " " + age + " " + text;
   }
 
-  /** Empty for a line that is no report. */
+  /** Parses a line; empty if it is not a report. */
   public static Optional<TaskReport> parse(String line) {
     Matcher parts = LINE.matcher(line);
     if (!parts.matches()) {

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 public class TaskState implements TaskStateMXBean {
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** One lost connection is no stall. */
+  /** How long an outage must last to count as a stall, so that one lost connection does not. */
   private static final Duration BROKER_PATIENCE = Duration.ofSeconds(2);
 
-  /** So many undelivered messages in a row are more than the odd dead letter. */
+  /** The number of consecutive undelivered messages that counts as a stall. */
   private static final int UNDELIVERED_RUN = 10;
 
-  /** After so long without another one, the task is idle. */
+  /** The time after the last undelivered message at which the task counts as idle again. */
   private static final Duration UNDELIVERED_MEMORY = Duration.ofMinutes(15);
 
   // The counters that both a source and a sink show.
@@ -45,19 +45,19 @@ public class TaskState implements TaskStateMXBean {
   private volatile long maxMessages;
   private volatile long maxBytes;
 
-  /** Ticker value. */
+  /** The ticker's value when messages were last received. */
   private volatile long receivedAt;
 
-  /** Ticker value; null while nothing is here. */
+  /** The ticker's value when the oldest unsettled message arrived; null without one. */
   private volatile @Nullable Long oldestAt;
 
-  /** Ticker value of the first failure since the broker last worked; null without one. */
+  /** The ticker's value at the first failure since the broker last worked; null without one. */
   private volatile @Nullable Long outageFrom;
 
-  /** Ticker value; null from a failure until the next connection. */
+  /** The ticker's value at the last connect; null from a failure until the next one. */
   private volatile @Nullable Long openedAt;
 
-  /** Only ever grows, by one thread. */
+  /** The total time that settled messages spent in flight. One thread writes it. */
   private volatile long settledAfterNanos;
 
   // The totals when a message was last delivered.
@@ -66,25 +66,21 @@ public class TaskState implements TaskStateMXBean {
 
   private volatile long undeliveredInARow;
 
-  /** Ticker value. */
+  /** The ticker's value at the latest undelivered message. */
   private volatile long undeliveredAt;
 
   private volatile @Nullable LastDeadLetter lastDeadLetter;
 
-  /**
-   * @param at ticker value
-   */
+  /** The reason of the latest dead letter, and the ticker's value then. */
   private record LastDeadLetter(String reason, long at) {}
 
-  /**
-   * @param ticker gives nanoseconds that only ever grow
-   */
+  /** Creates the state of a starting task. The ticker gives monotonic nanoseconds. */
   protected TaskState(LongSupplier ticker) {
     this.ticker = ticker;
     this.receivedAt = ticker.getAsLong();
   }
 
-  /** Notes the bounds in force. */
+  /** Records the effective in-flight limits. */
   public final void bounds(long messages, long bytes) {
     maxMessages = messages;
     maxBytes = bytes;
@@ -105,8 +101,8 @@ public class TaskState implements TaskStateMXBean {
   }
 
   /**
-   * For how long the task has been trying in vain to use its broker. Zero once a connection has
-   * lasted a second, by when a refusal of its first request would have ended it.
+   * How long the task has been unable to use its broker. Zero once a connection has lasted a
+   * second, since a refusal of its first request would have ended it by then.
    */
   private Duration outage() {
     @Nullable Long from = outageFrom;
@@ -117,7 +113,7 @@ public class TaskState implements TaskStateMXBean {
         : Duration.ofNanos(now - from);
   }
 
-  /** Notes why the broker was lost, and whether a connection ended with that. */
+  /** Records a broker failure, and counts a lost connection if one was open. */
   public final void lost(BrokerException cause, boolean wasOpen) {
     connected = false;
     starting = false;
@@ -158,14 +154,14 @@ public class TaskState implements TaskStateMXBean {
     return connectionsLost.sum();
   }
 
-  /** Notes whether messages are taken in, and if not, why; without a broker none are anyway. */
+  /** Records whether messages are being received, unless the task has failed. */
   public final void intake(Intake now) {
     if (intake != Intake.FAILED) {
       intake = now;
     }
   }
 
-  /** Whether messages are taken in, and if not, why. */
+  /** Whether messages are being received, and if not, why. */
   public final Intake intake() {
     if (connected || hasFailed()) {
       return intake;
@@ -184,21 +180,23 @@ public class TaskState implements TaskStateMXBean {
   }
 
   /**
-   * Notes since when the oldest message is here that is not settled.
+   * Records when the oldest unsettled message arrived.
    *
-   * @param since ticker value; null without one
+   * @param since the ticker's value; null without such a message
    */
   public final void oldest(@Nullable Long since) {
     oldestAt = since;
   }
 
-  /** Notes for how long messages had been here that are settled now, added up. */
+  /** Adds the total time that newly settled messages spent in flight. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // There is one writer.
   public final void settledAfter(long nanos) {
     settledAfterNanos += nanos;
   }
 
-  /** Notes how many messages have arrived so far, and how many were dead-lettered or skipped. */
+  /**
+   * Records how many messages were delivered so far, and how many were dead-lettered or skipped.
+   */
   public final void outcomes(long delivered, long undelivered) {
     if (delivered != deliveredBefore) {
       deliveredBefore = delivered;
@@ -233,7 +231,7 @@ public class TaskState implements TaskStateMXBean {
     return stall.code() == Code.OK ? filter.warning() : stall.text();
   }
 
-  /** Its losses and skipped matches. Any thread. */
+  /** Returns the task's losses and skipped matches. Any thread may call it. */
   public TaskDetails details() {
     return TaskDetails.NONE;
   }
@@ -268,7 +266,7 @@ public class TaskState implements TaskStateMXBean {
     return own.code() == Code.OK ? deliversNothing() : own;
   }
 
-  /** A stall that only a source, or only a sink, can have. Any thread. */
+  /** Returns a stall that is specific to sources or to sinks. Any thread may call it. */
   protected Stall ownStall() {
     return Stall.NONE;
   }
@@ -285,7 +283,10 @@ public class TaskState implements TaskStateMXBean {
                 + causeOfUndelivered());
   }
 
-  /** A task does not see why Connect drops a record in a converter or a transform. */
+  /**
+   * Explains the undelivered messages. A task cannot see why a converter or transform drops a
+   * record.
+   */
   private String causeOfUndelivered() {
     @Nullable LastDeadLetter last = lastDeadLetter;
     return last == null || now() - last.at() > UNDELIVERED_MEMORY.toNanos()

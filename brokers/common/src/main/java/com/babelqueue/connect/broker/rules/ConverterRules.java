@@ -14,9 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds converters that would change bodies, keys or headers between Kafka and a connector, before
- * the first message is damaged (CON-1, CONNECT-10, CONNECT-11). One that is left to the worker
- * deserves no more trust than a wrong one: a stock worker's writes each body as Base64 into a frame
- * of JSON. Stateless.
+ * the first message is damaged (CON-1, CONNECT-10, CONNECT-11). An unset converter counts as wrong,
+ * since a stock worker's default writes each body as Base64 inside JSON. Stateless.
  */
 public final class ConverterRules {
   private static final String KEY = Keys.KEY_CONVERTER;
@@ -26,7 +25,7 @@ public final class ConverterRules {
 
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
-  /** They make one number or truth value of what they read, and of text that looks like one. */
+  /** Converters that read a number or boolean, also from text that looks like one. */
   private static final List<String> NUMBERS =
       List.of(
           "IntegerConverter",
@@ -37,7 +36,7 @@ public final class ConverterRules {
           "BooleanConverter",
           "SimpleHeaderConverter");
 
-  /** They write bytes in a form of their own. */
+  /** Converters that wrap bytes in a format of their own. */
   private static final List<String> FRAMES =
       List.of("JsonConverter", "AvroConverter", "ProtobufConverter", "JsonSchemaConverter");
 
@@ -49,8 +48,8 @@ public final class ConverterRules {
   private ConverterRules() {}
 
   /**
-   * Reports what would change what a source writes. The body's converter is the user's own choice
-   * where the connector's transforms make something else of the body, such as a Struct.
+   * Reports converters that would change what a source writes. The value converter is the user's
+   * choice if the transforms turn the body into something else, such as a Struct.
    */
   public static List<Finding> source(ConnectorSettings settings) {
     List<Finding> problems = new ArrayList<>();
@@ -130,7 +129,7 @@ public final class ConverterRules {
     return Stream.of(converters).anyMatch(name -> isOne(settings.text(setting), name));
   }
 
-  /** Reports what would change what a sink reads. */
+  /** Reports converters that would change what a sink reads. */
   public static List<Finding> sink(ConnectorSettings settings) {
     List<Finding> problems = sinkChain(settings);
     refuse(VALUE, settings, Stream.of(NUMBERS), problems);
@@ -140,8 +139,8 @@ public final class ConverterRules {
   }
 
   /**
-   * Reports every converter but the one that leaves key, value and headers as they are, for
-   * connectors that write records to Kafka again byte for byte (REI-4, KFK-2, POI-2).
+   * Reports every converter other than ByteArrayConverter, for connectors that write records back
+   * to Kafka byte for byte (REI-4, KFK-2, POI-2).
    */
   public static List<Finding> carried(ConnectorSettings settings) {
     List<Finding> problems = sinkChain(settings);
@@ -159,8 +158,8 @@ public final class ConverterRules {
   }
 
   /**
-   * The first setting whose converter hands a sink something else than the record's bytes, so that
-   * only Connect can still write that record to Kafka.
+   * Returns the first converter setting that decodes a sink's records. The sink then lacks the
+   * original bytes, so only Connect can write such a record back to Kafka.
    */
   public static Optional<String> firstDecoding(ConnectorSettings settings) {
     return Stream.of(VALUE, KEY, HEADERS)
@@ -178,8 +177,8 @@ public final class ConverterRules {
   }
 
   /**
-   * Whether a setting names a converter: its class, or what Connect takes for that too, such as
-   * JsonConverter and Json.
+   * Whether a setting names a converter by its class or by a Connect alias, such as JsonConverter
+   * or Json.
    *
    * @param setting the value, stripped
    * @param converter the class's simple name
@@ -191,7 +190,7 @@ public final class ConverterRules {
   }
 
   /**
-   * Whether the value converter may be one that writes the address of bytes, as StringConverter
+   * Whether the value converter may write a byte array's {@code toString()}, as StringConverter
    * does.
    */
   public static boolean mayWriteAddresses(ConnectorSettings settings) {
@@ -204,7 +203,7 @@ public final class ConverterRules {
     return uses(settings, VALUE, "AWSKafkaAvroConverter");
   }
 
-  /** What works and may still cost records. */
+  /** Warns of settings that work, but may lose or change records. */
   public static List<Finding> warnings(ConnectorSettings settings) {
     List<Finding> warnings = new ArrayList<>();
     boolean sink = !settings.isSource();
@@ -281,7 +280,7 @@ public final class ConverterRules {
     return warnings;
   }
 
-  /** Warns of Base64 where no schema tells a consumer that it is a decimal, and of which scale. */
+  /** Warns of decimals in Base64, which a consumer cannot recognize or scale without a schema. */
   private static void decimals(ConnectorSettings source, List<Finding> warnings) {
     if (uses(source, VALUE, "JsonConverter")
         && source.is(VALUE + ".schemas.enable", "false")
@@ -295,7 +294,10 @@ public final class ConverterRules {
     }
   }
 
-  /** For a sink without transforms, where nothing needs the value that a converter decodes. */
+  /**
+   * Notes a value converter that may change bodies, on a sink without transforms that would need
+   * it.
+   */
   private static Optional<Finding> needlessDecoding(ConnectorSettings sink) {
     String change;
     if (uses(sink, VALUE, "JsonConverter") && sink.is(VALUE + ".schemas.enable", "false")) {
@@ -311,7 +313,7 @@ public final class ConverterRules {
         Finding.note(VALUE, change, "To send bodies unchanged, set " + VALUE + "=" + BYTES));
   }
 
-  /** Whether StringConverter keeps its default encoding; another one is a conversion on purpose. */
+  /** Whether StringConverter has its default encoding; another one is an intended conversion. */
   private static boolean isUtf8(ConnectorSettings settings) {
     return settings.text(ENCODING, "UTF-8").matches("(?i)UTF-?8");
   }
@@ -344,7 +346,10 @@ public final class ConverterRules {
     }
   }
 
-  /** Null keys and predicates let these transforms work, so validation cannot refuse them. */
+  /**
+   * Warns of transforms that get the wrong type of key or value. Validation cannot refuse them,
+   * since null keys and predicates let them work.
+   */
   private static void operands(ConnectorSettings settings, boolean sink, List<Finding> warnings) {
     TransformChain chain = settings.transforms();
     Value key = plain(settings, KEY);
@@ -399,7 +404,7 @@ public final class ConverterRules {
         + " the message body, unless the transform ParseJson comes before it";
   }
 
-  /** One error with all that a first connector lacks, ending in the JSON to paste. */
+  /** Reports all missing converters in one error, which ends with the JSON to paste. */
   private static void require(
       List<String> needed, ConnectorSettings settings, List<Finding> problems) {
     String lacking =

@@ -4,10 +4,10 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Says when Connect's producer may have several requests in flight without risk to a source's
- * order. The log and the command line share it. Stateless.
+ * Decides when Connect's producer may have several requests in flight without risk to a source's
+ * order. Shared by the log and the command line. Stateless.
  *
- * <p>A partition that does not know a producer yet takes any batch as its first, and then refuses
+ * <p>A partition that does not know a producer yet accepts any batch as its first, and then refuses
  * the earlier ones for ever (KAFKA-15591). Only version 2 of Kafka's transactions rules that out.
  */
 @NullMarked

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a broker tells of one queue, stream, topic or exchange without a change. A null field is
- * unknown. The fields are those of {@code check --json}, so they never change. One thread fills
- * them, and then leaves them to a {@link QueueSurvey}.
+ * The facts that a broker reports about one queue, stream, topic or exchange, without changing it.
+ * A null field is unknown. The fields are those of {@code check --json}, so they never change. One
+ * thread fills them, and then passes them to a {@link QueueSurvey}.
  */
 public final class QueueFacts {
   public static final String TOPIC = "topic";
@@ -19,7 +19,7 @@ public final class QueueFacts {
   /** The kind of a wildcard that selects no queue. */
   public static final String PATTERN = "pattern";
 
-  /** Whether a queue or subscription is there, and is used. */
+  /** Whether a queue or subscription exists and is used. */
   public enum State {
     @JsonProperty("exists")
     EXISTS,
@@ -31,22 +31,22 @@ public final class QueueFacts {
     SKIPPED
   }
 
-  /** As the settings or the listing spell it. */
+  /** The name as the settings or the listing spell it. */
   public final String name;
 
-  /** Such as {@link #TOPIC} or {@code stream}; null for a queue. */
+  /** The kind of entity, such as {@link #TOPIC} or {@code stream}; null for a queue. */
   public @Nullable String kind;
 
   public @Nullable State state;
   public @Nullable SkipReason skipReason;
 
-  /** Explains the state to people. */
+  /** The explanation of the state for users. */
   public @Nullable String reason;
 
-  /** For a queue that is not there, an existing one that may have been meant. */
+  /** The existing queue that may have been meant, if this one is missing. */
   public @Nullable String similar;
 
-  /** Of a Kafka topic, which the command line describes in the same form. */
+  /** The partition count of a Kafka topic, which the command line describes in the same form. */
   public @Nullable Integer partitions;
 
   public @Nullable Long waiting;
@@ -54,12 +54,12 @@ public final class QueueFacts {
   /** The unsettled messages that consumers hold, which are SQS's only sign of a consumer. */
   public @Nullable Long inFlight;
 
-  /** All that a stream holds, read or not. */
+  /** The number of entries in a stream, read or not. */
   public @Nullable Long entries;
 
   public @Nullable Integer consumers;
 
-  /** True where other consumers need not take the source's messages, as with a selector. */
+  /** Whether other consumers may read without taking the source's messages, as with a selector. */
   public @Nullable Boolean independentConsumers;
 
   public @Nullable Boolean sessions;
@@ -69,7 +69,7 @@ public final class QueueFacts {
 
   public @Nullable List<Subscription> subscriptions;
 
-  /** Of those that the list leaves out. */
+  /** The number of subscriptions that the list leaves out. */
   public @Nullable Integer moreSubscriptions;
 
   public QueueFacts(
@@ -87,7 +87,7 @@ public final class QueueFacts {
     return knownSubscriptions().filter(one -> one.ours).findFirst();
   }
 
-  /** Marks a source's subscription, or adds it as a new one that starts there. */
+  /** Marks a source's subscription, or adds it as a new one that begins at {@code start}. */
   public void subscribe(String subscription, String start) {
     List<Subscription> all = new ArrayList<>(knownSubscriptions().toList());
     Subscription own =
@@ -108,7 +108,7 @@ public final class QueueFacts {
     return count == null || Boolean.TRUE.equals(independentConsumers) ? 0 : count;
   }
 
-  /** Whether it or one of its subscriptions is known to take only messages with a session id. */
+  /** Whether this entity or one of its subscriptions is known to require a session id. */
   public boolean needsSessions() {
     return Boolean.TRUE.equals(sessions)
         || knownSubscriptions().anyMatch(Subscription::hasSessions);
@@ -116,7 +116,7 @@ public final class QueueFacts {
 
   /** A subscription of a topic, or a consumer group of a stream. */
   public static final class Subscription {
-    /** As a source's settings would name it. */
+    /** The name as a source's settings would give it. */
     public final String name;
 
     public State state = State.EXISTS;
@@ -127,22 +127,22 @@ public final class QueueFacts {
     /** True if the broker shows that one of this project's sources has used it. */
     public @Nullable Boolean ofSource;
 
-    /** The queue that holds its messages, where that has another name. */
+    /** The queue that holds its messages, if that has another name. */
     public @Nullable String queue;
 
-    /** Where it starts, if it is new or made again. */
+    /** The position at which it starts, if it is new or recreated. */
     public @Nullable String start;
 
-    /** Such as {@code Key_Shared}. */
+    /** The subscription type, such as {@code Key_Shared}. */
     public @Nullable String type;
 
     public @Nullable Boolean sessions;
     public @Nullable Long waiting;
 
-    /** Those that run now. */
+    /** The number of running consumers. */
     public @Nullable Integer consumers;
 
-    /** The latest few, where the broker remembers consumers that may have gone. */
+    /** The most recent consumers, if the broker also remembers those that have gone. */
     public @Nullable List<Member> members;
 
     public Subscription(@JsonProperty("name") String name) {
@@ -154,6 +154,6 @@ public final class QueueFacts {
     }
   }
 
-  /** A consumer of a group, and how many ms ago the broker last heard of it. */
+  /** A consumer of a group, and how many ms ago the broker last heard from it. */
   public record Member(String name, long lastSeenMs, boolean running) {}
 }

@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.Config;
 
 /**
- * Tries a broker during validation without letting it hold up the worker's REST interface: whatever
- * the client does, the answer is there within a bound.
+ * Tests the connection to a broker during validation. It returns within a time limit whatever the
+ * client does, so that it cannot block the worker's REST API.
  */
 public final class ConnectionCheck {
 
@@ -33,10 +33,16 @@ public final class ConnectionCheck {
     FAILED
   }
 
-  /** The longest check of a cold worker. Connect ends a REST request after 90 s. */
+  /**
+   * The time limit on a worker that is still loading classes. Connect ends a REST request after 90
+   * s.
+   */
   private static final Duration COLD_LIMIT = Duration.ofSeconds(60);
 
-  /** A client loads hundreds or thousands of classes. Reflection generates a few at any time. */
+  /**
+   * The number of new classes that counts as loading. A client loads hundreds, and reflection a few
+   * at any time.
+   */
   private static final int MANY_CLASSES = 100;
 
   private static final Duration POLL = Duration.ofMillis(500);
@@ -50,9 +56,7 @@ public final class ConnectionCheck {
   private final LongSupplier ticker;
   private final long deadline;
 
-  /**
-   * The JVM's count of classes at {@link #loadedAt}, or at the attempt's start if that is later.
-   */
+  /** The JVM's count of loaded classes at {@link #loadedAt}. */
   private long classes;
 
   /** When many more classes were last seen, or else when the attempt began. */
@@ -87,12 +91,12 @@ public final class ConnectionCheck {
   }
 
   /**
-   * Runs an attempt once, on a thread of its own, which is interrupted when the time is up.
+   * Runs an attempt once, on a separate thread that is interrupted at the time limit.
    *
-   * @param attempt connects, looks for what the settings name, and disconnects
-   * @param addressSetting the key to blame when the broker does not answer
+   * @param attempt connects, checks what the settings name, and disconnects
+   * @param addressSetting the key to blame when the broker does not respond
    * @param limit how long the attempt may take
-   * @return what to report; empty when the attempt succeeded
+   * @return the failure; empty when the attempt succeeded
    */
   public static Optional<Failure> run(Attempt attempt, String addressSetting, Duration limit) {
     return new ConnectionCheck(addressSetting, limit, () -> 0, System::nanoTime)
@@ -176,7 +180,8 @@ public final class ConnectionCheck {
             });
     LogContext.thread(task, "babelqueue-validate-connection").start();
     try {
-      // An interrupt in a static initializer could leave a client's class unusable for good.
+      // Keep waiting while classes load: an interrupt in a static initializer could break a class
+      // for good.
       while (!completes(task)) {
         if (!hasLoadedWithin(limit) || isPastDeadline()) {
           lastTried = Objects.requireNonNull(trying.get());
@@ -227,7 +232,10 @@ public final class ConnectionCheck {
     return ticker.getAsLong() - loadedAt < time.toNanos();
   }
 
-  /** Clients report their timeouts in many ways. A refusal is final, so no password is resent. */
+  /**
+   * Whether a failure may be a timeout, which clients report in many ways. A refusal is final, so
+   * no password is resent.
+   */
   private static boolean mayBeDueToSlowness(Throwable failure) {
     return EnvironmentFault.in(failure).isEmpty()
         && (!(failure instanceof BrokerException)
@@ -248,11 +256,11 @@ public final class ConnectionCheck {
         "the check failed: " + EnvironmentFault.in(cause).orElse(cause.getClass().getSimpleName()));
   }
 
-  /** Reaches the broker once. */
+  /** One attempt to connect to the broker. */
   @FunctionalInterface
   public interface Attempt {
     /**
-     * Connects, looks, and disconnects.
+     * Connects, checks, and disconnects.
      *
      * @throws BrokerException when the broker refuses or cannot be reached
      * @throws InterruptedException when the time is up
@@ -263,7 +271,7 @@ public final class ConnectionCheck {
   /**
    * A server that a connector uses beside its broker, such as Kafka.
    *
-   * @param setting the key to blame when it does not answer
+   * @param setting the key to blame when it does not respond
    */
   public record OtherServer(String setting, Attempt attempt) {}
 
@@ -274,7 +282,7 @@ public final class ConnectionCheck {
    * @param message what an operator can act on
    */
   public record Failure(String setting, String message, Code code) {
-    /** One that is no timeout. */
+    /** Creates a failure that is not a timeout. */
     public Failure(String setting, String message) {
       this(setting, message, Code.FAILED);
     }

@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What other projects' connectors call our settings: for validation's hints, {@code init --from}
- * and docs/migration.md. Stateless.
+ * Maps the settings of other projects' connectors to ours, for validation's hints, {@code init
+ * --from} and docs/migration.md. Stateless.
  */
 public final class ForeignSettings {
-  /** One name of theirs, and ours in a source and in a sink; {@link #NONE} where there is none. */
+  /**
+   * Another project's key, and our key in a source and in a sink; {@link #NONE} if there is none.
+   */
   public record Name(String theirs, String ofSource, String ofSink) {}
 
   public static final String NONE = "-";
@@ -66,7 +68,7 @@ public final class ForeignSettings {
 
   private ForeignSettings() {}
 
-  /** Our name for one of theirs. */
+  /** Returns our key for another project's key. */
   public static Optional<String> ours(String theirs, boolean source) {
     return NAMES.stream()
         .filter(name -> name.theirs().equals(theirs))

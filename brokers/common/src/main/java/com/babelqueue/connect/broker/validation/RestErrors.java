@@ -14,11 +14,12 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * Completes a refusal for those who have only Connect's REST API, an operator or a UI. Stateless.
+ * Adapts validation errors for users of Connect's REST API, a Kubernetes operator or a UI.
+ * Stateless.
  */
 final class RestErrors {
 
-  /** Those of Connect's settings that our rules blame, and that every worker defines. */
+  /** Matches the Connect settings that our rules blame and that every worker defines. */
   private static final Pattern CONNECTS =
       Pattern.compile(
           "(key|value|header)\\.converter|tasks\\.max|transforms(\\.[^.]+\\.type)?|errors\\.tolerance");
@@ -30,7 +31,10 @@ final class RestErrors {
 
   private RestErrors() {}
 
-  /** The command line shows any key and has warnings, so its answers stay as they are. */
+  /**
+   * Adds a hint on {@code message.format}, and moves errors to keys that Connect defines. Results
+   * for the command line are unchanged, since it shows any key and has warnings.
+   */
   static void complete(Config checked, Map<String, String> props, ConfigDef def) {
     List<ConfigValue> wrong = ConfigErrors.in(checked);
     if (wrong.isEmpty() || props.keySet().stream().anyMatch(CheckKey::isOne)) {
@@ -90,7 +94,7 @@ final class RestErrors {
         values.stream().filter(one -> one.name().equals(setting)).findFirst().orElse(null);
     if (value == null) {
       value = new ConfigValue(setting);
-      // It replaces Connect's entry, from which a form takes the value.
+      // This entry replaces Connect's, from which a form takes the value.
       value.value(
           ConfigDef.parseType(
               setting,

@@ -39,17 +39,19 @@ public final class SettingsValidation {
   private static final String SKIP_CHECK =
       "To skip this check, set " + ConnectionKeys.VALIDATE_CONNECTION.key() + "=false";
 
-  /** Of a validation with its survey. Connect ends a REST request after 90 s. */
+  /**
+   * The time limit of a validation including its survey. Connect ends a REST request after 90 s.
+   */
   private static final Duration LONGEST = Duration.ofSeconds(75);
 
   private SettingsValidation() {}
 
   /**
-   * Has every key's own validator look at the settings, and then the rules.
+   * Runs each key's validator, and then the rules.
    *
    * @param posted the settings as the user wrote them
    * @param def every key of the connector
-   * @param rules what the connector knows beyond its definition
+   * @param rules the connector's checks beyond its definition
    */
   public static <T extends AbstractConfig> Config validate(
       Map<String, String> posted, ConfigDef def, Rules<T> rules) {
@@ -69,7 +71,9 @@ public final class SettingsValidation {
   }
 
   /**
-   * @param findings those of the settings; receives those of the plugin
+   * Runs the checks in order.
+   *
+   * @param findings the findings of the settings; receives those of the plugin
    */
   private static <T extends AbstractConfig> Config check(
       Map<String, String> posted,
@@ -81,13 +85,13 @@ public final class SettingsValidation {
 
     Config byKey = new Config(def.validate(props));
     Map<String, String> unresolved = MisreadValues.unresolved(settings, def, prefixes(rules));
-    // What a validator says of a placeholder's own text would only mislead.
+    // A validator's error about an unresolved placeholder would only mislead.
     byKey.configValues().stream()
         .filter(value -> unresolved.containsKey(value.name()))
         .forEach(value -> value.errorMessages().clear());
     ConfigErrors problems = new ConfigErrors(byKey);
     unresolved.forEach(problems::add);
-    // A worker takes a JSON null, and then cannot start the connector.
+    // A worker accepts a JSON null, and then cannot start the connector.
     posted.keySet().stream()
         .filter(key -> !props.containsKey(key))
         .forEach(key -> problems.add(key, "must not be null; leave it out for its default"));
@@ -101,7 +105,7 @@ public final class SettingsValidation {
       problems.add(
           AUTO_COMMIT, "would commit offsets of records that are still in flight; set it to false");
     }
-    // A converter does not keep the settings from being parsed, so one answer can have all errors.
+    // A converter error does not prevent parsing, so one response can list all errors.
     boolean parsable = !problems.any();
     Finding.refuse(rules.checkRaw(settings), problems);
     if (!parsable) {
@@ -156,7 +160,7 @@ public final class SettingsValidation {
     }
   }
 
-  /** Has a time limit of its own, and drops a failure, so that it cannot fail the validation. */
+  /** Runs the survey with a separate time limit. Its failures cannot fail the validation. */
   private static <T extends AbstractConfig> SurveyResult survey(
       Rules<T> rules, T parsed, Duration left) {
     QueueSurvey survey = new QueueSurvey();
@@ -194,7 +198,7 @@ public final class SettingsValidation {
     return warnings;
   }
 
-  /** Each of these sentences begins with its setting. */
+  /** Returns the warnings for settings without effect. Each text begins with its setting's key. */
   private static List<Finding> ignored(ConfigDef def, Map<String, String> props) {
     return ConfigSection.ignored(def, props).stream()
         .map(text -> Finding.warning(text.substring(0, text.indexOf(' ')), text, ""))
@@ -212,8 +216,8 @@ public final class SettingsValidation {
   }
 
   /**
-   * Takes problems where nobody collects them, at the start of a connector whose settings were
-   * accepted before a rule was there: the first one is a {@link ConfigException}.
+   * Returns a problem handler that throws a {@link ConfigException} for the first problem. It is
+   * for the start of a connector whose settings were accepted before a rule existed.
    */
   public static BiConsumer<String, String> failing() {
     return (setting, message) -> {
@@ -222,19 +226,20 @@ public final class SettingsValidation {
   }
 
   /**
-   * What a connector knows beyond its definition. Called by the thread that validates, except for
-   * {@link #connect}.
+   * A connector's checks beyond its definition. Called by the validating thread, unless a method
+   * says otherwise.
    *
    * @param <T> the connector's parsed settings
    */
   public interface Rules<T extends AbstractConfig> {
-    /** Prefixes, with their dot, of keys that go to the broker's client unseen. */
+    /** The prefixes, with their dot, of keys that are passed to the broker's client unchecked. */
     default List<String> passThroughPrefixes() {
       return List.of();
     }
 
     /**
-     * The user's own settings, where those that are validated have examples in place of wildcards.
+     * Returns the user's original settings, if the validated ones have examples in place of
+     * wildcards.
      */
     default ConnectorSettings asPosted(Map<String, String> validated) {
       return new ConnectorSettings(validated);
@@ -244,7 +249,7 @@ public final class SettingsValidation {
     List<Finding> checkRaw(ConnectorSettings settings);
 
     /**
-     * Parses settings whose keys are good one by one.
+     * Parses settings whose keys are each valid.
      *
      * @throws ConfigException naming the key at fault
      */
@@ -263,8 +268,8 @@ public final class SettingsValidation {
     void connect(T parsed) throws BrokerException, InterruptedException;
 
     /**
-     * Asks the broker what only {@code check} wants to know, after {@link #connect} has succeeded
-     * and on such a thread. It may also report {@link PluginFindings}.
+     * Collects the facts that only {@code check} needs, on a separate thread after {@link #connect}
+     * has succeeded. It may also report {@link PluginFindings}.
      */
     default void survey(T parsed, QueueSurvey survey) throws BrokerException {}
 
@@ -276,7 +281,7 @@ public final class SettingsValidation {
     /** The key that holds the broker's address, blamed when the broker cannot be reached. */
     String address();
 
-    /** The same where the settings choose among several such keys. */
+    /** The address key in use, for connectors that have several. */
     default String address(T parsed) {
       return address();
     }

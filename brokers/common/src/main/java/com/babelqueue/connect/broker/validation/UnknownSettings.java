@@ -21,14 +21,14 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * Finds keys that nobody reads. Connect ignores them, so the default would be used in silence.
+ * Finds unknown keys. Connect ignores them, so the default would silently apply.
  *
  * <p>A key is a mistake when it begins like one of ours, or is close to one of ours or of
- * Connect's. Any other may belong to a platform or a tool, and deserves only a warning. Stateless.
+ * Connect's. Any other may belong to a platform or a tool, and gets only a warning. Stateless.
  */
 public final class UnknownSettings {
 
-  /** Connect's own, and those that Confluent Cloud adds to a custom connector. */
+  /** Connect's keys, and those that Confluent Cloud adds to a custom connector. */
   private static final Set<String> FRAMEWORK =
       Set.of(
           "name",
@@ -78,7 +78,7 @@ public final class UnknownSettings {
           "config.providers.",
           "confluent.");
 
-  /** Words of other connectors and clients, with the endings of the keys that do the job here. */
+  /** Maps the key endings of other connectors and clients to the endings of our equivalents. */
   private static final Map<String, String> SYNONYMS =
       Map.of(
           "hosts?|hostname|ports?|url|uri|address|servers?",
@@ -91,8 +91,8 @@ public final class UnknownSettings {
   private static final String EXCLUDE = "queues.exclude";
 
   /**
-   * Pulsar's source had no key that begins like these before 1.6.0, so it ran with unknown ones
-   * that do.
+   * Keys whose prefix does not make an unknown key a mistake: before 1.6.0 Pulsar's source had no
+   * key with that prefix, and ran with unknown ones.
    */
   private static final Set<String> LATER = Set.of(EXCLUDE, "queues.include.dead.letters");
 
@@ -143,8 +143,8 @@ public final class UnknownSettings {
   }
 
   /**
-   * The answers to {@link CheckKey#UNKNOWN}, without unlisted transforms, which the command finds
-   * itself.
+   * Returns the response to {@link CheckKey#UNKNOWN}, without unlisted transforms, which the
+   * command line finds itself.
    */
   static List<ConfigValue> requested(
       Map<String, String> props, ConfigDef def, Collection<String> allowed) {
@@ -237,7 +237,10 @@ public final class UnknownSettings {
   /** A transform or predicate that has settings, and that its chain does not list. */
   public record Unlisted(String chain, String alias) {}
 
-  /** An alias with a type is reported once, for that. Aliases may have dots. */
+  /**
+   * Returns the alias that a key configures, if its chain does not list it. An alias with a type is
+   * reported only for that key. Aliases may have dots.
+   */
   public static Optional<Unlisted> unlisted(String key, Map<String, String> props) {
     if (!key.matches("(transforms|predicates)\\.[^.]+\\..+")) {
       return Optional.empty();
@@ -257,7 +260,7 @@ public final class UnknownSettings {
   }
 
   /**
-   * A key that nobody reads.
+   * An unknown key.
    *
    * @param key as posted
    * @param isMistake whether validation refuses it
@@ -265,7 +268,6 @@ public final class UnknownSettings {
    */
   public record Unknown(String key, boolean isMistake, String advice) {
 
-    /** What to tell the person who typed it. */
     public String message() {
       return "Unknown setting " + key + "; " + advice;
     }

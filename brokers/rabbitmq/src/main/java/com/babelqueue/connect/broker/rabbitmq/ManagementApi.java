@@ -19,11 +19,11 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Asks RabbitMQ's management plugin for what AMQP has no words for, such as the names of queues, as
- * the user and over the TLS of the connection's own settings. For one thread.
+ * Queries RabbitMQ's management plugin for what AMQP cannot provide, such as queue names. Uses the
+ * connection's credentials and TLS settings. For one thread.
  */
 public final class ManagementApi {
-  /** The member of a queue that holds what its policy defines. */
+  /** The JSON field of a queue that holds its effective policy. */
   public static final String POLICY = "effective_policy_definition";
 
   private static final int PAGE = 500;
@@ -35,8 +35,8 @@ public final class ManagementApi {
   private final ConnectionFactory factory;
 
   /**
-   * @param setting the key that holds the address
-   * @param url without user and password
+   * @param setting the key that holds the URL
+   * @param url the plugin's URL, without credentials
    * @throws BrokerException naming the setting of a TLS store that cannot be used
    */
   public ManagementApi(RabbitMqSettings settings, String setting, String url)
@@ -48,9 +48,9 @@ public final class ManagementApi {
   }
 
   /**
-   * The queues of the virtual host that the user may see.
+   * Lists the virtual host's queues that the user may see.
    *
-   * @param part a text that their names hold; may be empty
+   * @param part a substring of their names; may be empty
    * @return for each its {@code name}, {@code exclusive}, {@code arguments} and, since RabbitMQ
    *     4.2.5, {@link #POLICY}
    * @throws BrokerException an outage, or the setting at fault
@@ -70,9 +70,9 @@ public final class ManagementApi {
   }
 
   /**
-   * Adds a copy of a queue that lacks {@link #POLICY} for each policy that matches it. Statistics
-   * would have that member too, but they lag and may be off. Priorities are ignored, since a broker
-   * passes over a policy with a key that the queue's type does not support.
+   * Returns the queues, plus one copy per matching policy of each queue that lacks {@link #POLICY}.
+   * Statistics have that field too, but they lag and may be disabled. Priorities are ignored, since
+   * a broker skips a policy with a key that the queue's type does not support.
    *
    * @throws BrokerException an outage
    */
@@ -92,7 +92,7 @@ public final class ManagementApi {
     return all;
   }
 
-  /** None where a service hides them, which must not end the listing. */
+  /** Lists the policies; none if the service hides them, which must not fail the listing. */
   private JsonNode policies() throws BrokerException {
     try {
       return get("/policies/" + encoded(factory.getVirtualHost()));
@@ -104,7 +104,7 @@ public final class ManagementApi {
     }
   }
 
-  /** A pattern that only the broker can compile may match any queue. */
+  /** Compiles a policy's pattern. One that Java cannot compile matches every queue. */
   private static Predicate<String> matcher(String pattern) {
     try {
       return Pattern.compile(pattern).asPredicate();
@@ -114,7 +114,7 @@ public final class ManagementApi {
   }
 
   /**
-   * The queues that an exchange leads to.
+   * Lists the queues bound to an exchange.
    *
    * @throws BrokerException an outage, or the setting at fault
    */

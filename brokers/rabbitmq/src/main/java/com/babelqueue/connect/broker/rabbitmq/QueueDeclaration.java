@@ -22,10 +22,10 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for the queues that the settings name, or declares them (RMQ-1).
+ * Checks that the configured queues exist, or declares them (RMQ-1).
  *
- * <p>Looking is the default, since the owner of a queue knows its properties and a declaration with
- * others fails. Immutable; for any thread that owns the channel.
+ * <p>Checking is the default, since declaring an existing queue with different properties fails.
+ * Immutable; for any thread that owns the channel.
  */
 public final class QueueDeclaration {
   /** The prefix of further arguments of a declared queue. */
@@ -89,7 +89,7 @@ public final class QueueDeclaration {
     this.arguments = other.arguments;
   }
 
-  /** The same for a queue that is never created, but still gets the bindings. */
+  /** Returns a declaration that never creates the queue, but still adds the bindings. */
   public QueueDeclaration ofExisting() {
     return declares() ? new QueueDeclaration(this, Mode.PASSIVE) : this;
   }
@@ -101,7 +101,7 @@ public final class QueueDeclaration {
         .addWith(Map.of(DECLARE, "active"), TYPE, BINDINGS, DURABLE);
   }
 
-  /** Whether the broker is asked at all, be it only whether a queue is there. */
+  /** Whether the broker is contacted at all, for a passive or an active declaration. */
   public boolean asks() {
     return mode != Mode.NONE;
   }
@@ -170,11 +170,11 @@ public final class QueueDeclaration {
   }
 
   /**
-   * Looks for a queue or declares it, with its bindings, as the settings say. A refusal closes the
-   * channel.
+   * Checks or declares a queue, and adds its bindings. A refusal closes the channel.
    *
    * @param queueSetting the key that names the queue
-   * @throws BrokerException when the queue is missing, has other properties, or the broker is away
+   * @throws BrokerException if the queue is missing or has other properties, or the broker is
+   *     unavailable
    */
   public void apply(Channel channel, String queue, String queueSetting, RabbitMqFailures failures)
       throws BrokerException {
@@ -215,9 +215,9 @@ public final class QueueDeclaration {
   }
 
   /**
-   * Checks what {@link #apply} would meet, without creating anything.
+   * Checks whether the queue's declaration would succeed, without creating anything.
    *
-   * @param connection open; each look takes a channel of its own, since a refusal closes it
+   * @param connection open; each check uses a new channel, since a refusal closes it
    * @throws BrokerException when {@link #apply} would throw it
    */
   public void probe(
@@ -234,10 +234,10 @@ public final class QueueDeclaration {
   }
 
   /**
-   * Looks for the exchanges that queues are to be bound to.
+   * Checks that the bindings' exchanges exist.
    *
    * @param connection as for {@link #probe}
-   * @throws BrokerException when one is missing, or the broker is away
+   * @throws BrokerException if one is missing, or the broker is unavailable
    */
   public void probeExchanges(Connection connection, RabbitMqFailures failures)
       throws BrokerException {
@@ -251,7 +251,7 @@ public final class QueueDeclaration {
   }
 
   /**
-   * Adds whether a queue exists, and its counts.
+   * Adds a queue's state and counts to the survey.
    *
    * @param connection as for {@link #probe}
    */
@@ -263,7 +263,7 @@ public final class QueueDeclaration {
           try (Channel channel = failures.channelOf(connection)) {
             Optional<QueueCounts> counts = QueueCounts.of(channel, queue.name, System::nanoTime);
             queue.state = State.EXISTS;
-            // A stream counts what has been read too, and not its consumers.
+            // A stream's counts include messages already read, and omit its consumers.
             if (queue.kind == null && counts.isPresent()) {
               queue.consumers = counts.get().consumers();
               queue.waiting = (long) counts.get().messages();
@@ -311,14 +311,13 @@ public final class QueueDeclaration {
     }
   }
 
-  /** What is done about a queue at the start. */
+  /** How queues are declared at the start. */
   enum Mode {
     PASSIVE,
     ACTIVE,
     NONE
   }
 
-  /** The type of a declared queue. */
   enum QueueType {
     DEFAULT,
     CLASSIC,

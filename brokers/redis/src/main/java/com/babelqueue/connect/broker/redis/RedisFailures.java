@@ -15,29 +15,28 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Redis's failure table: which failures time can cure, and which setting to change for the others.
+ * Classifies Redis' failures as outages or as misconfigurations of a named setting.
  *
- * <p>An error of the server begins with a code in capitals, which is what is judged. Messages carry
- * what the server said, which names commands and slots, and never what was sent to it. Stateless;
- * for any thread.
+ * <p>A server error is classified by its leading upper-case code. Error messages quote the server,
+ * which names commands and slots, but never what was sent to it. Stateless; for any thread.
  */
 public final class RedisFailures {
-  /** Stands before the reason why a transaction was not carried out. */
+  /** The prefix before the reason why a transaction was discarded. */
   private static final String ABORTED = "EXECABORT Transaction discarded because of: ";
 
-  /** How versions tell that the user lacks a right to what a script does. */
+  /** The texts by which Redis versions report a missing permission inside a script. */
   private static final Pattern SCRIPT_REFUSED =
       Pattern.compile("user executing the script can't|ACL failure in script");
 
   /**
-   * What stands before the code of an error that a script repeats: the protocol's mark, and on
-   * Redis 6.2 the place in the script.
+   * The prefix before the code of an error raised in a script: the protocol's marker, and on Redis
+   * 6.2 the script position.
    */
   private static final Pattern SCRIPT_PREFIX =
       Pattern.compile(
           "^(ERR Error running script \\(call to \\w+\\): )?(@user_script: ?\\d+: )*-?(?=[A-Z]{3,} )");
 
-  /** Some proxies in front of shards put this code behind the general one. */
+  /** Matches the generic ERR code that some sharding proxies put before CROSSSLOT. */
   private static final Pattern BEFORE_CROSS_SLOT = Pattern.compile("^ERR (?=CROSSSLOT )");
 
   private static final Set<String> UNMOVABLE = Set.of("OOM", "TRYAGAIN", "ASK");
@@ -49,16 +48,17 @@ public final class RedisFailures {
   }
 
   /**
-   * Judges a failed attempt to connect and log in.
+   * Classifies a failure to connect or authenticate. A failure without a server's response, such as
+   * an unknown host, is an outage.
    *
-   * @param unproven whether these settings never worked so far: only then is a certificate that
-   *     does not fit their fault. What no server has said, such as that a host is unknown, never is
+   * @param unproven whether these settings have never worked; only then is a certificate error a
+   *     misconfiguration
    */
   BrokerException connecting(RuntimeException failure, boolean unproven) {
     return connecting(failure, unproven, settings.usernameKey(), settings.passwordKey());
   }
 
-  /** Judges a failure with a sentinel like {@link #connecting}, but for its credentials. */
+  /** Like {@link #connecting}, for a sentinel, whose credentials have separate settings. */
   BrokerException sentinel(RuntimeException failure, boolean unproven) {
     return connecting(
         failure,
@@ -84,10 +84,10 @@ public final class RedisFailures {
   }
 
   /**
-   * Judges a failure while a connection was in use.
+   * Classifies a failure of an open connection.
    *
    * @param doing what was attempted, and with which list
-   * @param keySetting the setting that names the key, to blame when that holds something else
+   * @param keySetting the setting that names the key, to blame if the key has another type
    */
   public BrokerException inUse(String doing, String keySetting, RuntimeException failure) {
     Optional<JedisDataException> refusal = Causes.find(failure, JedisDataException.class);
@@ -134,7 +134,7 @@ public final class RedisFailures {
 
   /**
    * Whether the server cannot move an element to another list now, though it may read and remove
-   * it: its memory is full, or the hash slot of both lists is on its way to another node.
+   * it: its memory is full, or the lists' hash slot is migrating.
    */
   public static boolean cannotMove(Throwable failure) {
     return Causes.find(failure, JedisDataException.class)
@@ -155,7 +155,7 @@ public final class RedisFailures {
       case "NOAUTH", "WRONGPASS", "DENIED" ->
           BrokerException.misconfigured(passwordKey, what, refusal);
       case "NOPERM" ->
-          // The other ones are about commands.
+          // Other NOPERM errors are about commands, and so affect all queues.
           said.contains(" key")
               ? BrokerException.unusable(usernameKey, what, refusal)
               : BrokerException.misconfigured(usernameKey, what, refusal);
@@ -166,12 +166,12 @@ public final class RedisFailures {
                   settings.keys().mode.key(), "the server is a node of a cluster", refusal);
       case "ERR" -> error(what, said.toLowerCase(Locale.ROOT), passwordKey, refusal);
       // LOADING, READONLY, CLUSTERDOWN, MASTERDOWN, TRYAGAIN, BUSY, OOM, MISCONF, NOREPLICAS and
-      // whatever a later server says: states that pass.
+      // unknown codes count as temporary.
       default -> BrokerException.outage(what, refusal);
     };
   }
 
-  /** The code that says nothing; only the words tell these apart. */
+  /** Classifies an error with the generic code ERR by its text. */
   private BrokerException error(
       String what, String said, String passwordKey, JedisDataException refusal) {
     if (said.contains("auth") || said.contains("invalid password")) {
@@ -191,13 +191,13 @@ public final class RedisFailures {
     return BrokerException.outage(what, refusal);
   }
 
-  /** The server's error from its code on, whether a command, a transaction or a script met it. */
+  /** Returns the server's error from its code on, without a transaction's or script's prefix. */
   public static String text(JedisDataException refusal) {
     String said = refusal.getMessage() == null ? "" : refusal.getMessage().replace(ABORTED, "");
     return BEFORE_CROSS_SLOT.matcher(SCRIPT_PREFIX.matcher(said).replaceFirst("")).replaceFirst("");
   }
 
-  /** The code in capitals by which an error is judged. */
+  /** Returns an error's upper-case code; NOPERM also for a script's missing permission. */
   public static String code(JedisDataException refusal) {
     String said = text(refusal);
     if (SCRIPT_REFUSED.matcher(said).find()) {
@@ -211,7 +211,7 @@ public final class RedisFailures {
     return BrokerException.outage(doing + " (" + rootName(failure) + ")", failure);
   }
 
-  /** The innermost cause says what happened on the network. */
+  /** Names the root cause, which says what happened on the network. */
   private static String rootName(Throwable failure) {
     List<Throwable> causes = Causes.of(failure);
     Throwable root = failure;

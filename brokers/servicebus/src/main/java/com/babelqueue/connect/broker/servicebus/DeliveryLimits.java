@@ -11,9 +11,9 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Knows after how many deliveries Service Bus dead-letters a message of an entity. That is looked
- * up in the background with the entity's first message, and needs the right Manage; until then, and
- * without it, Service Bus's default is assumed. Thread-safe.
+ * Caches each entity's maximum delivery count, after which Service Bus dead-letters a message. It
+ * is looked up in the background at the entity's first message, which needs the Manage permission.
+ * Until then, or without that permission, Service Bus's default is assumed. Thread-safe.
  */
 public final class DeliveryLimits {
   private static final int DEFAULT = 10;
@@ -23,15 +23,19 @@ public final class DeliveryLimits {
   private final ServiceBusSettings settings;
   private final Map<EntityPath, Integer> limits = new ConcurrentHashMap<>();
 
-  /** Each lookup follows the one before, and none follows a failed one; guarded by this. */
+  /**
+   * The chain of lookups, which run one at a time and end at the first failure. Guarded by this.
+   */
   private CompletableFuture<?> lookups = CompletableFuture.completedFuture(null);
 
-  /** Looks nothing up yet. */
   public DeliveryLimits(ServiceBusSettings settings) {
     this.settings = settings;
   }
 
-  /** The maximum delivery count, without waiting; 0 for dead letters, which have none. */
+  /**
+   * Returns the maximum delivery count without blocking, or 0 for a dead-letter queue, which has
+   * none.
+   */
   public int of(EntityPath entity) {
     if (entity.deadLetters()) {
       return 0;

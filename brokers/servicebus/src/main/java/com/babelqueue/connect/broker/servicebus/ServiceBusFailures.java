@@ -24,32 +24,36 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges what the Service Bus SDK throws: which failures pass by themselves, which one a person has
- * to cure, and by which setting. It goes by AMQP conditions, and by the link that failed. Where one
- * condition has several causes, callers probe first; the wording of an error is the last resort.
- * Immutable; for any thread.
+ * Classifies the Service Bus SDK's exceptions as transient or as a misconfiguration, and names the
+ * setting to change. It decides by the AMQP condition and the link that failed. If a condition has
+ * several causes, callers probe first; an error's wording is the last resort. Immutable.
  */
 public final class ServiceBusFailures {
-  /** What befalls single messages, and nobody else. */
+  /** The failure reasons that affect only individual messages. */
   private static final Set<ServiceBusFailureReason> OF_A_MESSAGE =
       Set.of(
           ServiceBusFailureReason.MESSAGE_LOCK_LOST,
           ServiceBusFailureReason.MESSAGE_NOT_FOUND,
           ServiceBusFailureReason.SESSION_LOCK_LOST);
 
-  /** How Service Bus calls what a message to an entity with sessions lacks. */
+  /**
+   * The word in Service Bus's error for a message that lacks the session id its entity requires.
+   */
   private static final String SESSION_ID = "SessionId";
 
-  /** Named beside the session id where messages of a batch belong to different partitions. */
+  /**
+   * The word that appears beside the session id in the error for a batch whose messages belong to
+   * different partitions.
+   */
   private static final String MESSAGE_ID = "MessageId";
 
-  /** Time-outs and throttling among the statuses that blame the caller. */
+  /** The 4xx statuses that are transient: timeout and throttling. */
   private static final Set<Integer> PASSING_STATUS = Set.of(408, 429);
 
   /** The node that checks tokens; its refusal is about the credentials, not about an entity. */
   private static final String TOKEN_NODE = "$cbs";
 
-  /** How Service Bus calls a right, such as Send, where it misses one. */
+  /** Service Bus's word for a permission, such as Send, in the error that reports it missing. */
   private static final String RIGHT = "claim";
 
   private final ServiceBusSettings settings;
@@ -57,9 +61,11 @@ public final class ServiceBusFailures {
   private final String sessionsSetting;
 
   /**
-   * @param settings tell which credentials are in use, and so which key to blame
+   * Creates the failure table of one connector.
+   *
+   * @param settings determine which credentials are in use, and so which key to blame
    * @param entitySetting the key that names queues, subscriptions or topics
-   * @param sessionsSetting the key that says whether, or with which, sessions they are used
+   * @param sessionsSetting the key that configures the use of sessions
    */
   public ServiceBusFailures(
       ServiceBusSettings settings, String entitySetting, String sessionsSetting) {
@@ -69,11 +75,11 @@ public final class ServiceBusFailures {
   }
 
   /**
-   * Judges a failure.
+   * Classifies a failure.
    *
-   * @param attempted what was tried and against which entity, as the subject of a sentence, such as
-   *     {@code "receiving from orders"}
-   * @param failure what the SDK threw, in however many wrappings
+   * @param attempted the operation and its entity, as the subject of a sentence, such as {@code
+   *     "receiving from orders"}
+   * @param failure the SDK's exception, possibly wrapped
    */
   public BrokerException of(String attempted, @Nullable Throwable failure) {
     String said = attempted + " failed: " + describe(failure);
@@ -82,7 +88,7 @@ public final class ServiceBusFailures {
           ", and start the worker with -Djdk.http.auth.tunneling.disabledSchemes= so that Java sends them",
           failure);
     }
-    // Only the default credential chain wraps what Entra answers.
+    // Only the default credential chain wraps Entra's response in the SDK's exception.
     if (find(failure, ClientAuthenticationException.class).isPresent()
         || find(failure, MsalServiceException.class).isPresent()) {
       return isRefusedLogin(failure)
@@ -91,7 +97,8 @@ public final class ServiceBusFailures {
           : BrokerException.outage(said, failure);
     }
     if (isNotAllowed(failure)) {
-      // A receiver of the wrong kind, or of an entity that forwards its messages and gives none.
+      // Either the receiver is of the wrong kind, or the entity forwards its messages and cannot be
+      // read.
       boolean ofSessions = reason(failure).toLowerCase(Locale.ROOT).contains("session");
       return BrokerException.unusable(ofSessions ? sessionsSetting : entitySetting, said, failure);
     }
@@ -108,8 +115,8 @@ public final class ServiceBusFailures {
   }
 
   /**
-   * The same for a receiver's link to an entity that could be peeked. That rules out an entity that
-   * forwards, so a link that is not allowed is of the wrong kind.
+   * Classifies the failure of a receiver's link to an entity that could be peeked. Such an entity
+   * does not forward, so a link that is not allowed has the wrong sessions setting.
    */
   public BrokerException ofReceiver(String attempted, Throwable failure) {
     return isNotAllowed(failure)
@@ -119,16 +126,15 @@ public final class ServiceBusFailures {
   }
 
   /**
-   * Whether Microsoft Entra, or the namespace's management, has answered and refused. Where it, or
-   * a machine's own service for managed identities, does not answer, the SDK speaks of credentials
-   * as well.
+   * Whether Microsoft Entra or the management API responded with a refusal. The SDK also reports an
+   * authentication error if they, or the machine's managed identity service, do not respond.
    */
   private static boolean isRefusedLogin(@Nullable Throwable failure) {
     int status = status(failure);
     return status >= 400 && status < 500 && !PASSING_STATUS.contains(status);
   }
 
-  /** Of the HTTP response; 0 without one. */
+  /** Returns the HTTP status in a failure, or 0 if there was no response. */
   private static int status(@Nullable Throwable failure) {
     return find(failure, MsalServiceException.class)
         .map(MsalServiceException::statusCode)
@@ -156,11 +162,11 @@ public final class ServiceBusFailures {
               + " failed: the entity could not be found. A source needs a queue or TOPIC/subscriptions/NAME, and a sink a queue or topic",
           failure);
     }
-    // Throttling, quotas, disabled entities and time-outs end without a change of settings.
+    // Throttling, quotas, disabled entities and timeouts end without a change of settings.
     return BrokerException.outage(said, failure);
   }
 
-  /** Whether the credentials are good, but not for this entity. */
+  /** Whether the credentials are valid but lack the permission for this entity. */
   private static boolean lacksPermission(AmqpException refusal) {
     return (refusal.getContext() instanceof SessionErrorContext link
             && !String.valueOf(link.getEntityPath()).contains(TOKEN_NODE))
@@ -168,9 +174,9 @@ public final class ServiceBusFailures {
   }
 
   /**
-   * Why a single message could not be settled or renewed.
+   * Returns why a single message could not be settled or renewed.
    *
-   * @return empty when the failure is not the message's own
+   * @return empty if the failure is not specific to the message
    */
   public static Optional<String> ofMessage(@Nullable Throwable failure) {
     return find(failure, ServiceBusException.class)
@@ -179,14 +185,17 @@ public final class ServiceBusFailures {
         .map(ServiceBusFailureReason::toString);
   }
 
-  /** Whether an entity is not made for what was tried; the SDK has a type of Java's own for it. */
+  /**
+   * Whether the entity does not support the operation, which the SDK reports as {@link
+   * UnsupportedOperationException}.
+   */
   static boolean isNotAllowed(@Nullable Throwable failure) {
     return find(failure, UnsupportedOperationException.class).isPresent();
   }
 
   /**
-   * Whether Service Bus ended a wait for a session and gave none. It may do so at any time, and
-   * always does while it is upgraded; the connection is as good as before.
+   * Whether Service Bus ended a wait for a session without granting one. It may do so at any time,
+   * and always does during an upgrade. The connection remains usable.
    */
   public static boolean isWithoutSession(@Nullable Throwable failure) {
     return find(failure, AmqpException.class)
@@ -208,12 +217,12 @@ public final class ServiceBusFailures {
     return reason.contains(SESSION_ID) && !reason.contains(MESSAGE_ID);
   }
 
-  /** Whether the namespace asks for fewer calls, which is no reason to leave its connection. */
+  /** Whether the namespace is throttling, which is no reason to reconnect. */
   public static boolean isThrottling(@Nullable Throwable failure) {
     return is(AmqpErrorCondition.SERVER_BUSY_ERROR, failure);
   }
 
-  /** Whether one entity gives nothing for now, since it is throttled or somebody disabled it. */
+  /** Whether one entity is temporarily unavailable because it is throttled or disabled. */
   public static boolean isOfEntity(@Nullable Throwable failure) {
     return isThrottling(failure) || is(AmqpErrorCondition.ENTITY_DISABLED_ERROR, failure);
   }
@@ -229,14 +238,14 @@ public final class ServiceBusFailures {
         .isPresent();
   }
 
-  /** Says what a send that failed means for its messages. */
+  /** Classifies a failed send by what it means for its messages. */
   public static Undelivered undelivered(Throwable failure) {
     if (isNotAllowed(failure)) {
       return Undelivered.NOT_ALLOWED;
     }
     Optional<AmqpException> amqp = find(failure, AmqpException.class);
     if (amqp.isEmpty() && find(failure, IllegalArgumentException.class).isPresent()) {
-      // The SDK could not encode a message, such as one with half a character in a field.
+      // The SDK could not encode a message, such as one with an unpaired surrogate in a field.
       return Undelivered.INVALID;
     }
     AmqpErrorCondition condition = amqp.map(AmqpException::getErrorCondition).orElse(null);
@@ -261,7 +270,10 @@ public final class ServiceBusFailures {
         || find(failure, UnresolvedAddressException.class).isPresent();
   }
 
-  /** What Service Bus or the SDK said, without the tracking data, which holds the entity's name. */
+  /**
+   * Returns the error text of Service Bus or the SDK, without the tracking data, which holds the
+   * entity's name.
+   */
   public static String reason(@Nullable Throwable failure) {
     return describe(failure).replaceFirst(",? ?(Reference:|TrackingId:|errorContext\\[).*", "");
   }
@@ -283,25 +295,28 @@ public final class ServiceBusFailures {
         : text.lines().findFirst().orElse("");
   }
 
-  /** What became of messages that were not confirmed. */
+  /** The reasons why sent messages were not confirmed. */
   public enum Undelivered {
-    /** Larger than the entity takes. */
+    /** The message exceeds the entity's size limit. */
     TOO_LARGE,
-    /** The entity does not take it: it may lack a session id, or mix partitions. */
+    /**
+     * The entity does not allow the send: a message may lack a session id, or a batch may mix
+     * partitions.
+     */
     NOT_ALLOWED,
-    /** A field holds what Service Bus does not take. */
+    /** A field has a value that Service Bus refuses. */
     INVALID,
-    /** The entity holds as much as it may. */
+    /** The entity has reached its quota. */
     FULL,
-    /** Somebody has disabled the entity, or sending to it. */
+    /** The entity, or sending to it, is disabled. */
     DISABLED,
-    /** The namespace has too much to do. */
+    /** The namespace is throttling. */
     BUSY,
     /** There is no such entity. */
     NO_ENTITY,
-    /** The credentials are good, but not for sending to this entity. */
+    /** The credentials are valid but lack the permission to send to this entity. */
     FORBIDDEN,
-    /** Nobody knows, or the reason lies in none of the messages. */
+    /** The cause is unknown, or unrelated to the messages. */
     LOST
   }
 }

@@ -41,11 +41,11 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
- * The AWS clients of one task: SQS's own, and that of STS where a role is assumed.
+ * The AWS clients of one task: for SQS, and for STS if a role is assumed.
  *
  * <p>{@link #sqs()} is thread-safe; {@link #open} and {@link #close} belong to the thread that owns
  * the task's connection. Region and credentials are resolved while opening, so that a wrong setting
- * shows there and not in the first receive.
+ * fails there and not in the first receive.
  */
 public final class SqsClients implements AutoCloseable {
   private static final QueueAttributeName VISIBLE =
@@ -53,22 +53,27 @@ public final class SqsClients implements AutoCloseable {
   private static final QueueAttributeName IN_FLIGHT =
       QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES_NOT_VISIBLE;
 
-  /** What every server that speaks SQS's protocol takes, for one that does not tell its limit. */
+  /**
+   * The size limit assumed for a server that reports none. Every SQS-compatible server accepts this
+   * much.
+   */
   private static final String DEFAULT_MAX_MESSAGE_BYTES = "262144";
 
   /** Four days. */
   private static final String DEFAULT_RETENTION_SECONDS = "345600";
 
-  /** Servers that only speak SQS's protocol take any region; a signature needs one. */
+  /** The region that signs requests to SQS-compatible servers, which accept any region. */
   private static final String REGION_OF_OTHER_SERVERS = "us-east-1";
 
-  /** A number or a string, as whoever set the redrive policy wrote it. */
+  /** Matches a redrive policy's {@code maxReceiveCount}, which may be a number or a string. */
   private static final Pattern MAX_RECEIVES =
       Pattern.compile("\"maxReceiveCount\"\\s*:\\s*\"?(\\d{1,9})");
 
   private static final int DEFAULT_MAX_RECEIVES = 10;
 
-  /** For the SDK's timeouts. Each of its clients would start up to five threads. */
+  /**
+   * The shared timer for the SDK's timeouts. Otherwise each client would start up to five threads.
+   */
   private static final ScheduledExecutorService TIMER = CallPool.shared(2, "sqs-sdk-timeouts");
 
   private final SqsSettings settings;
@@ -76,7 +81,10 @@ public final class SqsClients implements AutoCloseable {
   private final Region region;
   private final Optional<URI> endpoint;
 
-  /** Closed with this; {@link #credentials} is what calls are signed with. */
+  /**
+   * The underlying provider, which {@link #close} closes. Calls are signed with {@link
+   * #credentials}.
+   */
   private final AwsCredentialsProvider provider;
 
   private final AwsCredentialsProvider credentials;
@@ -85,7 +93,7 @@ public final class SqsClients implements AutoCloseable {
   private final SqsClient sqs;
   private final DirectClient direct;
 
-  /** How the URLs of each account's queues begin, which saves a call for each further one. */
+  /** The URL prefix of each account's queues, which saves a lookup for each further queue. */
   private final Map<String, String> urlStarts = new ConcurrentHashMap<>();
 
   private SqsClients(
@@ -116,19 +124,20 @@ public final class SqsClients implements AutoCloseable {
         configured(SqsClient.builder(), settings, region, credentials, endpoint)
             .overrideConfiguration(calls(settings).addExecutionInterceptor(observed).build())
             .httpClient(http)
-            // The SDK writes each body that it checks to the log at DEBUG; TLS checks them too.
+            // The SDK would log each body that it validates at DEBUG, and TLS already checks
+            // integrity.
             .checksumValidationEnabled(false)
             .build();
     this.direct = new DirectClient(http, observed, credentials, Clock.systemUTC());
   }
 
   /**
-   * Builds the clients and resolves region and credentials; calls STS where a role is assumed, but
-   * not yet SQS.
+   * Builds the clients and resolves region and credentials. Calls STS if a role is assumed, but not
+   * yet SQS.
    *
-   * @param queueSetting the key that names the queues, to be blamed where a queue is at fault
-   * @param queues the queues that the settings name; their URLs and ARNs may tell the region
-   * @throws BrokerException naming the setting that lacks or is refused
+   * @param queueSetting the key that names the queues, blamed if a queue is at fault
+   * @param queues the queues that the settings name; their URLs and ARNs may give the region
+   * @throws BrokerException naming the setting that is missing or refused
    */
   public static SqsClients open(
       SqsSettings settings, String queueSetting, Collection<SqsQueue> queues)
@@ -146,17 +155,20 @@ public final class SqsClients implements AutoCloseable {
     }
   }
 
-  /** The client for messages of a queue that was looked up here; good until {@link #close()}. */
+  /**
+   * Returns the client for the messages of queues that were looked up here; valid until {@link
+   * #close()}.
+   */
   public DirectClient direct() {
     return direct;
   }
 
-  /** The SDK's client, for all other calls; good until {@link #close()}. */
+  /** Returns the SDK's client, for all other calls; valid until {@link #close()}. */
   public SqsClient sqs() {
     return sqs;
   }
 
-  /** Begins a client of the same server and credentials whose calls keep no thread waiting. */
+  /** Returns a builder for a non-blocking client with the same endpoint and credentials. */
   public SqsAsyncClientBuilder withoutThreads() {
     return configured(SqsAsyncClient.builder(), settings, region, credentials, endpoint)
         .overrideConfiguration(
@@ -165,23 +177,23 @@ public final class SqsClients implements AutoCloseable {
   }
 
   /**
-   * Whether calls about a queue get to where it says that it lies. Otherwise they would find
-   * another one of its name.
+   * Whether these clients use the region and server that a queue's URL or ARN names. Otherwise
+   * their calls would reach a different queue with the same name.
    */
   public boolean reach(SqsQueue queue) {
     return (queue.region() == null || queue.region().equals(region.id()))
         && (queue.server() == null || settings.endpointFor(List.of(queue)).equals(endpoint));
   }
 
-  /** Judges a failure of a call that was made with {@link #sqs()}. */
+  /** Classifies the failure of a call that was made with {@link #sqs()}. */
   public BrokerException failure(String attempted, SdkException failure) {
     return failures.of(attempted, failure);
   }
 
   /**
-   * Looks a queue up.
+   * Looks up a queue.
    *
-   * @throws BrokerException when it does not exist, may not be seen, or SQS cannot be reached
+   * @throws BrokerException if it does not exist, access is denied, or SQS is unreachable
    */
   public ResolvedQueue resolve(SqsQueue queue) throws BrokerException {
     try {
@@ -220,9 +232,9 @@ public final class SqsClients implements AutoCloseable {
   }
 
   /**
-   * Looks a queue up that need not exist.
+   * Looks up a queue that need not exist.
    *
-   * @throws BrokerException when it may not be seen, or SQS cannot be reached
+   * @throws BrokerException if access is denied or SQS is unreachable
    */
   public Optional<ResolvedQueue> find(SqsQueue queue) throws BrokerException {
     try {
@@ -236,10 +248,10 @@ public final class SqsClients implements AutoCloseable {
   }
 
   /**
-   * Whether a queue that SQS calls nonexistent surely is: SQS says the same of a queue that the
-   * caller has no permission for. Only the list of the caller's own queues can tell.
+   * Whether a queue that SQS reports as nonexistent is certainly missing. SQS reports the same if
+   * the caller lacks permission, and only listing the caller's own queues distinguishes the two.
    *
-   * @throws BrokerException when SQS cannot be reached
+   * @throws BrokerException if SQS is unreachable
    */
   public boolean isSurelyMissing(SqsQueue queue) throws BrokerException {
     if (queue.url() != null || queue.account() != null) {
@@ -261,10 +273,10 @@ public final class SqsClients implements AutoCloseable {
   }
 
   /**
-   * Makes sure that SQS answers and knows the credentials, where no queue is known to ask about.
-   * Whether they may list queues does not matter.
+   * Checks that SQS responds and accepts the credentials, for use when no queue is known. They need
+   * no permission to list queues.
    *
-   * @throws BrokerException when they are refused or SQS cannot be reached
+   * @throws BrokerException if the credentials are refused or SQS is unreachable
    */
   public void reach() throws BrokerException {
     try {
@@ -276,7 +288,10 @@ public final class SqsClients implements AutoCloseable {
     }
   }
 
-  /** About how many messages are visible; empty for a queue that is missing or forbidden. */
+  /**
+   * Returns the approximate number of visible messages, or empty if the queue is missing or
+   * forbidden.
+   */
   public Optional<Long> depth(SqsQueue queue) throws BrokerException {
     return Optional.ofNullable(count(counts(queue), VISIBLE));
   }
@@ -370,7 +385,8 @@ public final class SqsClients implements AutoCloseable {
       if (sts != null) {
         throw failures.of("assuming the role of " + SqsSettings.ROLE_ARN, e);
       }
-      // A service that hands them out may be away, which looks the same as none at all.
+      // This is an outage, since an unavailable credentials service looks the same as no
+      // credentials.
       throw BrokerException.outage(
           "no credentials: "
               + SqsSettings.ACCESS_KEY_ID
@@ -396,7 +412,8 @@ public final class SqsClients implements AutoCloseable {
     try {
       return DefaultAwsRegionProviderChain.builder().build().getRegion();
     } catch (SdkException e) {
-      // One of these places is the instance's metadata service, which may be away.
+      // This is an outage, since the chain includes the instance metadata service, which may be
+      // unavailable.
       throw BrokerException.outage(
           "no region: neither "
               + SqsSettings.REGION
@@ -412,22 +429,23 @@ public final class SqsClients implements AutoCloseable {
       AwsCredentialsProvider credentials,
       Optional<URI> endpoint) {
     builder.region(region);
-    // These two choose among AWS's hosts, and the SDK refuses them beside a host that is given.
+    // Dual-stack and FIPS select among AWS's hosts, and the SDK refuses them with an explicit
+    // endpoint.
     endpoint.ifPresent(
         host -> builder.endpointOverride(host).dualstackEnabled(false).fipsEnabled(false));
     return builder.credentialsProvider(credentials).overrideConfiguration(calls(settings).build());
   }
 
-  /** Whether system properties or the environment name one, as the SDK reads them. */
+  /** Whether system properties or the environment configure a proxy, as the SDK reads them. */
   @SuppressWarnings("deprecation")
   private static boolean hasProxy() {
     return ProxyConfiguration.builder().build().host() != null;
   }
 
   /**
-   * The SDK would have its users move on to its Apache 5 client. That one writes request headers,
-   * session token included, to slf4j at DEBUG; this one logs through commons-logging, which the
-   * plugin jar carries and has switched off.
+   * Returns a builder for the deprecated Apache HTTP client. Its successor, the Apache 5 client,
+   * logs request headers with the session token to slf4j at DEBUG. This one logs through
+   * commons-logging, which the plugin jar carries and has switched off.
    */
   @SuppressWarnings("deprecation")
   private static SdkHttpClient.Builder<?> http(SqsSettings settings) {

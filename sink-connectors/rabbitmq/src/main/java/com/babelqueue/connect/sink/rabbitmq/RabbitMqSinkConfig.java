@@ -94,7 +94,10 @@ public final class RabbitMqSinkConfig extends SinkConfig {
                   + "is refused with the reason delay. An unused queue deletes itself after its "
                   + "delay plus about two hours, except with quorum.");
 
-  /** What RabbitMQ takes unless it is told otherwise; from version 4 on it is 16 MiB. */
+  /**
+   * The largest body to send. The default is RabbitMQ's own before version 4, which lowered it to
+   * 16 MiB.
+   */
   private static final Setting<Integer> MAX_MESSAGE_BYTES =
       Setting.integer(
               "rabbitmq.max.message.bytes",
@@ -158,7 +161,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return text == null ? null : NameTemplate.parse(setting, text.strip(), VARIABLES);
   }
 
-  /** The queue, or the exchange where one is set; both keep the order of what is published. */
+  /** Returns the exchange if one is set, otherwise the queue. Both keep the publishing order. */
   @Override
   public NameTemplate destination() {
     if (destination == null) {
@@ -172,7 +175,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return toExchange() ? EXCHANGE.key() : QUEUE.key();
   }
 
-  /** A queue is bound to an exchange by routing key, and so is missing for some messages only. */
+  /** Returns an exchange's routing key, since a binding may be missing for only some keys. */
   @Override
   public @Nullable NameTemplate route() {
     return toExchange() ? routingKey : null;
@@ -183,7 +186,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return RabbitMqProperties.FIELDS;
   }
 
-  /** Internal exchanges, and queues in which clients wait for replies. */
+  /** Returns the internal exchanges, and the queues in which clients wait for replies. */
   @Override
   protected List<String> reservedNames() {
     return List.of("amq.rabbitmq.*", "amq.gen*");
@@ -279,17 +282,20 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return declaration;
   }
 
-  /** Whether messages go to an exchange of the user's, and not over the default one to a queue. */
+  /**
+   * Whether messages go to a configured exchange, rather than through the default exchange to a
+   * queue.
+   */
   boolean toExchange() {
     return EXCHANGE.of(this) != null;
   }
 
-  /** The routing key for the user's exchange; null for none. */
+  /** Returns the routing key's template, or null if none is set. */
   @Nullable NameTemplate routingKey() {
     return routingKey;
   }
 
-  /** The routing keys that a record may choose; null when any may be. */
+  /** Returns the routing keys that a record may choose, or null if all are allowed. */
   @Nullable AllowedNames allowedRoutingKeys() {
     List<String> allowed = ROUTING_KEY_ALLOWED.of(this);
     return allowed.isEmpty() ? null : AllowedNames.of(allowed, List.of());
@@ -299,7 +305,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return delayMode;
   }
 
-  /** The exchange that delays, which there is with {@link DelayMode#EXCHANGE} only. */
+  /** Returns the delayed-message exchange, which is set only with {@link DelayMode#EXCHANGE}. */
   String delayExchange() {
     return DELAY_EXCHANGE.of(this);
   }
@@ -312,18 +318,20 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return MAX_MESSAGE_BYTES.of(this);
   }
 
-  /** How a delay is kept (DLY-3). */
+  /** How messages are delayed (DLY-3). */
   enum DelayMode {
-    /** Not at all: a record with a delay is rejected (DLY-2). */
+    /** A record with a delay is rejected (DLY-2). */
     NONE,
 
-    /** By an exchange of the delayed-message plugin. */
+    /** Messages wait in an exchange of the delayed-message plugin. */
     EXCHANGE,
 
-    /** By a queue whose messages expire into the work queue. */
+    /** Messages wait in a queue, from which they expire into the work queue. */
     QUEUE,
 
-    /** By a quorum queue, which keeps an expired message until the work queue confirms it. */
+    /**
+     * Messages wait in a quorum queue, which keeps an expired one until the work queue confirms it.
+     */
     QUORUM;
 
     boolean usesQueues() {

@@ -52,7 +52,7 @@ public final class RabbitMqSinkConnector extends BridgeSinkConnector {
       throws BrokerException {
     RabbitMqSinkConfig config = (RabbitMqSinkConfig) parsed;
     if (config.toExchange()) {
-      // Validation has found a fixed one.
+      // Validation has already confirmed that a fixed exchange exists.
       State state = config.destination().isFixed() ? State.EXISTS : null;
       for (String name : names) {
         QueueFacts exchange = new QueueFacts(name, state);

@@ -30,14 +30,14 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Pushes messages to the tails of lists (RED-1) and streams: the commands for all lists of a call
- * are written at once, and their replies read when the engine has gathered the next call. Used by
- * one thread at a time.
+ * Pushes messages to the tails of lists (RED-1) and streams. A call pipelines the commands for all
+ * lists, and their replies are read once the engine has gathered the next call. Used by one thread
+ * at a time.
  *
- * <p>A delay is rejected, since no list can keep one (DLY-2), unless the queue is Laravel's. A
- * server's refusal that passes by itself is a retry, a list that a record named and that is none a
- * refusal; every other one is judged by {@link com.babelqueue.connect.broker.redis.RedisFailures},
- * and a lost connection is an outage after all replies that can still be read have been.
+ * <p>A delay is rejected (DLY-2), unless the queue is Laravel's. A transient server error is
+ * retried, and a record that names a key of another type is refused. {@link
+ * com.babelqueue.connect.broker.redis.RedisFailures} classifies other errors. A lost connection is
+ * an outage, reported after all remaining replies are read.
  */
 final class ListSender implements Sender {
   private final RedisSinkConfig config;
@@ -48,13 +48,13 @@ final class ListSender implements Sender {
   private final RequestLimit limit = new RequestLimit();
   private final TransactionSupport transactions;
 
-  /** Null while closed. */
+  /** The connections, or null while closed. */
   private @Nullable NodeConnections nodes;
 
-  /** Null while closed, and where records may arrive more than once. */
+  /** The deduplication state; null while closed or without deduplication. */
   private OncePush.@Nullable Once once;
 
-  /** Null where records may arrive more than once. */
+  /** The loss detection, or null without deduplication. */
   private final @Nullable OffsetAudit audit;
 
   /** Whether the connection broke during a push, or one was refused without a known reason. */
@@ -63,10 +63,10 @@ final class ListSender implements Sender {
   /** Whether the server refused a push for its size. */
   private boolean oversized;
 
-  /** Written, and their replies not read yet. */
+  /** The written pushes whose replies are not yet read. */
   private List<ListPush> unread = List.of();
 
-  /** Does not connect. */
+  /** Creates the sender without connecting. */
   ListSender(RedisSinkConfig config) {
     this.config = config;
     this.laravel = config.isLaravel();
@@ -81,7 +81,7 @@ final class ListSender implements Sender {
             : null;
   }
 
-  /** Redis tells nothing outside of a reply, so {@code lost} is never called. */
+  /** Connects. Redis reports failures only in replies, so {@code lost} is never called. */
   @Override
   public void open(Consumer<BrokerException> lost) throws BrokerException {
     close();
@@ -116,9 +116,9 @@ final class ListSender implements Sender {
   }
 
   /**
-   * Asks the server about its rules; for validation, while open.
+   * Checks the server's slot and eviction rules for a validation. The sender must be open.
    *
-   * @throws BrokerException where it would take no message
+   * @throws BrokerException if the server would accept no message
    */
   void checkRules() throws BrokerException {
     boolean fixed = config.destination().isFixed();
@@ -173,7 +173,7 @@ final class ListSender implements Sender {
     }
   }
 
-  /** Reads all replies that can be read; returns the first failure, null when there was none. */
+  /** Reads all available replies, and returns the first failure or null. */
   private @Nullable BrokerException settleUnread() {
     List<ListPush> pushes = unread;
     unread = List.of();
@@ -199,7 +199,9 @@ final class ListSender implements Sender {
     return failure;
   }
 
-  /** The first push to each list; records that none can take get their outcome here. */
+  /**
+   * Groups sends into pushes, and returns each list's first. Unsendable records are rejected here.
+   */
   private Collection<ListPush> pushes(List<Send> sends)
       throws BrokerException, InterruptedException {
     List<ListPush> first = new ArrayList<>();
@@ -225,7 +227,7 @@ final class ListSender implements Sender {
     return first;
   }
 
-  /** What to push for a message; null if it is rejected, which is reported here. */
+  /** Returns a message's element, or rejects the send and returns null. */
   byte @Nullable [] element(Send send) {
     OutboundMessage message = send.message();
     byte[] element = laravel ? LaravelPush.job(message) : elements.of(message);
@@ -275,7 +277,7 @@ final class ListSender implements Sender {
     return delay != null && !delay.isZero() && !delay.isNegative();
   }
 
-  /** Writes until a connection fails; null when none did. */
+  /** Writes pushes until a connection fails, and returns that failure or null. */
   private @Nullable BrokerException write(Collection<ListPush> pushes) {
     NodeConnections open = Objects.requireNonNull(nodes);
     String list = "";
@@ -325,7 +327,7 @@ final class ListSender implements Sender {
     return connections.failures().inUse(doing, RedisSinkConfig.QUEUE.key(), e);
   }
 
-  /** A push is taken whole or not at all, and none follows before its reply. */
+  /** Returns true: a push is atomic, and the next one waits for its reply. */
   @Override
   public boolean holdsBack() {
     return true;

@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Handles temporary refusals of messages: they are sent again until their destination has taken
- * nothing for {@link SinkConfig#REFUSED_TIMEOUT}, and then the record or the setting that chose the
- * destination is blamed. Owned by the task's thread.
+ * Handles temporary refusals. A message is resent until its destination has accepted nothing for
+ * {@link SinkConfig#REFUSED_TIMEOUT}; then the record or the setting that chose the destination is
+ * blamed. Owned by the task thread.
  */
 final class RefusedDeliveries {
   private static final long DRAINING = Duration.ofSeconds(5).toNanos();
@@ -36,7 +36,7 @@ final class RefusedDeliveries {
   private final String destinationSetting;
 
   /**
-   * @param settle ends the life of a message that is not sent any more
+   * @param settle marks a message as no longer to be sent
    */
   RefusedDeliveries(
       SinkConfig config,
@@ -58,8 +58,8 @@ final class RefusedDeliveries {
   }
 
   /**
-   * Throttling may affect the whole broker, so a record is blamed only while other destinations
-   * work.
+   * Handles throttling. It may affect the whole broker, so a record is blamed only while other
+   * destinations work.
    */
   void busy(PendingMessage pending, String reason) {
     metrics.retried.increment();
@@ -71,7 +71,7 @@ final class RefusedDeliveries {
         chooser == Chooser.RECORD && othersTake);
   }
 
-  /** A full fixed destination has no time limit. */
+  /** Handles a refusal. A full fixed destination has no time limit. */
   void refused(PendingMessage pending, RecordError error) {
     long now = ticker.getAsLong();
     DestinationHistory history = queues.history(pending);
@@ -79,7 +79,9 @@ final class RefusedDeliveries {
     refused(pending, error, chooser == Chooser.RECORD, toTier);
   }
 
-  /** For how long a queue must have taken nothing before its refusal costs an attempt, in ns. */
+  /**
+   * Returns for how many ns a queue must have accepted nothing before its refusal costs an attempt.
+   */
   private long patience(PendingMessage pending) {
     int attempts =
         AttemptsRule.KAFKA.reconcile(
@@ -92,9 +94,9 @@ final class RefusedDeliveries {
   }
 
   /**
-   * The destination is missing, or the sink lacks permission for it.
+   * Handles a destination that is missing, or for which the sink lacks permission.
    *
-   * @throws ConnectException when a fixed destination stays unroutable beyond the timeout
+   * @throws ConnectException if a fixed destination stays unroutable beyond the timeout
    */
   void unroutable(PendingMessage pending, RecordError error) {
     boolean fixed = chooser == Chooser.SETTING;
@@ -105,7 +107,7 @@ final class RefusedDeliveries {
     }
   }
 
-  /** Without retry tiers a refused delivery is made again like any other. */
+  /** Moves a refused message to a retry topic, or else treats it like any failed send. */
   private void refused(
       PendingMessage pending, RecordError error, boolean mayBlame, boolean toTier) {
     metrics.refused.increment();
@@ -119,9 +121,9 @@ final class RefusedDeliveries {
   }
 
   /**
-   * Has a message sent again, or gives it up.
+   * Resends a message, or abandons it.
    *
-   * @param mayBlame whether the record is blamed once its destination has taken nothing for too
+   * @param mayBlame whether the record is blamed once its destination has accepted nothing for too
    *     long
    */
   private void resendOrGiveUp(PendingMessage pending, RecordError error, boolean mayBlame) {

@@ -19,14 +19,17 @@ final class DeliveryLimits {
 
   private static final EscapingLogger LOG = EscapingLogger.of(DeliveryLimits.class);
 
-  /** Artemis' own default, which its management leaves out. */
+  /** Artemis' default, which its management API omits. */
   private static final int DEFAULT_ATTEMPTS = 10;
 
   private static final int MOST_NAMED = 10;
 
   private final Map<String, Limit> limits = new HashMap<>();
 
-  /** No limit until it is looked up, and none on ActiveMQ Classic, which leaves it to clients. */
+  /**
+   * Returns a queue's limit: none until it is looked up, and none on ActiveMQ Classic, which leaves
+   * limits to clients.
+   */
   Limit of(String queue) {
     return limits.getOrDefault(queue, Limit.NONE);
   }
@@ -94,12 +97,12 @@ final class DeliveryLimits {
   }
 
   /**
-   * What happens to a message that is delivered again and again.
+   * A queue's delivery limit.
    *
    * @param attempts 0 for no limit
-   * @param kept whether it is known to go to a dead-letter queue then
-   * @param steadyConsumer whether a consumer that leaves could hand the queue to a standby, or have
-   *     it purged or deleted; true where the queue cannot be looked up
+   * @param kept whether a message at the limit is known to go to a dead-letter queue
+   * @param steadyConsumer whether closing the consumer could pass the queue to a standby, or have
+   *     it purged or deleted; true if the queue cannot be looked up
    */
   record Limit(int attempts, boolean kept, boolean steadyConsumer) {
     static final Limit NONE = new Limit(0, false, false);

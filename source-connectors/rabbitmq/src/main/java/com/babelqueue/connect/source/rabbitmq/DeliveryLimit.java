@@ -6,29 +6,28 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How often a quorum queue takes a message back, and what it does with it then.
+ * A quorum queue's delivery limit, and what happens to a message that exceeds it.
  *
- * @param count 0 where there is no limit
+ * @param count 0 for no limit
  * @param deadLetters whether the queue is known to have a dead-letter exchange
  */
 record DeliveryLimit(int count, boolean deadLetters) {
   static final DeliveryLimit NONE = new DeliveryLimit(0, false);
 
-  /** The queue argument that sets it. */
   static final String ARGUMENT = "x-delivery-limit";
 
-  /** From RabbitMQ 4 on. */
+  /** The default limit from RabbitMQ 4 on. */
   private static final long DEFAULT = 20;
 
-  /** For the setting that repeats a policy's limit. */
+  /** Validates the setting that repeats a policy's limit. */
   static final ConfigDef.Validator VALIDATOR =
       ValueCheck.ofText("empty, -1, or a number of deliveries", DeliveryLimit::check);
 
   /**
-   * Resolves a quorum queue's limit as RabbitMQ does: the lower one wins, and negative is none.
+   * Resolves a quorum queue's limit as RabbitMQ does: the lower one wins, and negative means none.
    *
-   * @param argument the queue's; null for none, like the policy's
-   * @param limitedByDefault whether the broker sets one where nobody else does
+   * @param argument the queue argument's limit; null if unset, like {@code policy}
+   * @param limitedByDefault whether the broker applies a default limit
    */
   static DeliveryLimit of(
       @Nullable Long argument,

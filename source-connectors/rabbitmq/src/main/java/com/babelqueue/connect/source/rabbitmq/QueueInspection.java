@@ -32,23 +32,26 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes sure that queues can be read without a loss: they are there, the user may read them, they
- * are streams or not as the settings say, and each keeps its messages while nobody reads it, and
- * what the settings reject.
+ * Checks that queues can be read without loss: they exist, the user may read them, they are streams
+ * exactly if the settings say so, and they keep their messages without a consumer, and rejected
+ * ones too.
  *
- * <p>AMQP has no question for any of this. So the broker gets requests that it has to refuse, since
- * their arguments fit no queue, and what it says against them is the answer; nothing is consumed or
- * declared. Used by one thread; the looks themselves run on several, or many queues across a
- * network would take longer than a start or a validation may.
+ * <p>AMQP cannot query any of this. So the broker gets requests with arguments that no queue
+ * accepts, and its refusal reveals the facts; nothing is consumed or declared. Used by one thread;
+ * the probes run in parallel, or many remote queues would exceed the time for a start or
+ * validation.
  */
 final class QueueInspection {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueInspection.class);
 
-  /** Only consumers of streams may have the first, and only those of other queues the second. */
+  /**
+   * Consumer arguments that no queue accepts: only streams allow the first, and only other queues
+   * the second.
+   */
   private static final Map<String, Object> FIT_NO_QUEUE =
       Map.of("x-stream-offset", "next", "x-priority", 0);
 
-  /** A stream gives what it has at once; the rest is for the way of a large message. */
+  /** How long to wait for a stream's first message. It is sent at once, but may be large. */
   private static final Duration ANSWER = Duration.ofSeconds(15);
 
   private static final int NAMED_IN_WARNING = 10;
@@ -61,7 +64,7 @@ final class QueueInspection {
   private final Set<String> untold = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param connection open; each look takes a channel of its own, since a refusal closes it
+   * @param connection open; each probe uses a new channel, since a refusal closes it
    */
   QueueInspection(RabbitMqSourceConfig config, RabbitMqFailures failures, Connection connection) {
     this.config = config;
@@ -74,8 +77,8 @@ final class QueueInspection {
    *
    * @param queues at least one
    * @return the traits of each
-   * @throws BrokerException naming the setting at fault, or an outage; a queue that is missing is
-   *     no fault where the settings have it declared
+   * @throws BrokerException naming the setting at fault, or an outage; a missing queue is no fault
+   *     if the settings declare it
    */
   Map<String, QueueTraits> run(List<String> queues) throws BrokerException {
     config.declaration().probeExchanges(connection, failures);
@@ -139,7 +142,7 @@ final class QueueInspection {
                 .formatted(DEAD_LETTER_EXCHANGE, RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY)));
   }
 
-  /** Notes in the survey what the broker does not tell of these existing queues. */
+  /** Notes in the survey which properties of these existing queues the broker does not reveal. */
   void describe(List<String> queues, QueueSurvey survey) throws BrokerException {
     List<Boolean> seen =
         ask(queues, queue -> QueueProperties.of(queue, false, connection, failures).isPresent());
@@ -184,7 +187,7 @@ final class QueueInspection {
     return false;
   }
 
-  /** Whether any queue has messages ready, or does not tell. */
+  /** Whether any queue has ready messages, or an unknown count. */
   boolean findsMessages() throws BrokerException {
     return ask(config.queues(), this::hasMessages).contains(true);
   }
@@ -201,10 +204,10 @@ final class QueueInspection {
   }
 
   /**
-   * Makes sure that streams are still the ones that were read. One that was made anew numbers its
-   * messages from 0, and the broker would pass over all of them up to the number to go on with.
+   * Checks that streams were not recreated. A new one numbers its messages from 0, and the broker
+   * would skip all below the stored offset.
    *
-   * @param next that number of each, whose message need not be there yet
+   * @param next each stream's next offset, whose message need not exist yet
    */
   void requireSame(Map<String, Long> next) throws BrokerException {
     if (!next.isEmpty()) {
@@ -215,13 +218,13 @@ final class QueueInspection {
   private String requireSame(String stream, long next) throws BrokerException {
     try (Channel channel = connection.createChannel()) {
       channel.basicQos(1);
-      // The last message that was read is there, or later ones are: a stream keeps the latest.
+      // The last message read, or a later one, must exist: a stream keeps its newest messages.
       if (next == 0 || gives(channel, stream, next - 1)) {
         return stream;
       }
       boolean givesOthers = gives(channel, stream, "last");
       if (!givesOthers && channel.messageCount(stream) > 0) {
-        // They are large, and the way is long.
+        // The messages are large and the network is slow, so none arrived in time.
         return stream;
       }
       String fault =
@@ -241,7 +244,7 @@ final class QueueInspection {
     }
   }
 
-  /** Whether there is a message from an offset on. */
+  /** Whether the stream delivers a message at or after an offset. */
   private static boolean gives(Channel channel, String stream, Object offset)
       throws IOException, BrokerException, InterruptedException {
     PrefetchBuffer<Delivery> given = new PrefetchBuffer<>(new ByteBudget(0));
@@ -290,7 +293,8 @@ final class QueueInspection {
         quorum,
         limit,
         properties.filter(QueueProperties::singleActiveConsumer).isPresent(),
-        // A wildcard matches no auto-delete queue. Other brokers lose one in requireReadable.
+        // A wildcard matches no auto-delete queue. On other brokers, requireReadable has already
+        // deleted one.
         !quorum
             && properties.isEmpty()
             && !NamedQueues.isMatch(config, queue)
@@ -308,7 +312,8 @@ final class QueueInspection {
 
   private Kind requireReadable(String queue) throws BrokerException {
     try (Channel channel = connection.createChannel()) {
-      // For brokers that take any argument: what they deliver now goes back at once.
+      // A broker that accepts any argument delivers now; limit that to one message, which is
+      // requeued at once.
       channel.basicQos(1);
       channel.basicConsume(queue, false, FIT_NO_QUEUE, new DefaultConsumer(channel));
       return Kind.OTHER;
@@ -324,7 +329,7 @@ final class QueueInspection {
                   : "must be empty, since queue " + queue + " is no stream",
               e);
         }
-        // A long name pushes the type out of the reply; taking it for a quorum queue loses nothing.
+        // A long name truncates the type from the reply; assuming a quorum queue is safe.
         return isStream || said.endsWith("rabbit_classic_queue") ? Kind.OTHER : Kind.QUORUM;
       }
       if (RabbitMqFailures.isMissing(e) && config.declarationOf(queue).declares()) {
@@ -334,7 +339,7 @@ final class QueueInspection {
     }
   }
 
-  /** Makes sure that the queue keeps its messages, and what is rejected. */
+  /** Checks that the queue is not auto-delete, and keeps rejected messages. */
   private void requireKeeping(String queue, QueueProperties properties) throws BrokerException {
     if (properties.autoDelete()) {
       throw BrokerException.unusable(

@@ -16,15 +16,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What matters of how a queue was declared.
+ * The relevant properties with which a queue was declared.
  *
- * <p>A client can ask for none of it. But a declaration with other properties is refused, and the
- * broker names the first that differs with both values. No exchange is named by a number, so the
- * declaration made here is always refused, and creates no queue where there is none. The same holds
- * for the arguments that RabbitMQ compares later: the single active consumer, and last the leader
- * locator.
+ * <p>A client cannot query them. But the broker refuses a declaration with other properties, and
+ * names the first difference with both values. The probe passes a number as the dead-letter
+ * exchange, so it is always refused and never creates a queue. The same works for the arguments
+ * that RabbitMQ compares later: the single active consumer, and last the leader locator.
  *
- * @param autoDelete whether the queue is deleted when its last consumer goes
+ * @param autoDelete whether the queue is deleted when its last consumer ends
  * @param deadLetters whether its arguments name a dead-letter exchange
  * @param singleActiveConsumer whether only one consumer at a time gets messages
  * @param deliveryLimit the argument of a quorum queue; null for none
@@ -34,7 +33,6 @@ record QueueProperties(
     boolean deadLetters,
     boolean singleActiveConsumer,
     @Nullable Long deliveryLimit) {
-  /** The argument that names a dead-letter exchange. */
   static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
 
   static final String SINGLE_ACTIVE_CONSUMER = "x-single-active-consumer";
@@ -44,20 +42,20 @@ record QueueProperties(
 
   private static final String LEADER_LOCATOR = "x-queue-leader-locator";
 
-  /** More than there are properties that brokers compare. */
+  /** The most probes of one queue, more than the properties that brokers compare. */
   private static final int MAX_PROBES = 24;
 
-  /** The property, and its value between quotes unless there is none. */
+  /** Matches a refusal's property name, and its quoted current value unless that is none. */
   private static final Pattern DIFFERENCE =
       Pattern.compile(
           "inequivalent arg '([^']*)'.* current is (?:none|.*?'(.*?)')", Pattern.DOTALL);
 
   /**
-   * Finds them out.
+   * Probes a queue's properties.
    *
-   * @param connection open; each look takes a channel of its own, since the refusal closes it
+   * @param connection open; each probe uses a new channel, since the refusal closes it
    * @param quorum whether to read the delivery limit too
-   * @return empty where the broker does not tell, as to users who may not declare the queue
+   * @return empty if the broker does not reveal them, as to users who may not declare the queue
    * @throws BrokerException on an outage
    */
   static Optional<QueueProperties> of(
@@ -67,7 +65,8 @@ record QueueProperties(
       // Another broker words its refusal differently, and may close the connection with it.
       return Optional.empty();
     }
-    // A probe can fail at an argument that it cannot repeat, so the next one ends earlier.
+    // A probe can get stuck at an argument that it cannot reproduce; the next one then stops
+    // earlier.
     List<String> lasts = List.of(LEADER_LOCATOR, SINGLE_ACTIVE_CONSUMER, DEAD_LETTER_EXCHANGE);
     for (String last : lasts.subList(quorum ? 0 : 1, lasts.size())) {
       Map<String, String> known = new HashMap<>();
@@ -118,7 +117,8 @@ record QueueProperties(
   }
 
   /**
-   * Returns what the broker says against the declaration; empty when that is about the user.
+   * Returns the broker's reason for refusing the declaration; empty if it is not about the
+   * properties.
    *
    * @param last the argument that is sent as a number, so that the broker never gets past it
    */
@@ -150,7 +150,7 @@ record QueueProperties(
     }
   }
 
-  /** The broker's text of a value in the type that the argument has. */
+  /** Converts the broker's text of an argument's value to the argument's type. */
   private static @Nullable Object typed(String name, @Nullable String value) {
     if (value == null || name.startsWith("x-dead-letter-")) {
       return value;

@@ -1,12 +1,12 @@
 package com.babelqueue.connect.source.rabbitmq;
 
 /**
- * What the inspection of a queue has found that matters to its consumer.
+ * The results of a queue's inspection that matter to its consumer.
  *
- * @param singleActiveConsumer whether RabbitMQ gives the queue to a waiting consumer when the
- *     task's own ends
- * @param mayAutoDelete whether RabbitMQ may delete the queue when its last consumer ends, since the
- *     user has no permission to see that. Only a classic queue can be auto-delete
+ * @param singleActiveConsumer whether RabbitMQ passes the queue to a waiting consumer when the
+ *     task's ends
+ * @param mayAutoDelete whether the queue may be auto-delete, because the user lacks the permission
+ *     to check. Only a classic queue can be
  */
 record QueueTraits(
     boolean quorum, DeliveryLimit limit, boolean singleActiveConsumer, boolean mayAutoDelete) {

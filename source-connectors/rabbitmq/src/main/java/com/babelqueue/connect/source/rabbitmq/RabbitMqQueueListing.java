@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the queues of a virtual host through RabbitMQ's management plugin. Stateless. */
 final class RabbitMqQueueListing implements QueueListing {
-  /** Where a sink lets messages wait, which are to go on from there by themselves. */
+  /**
+   * Matches the names of a sink's delay queues, whose messages must expire into their target
+   * unread.
+   */
   private static final Pattern DELAY_QUEUE = Pattern.compile(".+\\.delay\\.[0-9]+", Pattern.DOTALL);
 
   private static final Pattern DELAY_SUFFIX = Pattern.compile("(\\.quorum)?\\.delay\\.[0-9]+");
@@ -53,7 +56,10 @@ final class RabbitMqQueueListing implements QueueListing {
     return names;
   }
 
-  /** Every release names it after the queue into which its messages expire. */
+  /**
+   * Whether a sink created this delay queue. Every release names it after the queue into which its
+   * messages expire.
+   */
   private static boolean isOurDelayQueue(JsonNode queue) {
     String name = queue.path("name").asText();
     String target = deadLetter(queue, "routing-key");
@@ -71,7 +77,10 @@ final class RabbitMqQueueListing implements QueueListing {
     return found.stream().filter(queue -> !letters.contains(queue)).toList();
   }
 
-  /** A queue behind a wait queue is taken for a dead-letter queue too, which its origin shows. */
+  /**
+   * Adds why matches are skipped. It names a dead-letter queue's origin, since a queue behind a
+   * wait queue also counts as one.
+   */
   @Override
   public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {
     survey.attempt(
@@ -82,7 +91,7 @@ final class RabbitMqQueueListing implements QueueListing {
           boolean streams = ((RabbitMqSourceConfig) config).readsLogs();
           Set<String> read = Set.copyOf(survey.names(null));
           for (JsonNode queue : all) {
-            // A task would try it, and find that it cannot read it.
+            // A task would probe this queue and find it unreadable.
             if (read.contains(queue.path("name").asText())
                 && queue.has("type")
                 && queue.path("type").asText().equals("stream") != streams) {
@@ -125,7 +134,9 @@ final class RabbitMqQueueListing implements QueueListing {
     return origins;
   }
 
-  /** What a queue's argument says, or else its policy; null for neither. */
+  /**
+   * Returns a dead-letter setting from a queue's arguments, or else its policy; null if in neither.
+   */
   private static @Nullable String deadLetter(JsonNode queue, String what) {
     String argument = queue.path("arguments").path("x-dead-letter-" + what).textValue();
     return argument == null

@@ -51,7 +51,7 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
     if (config.readsLogs()) {
       config.broker().warnOfUnsupportedStreams(RabbitMqSourceConfig.STREAM_OFFSET.key());
     }
-    // AMQP bounds each queue's unsettled messages by themselves, so each queue needs a slot.
+    // AMQP limits unsettled messages per queue, so each queue needs credit for at least one.
     if (SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config) < config.largestShare()) {
       problems.add(
           SourceConfig.MAX_IN_FLIGHT_MESSAGES.key(),

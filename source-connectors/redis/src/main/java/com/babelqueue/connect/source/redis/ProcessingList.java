@@ -25,17 +25,17 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Takes elements out of a task's processing list: for good, to the dead-letter list, or back to the
- * head of the queue.
+ * Takes elements out of a task's processing list: deletes them, dead-letters them, or requeues them
+ * at the head.
  *
- * <p>An element is found by its content (RED-3). Of equal elements any may be taken, since nobody
- * can tell them apart. The search begins at the end that the element is nearer to, so that its cost
- * depends neither on the queue nor, while messages are settled about in order, on how many are in
- * flight, even if some stay behind; it never passes more elements than are in flight. Used by one
- * thread at a time; every call is bounded by the connection's timeout.
+ * <p>An element is found by its content (RED-3); equal elements are interchangeable. The search
+ * starts at the nearer end. So its cost depends neither on the queue nor, while messages are
+ * settled roughly in order, on how many are in flight, even if some stay behind; it never passes
+ * more elements than are in flight. Used by one thread at a time; every call is bounded by the
+ * connection's timeout.
  */
 final class ProcessingList {
-  /** Bounds how long the server is busy with one transaction, and what one round trip carries. */
+  /** The elements per transaction, which limits the server's busy time and a round trip's size. */
   private static final int CHUNK = 200;
 
   /** How many elements one script removes; each takes three arguments. */
@@ -53,10 +53,10 @@ final class ProcessingList {
           """);
 
   /**
-   * The settlement's number; that of the one which must have been carried out before, if any, since
-   * the stored number vouches for all lower ones; then for each element the number of its key, the
-   * end to search from, and the element. A full server stores the number only once the script has
-   * removed something.
+   * The script that removes settled elements. Its arguments are the settlement's number; the number
+   * of the one that must precede it, if any, since the stored number vouches for all lower ones;
+   * then each element's key index, search direction and content. A full server stores the number
+   * only once the script has removed something.
    */
   private static final byte[] REMOVE =
       Fence.guarded(
@@ -106,10 +106,11 @@ final class ProcessingList {
   }
 
   /**
-   * Sees that each of the three keys holds a list or nothing.
+   * Checks that each of the three keys holds a list or nothing.
    *
-   * @param rejects whether the dead-letter list is ever used; if not, the user needs no right to it
-   * @throws BrokerException naming the setting whose key holds something else
+   * @param rejects whether the dead-letter list is ever used; if not, the user needs no permission
+   *     for it
+   * @throws BrokerException naming the setting whose key has another type
    */
   void requireLists(boolean rejects) throws BrokerException {
     Pipeline pipeline = new Pipeline(connection);
@@ -123,7 +124,7 @@ final class ProcessingList {
   }
 
   /**
-   * Sees that the user may receive and settle messages, without touching one. The server checks
+   * Checks that the user may receive and settle messages, without touching one. The server checks
    * permissions before syntax, so the move is malformed: a real one would copy and send the first
    * message, however large.
    *
@@ -166,7 +167,10 @@ final class ProcessingList {
     }
   }
 
-  /** A node that gives away a hash slot sends us elsewhere for a list that does not exist. */
+  /**
+   * Returns a list's length. A node that is migrating the slot responds with ASK for a missing
+   * list.
+   */
   private static long length(Response<Long> answer) {
     try {
       return answer.get();
@@ -198,7 +202,7 @@ final class ProcessingList {
   }
 
   /**
-   * Moves what other lists hold back to the head of the queue too.
+   * Requeues the contents of former readers' lists.
    *
    * @param formers lists that nobody reads any more; those that the user may not see are left alone
    * @return how many elements were moved
@@ -242,7 +246,7 @@ final class ProcessingList {
     return Replies.read(count, connection::skimOne).stream().filter(Objects::nonNull).count();
   }
 
-  /** What is in the list now, from its head. */
+  /** Reads the whole list, from its head. */
   private List<byte[]> contents() throws BrokerException {
     List<byte[]> all = new ArrayList<>();
     try {
@@ -264,10 +268,10 @@ final class ProcessingList {
   }
 
   /**
-   * Removes elements, together with whatever else is sent in the same round trip.
+   * Sends the removal of elements, to be pipelined with other commands.
    *
    * @param removals at least one
-   * @return reads for each whether it was there
+   * @return a reader of the responses: for each element, whether it was there
    */
   Supplier<List<Boolean>> remove(List<UnacknowledgedElements.Removal> removals) {
     List<Boolean> found = new ArrayList<>(removals.size());
@@ -295,7 +299,8 @@ final class ProcessingList {
 
   private Supplier<List<Boolean>> remove(
       List<UnacknowledgedElements.Removal> removals, long settlement, String previous) {
-    // A node that gives away a hash slot refuses a script that names a missing key.
+    // Name only the keys in use: a node that is migrating the slot refuses a script with a missing
+    // key.
     List<byte[]> keys = new ArrayList<>(2);
     List<Object> arguments = new ArrayList<>(List.of(Fence.digits(settlement), previous));
     for (UnacknowledgedElements.Removal removal : removals) {
@@ -328,7 +333,10 @@ final class ProcessingList {
     return counts.stream().map(count -> (Long) Objects.requireNonNull(count) > 0).toList();
   }
 
-  /** Finishes the settlements that a lost connection cut off, and says what else is here. */
+  /**
+   * Finishes the settlements that a lost connection interrupted, and returns how the list differs
+   * from the task's state.
+   */
   UnacknowledgedElements.Findings reconcile(UnacknowledgedElements own) throws BrokerException {
     UnacknowledgedElements.Findings findings = own.compare(contents(), fence.lastSettled());
     inChunks(findings.settled(), "settling messages", chunk -> remove(chunk).get());
@@ -337,8 +345,8 @@ final class ProcessingList {
   }
 
   /**
-   * Moves elements from the queue into this list again: the server has taken over from one that had
-   * moved them, and never heard of that. Only with a fence, since a replaced task misses them too.
+   * Moves elements from the queue into this list again, after a failover lost their move. Does so
+   * only with a fence, since a replaced task would find them missing too.
    */
   void moveAgain(List<byte[]> elements) throws BrokerException {
     if (fence.isActive()) {
@@ -351,7 +359,7 @@ final class ProcessingList {
   }
 
   /**
-   * Moves elements to the head of the queue, as many at once as a transaction may carry.
+   * Requeues elements at the head of the queue, in chunks.
    *
    * @param elements the newest first, so that the oldest ends at the head
    * @return for each whether it was there

@@ -109,7 +109,7 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
   @Override
   protected void describeQueues(SourceConfig parsed, QueueSurvey survey) {
     ServiceBusSourceConfig config = (ServiceBusSourceConfig) parsed;
-    // Validation has seen that much.
+    // Validation has already confirmed these facts.
     config.queues().forEach(name -> survey.add(new QueueFacts(name, QueueFacts.State.EXISTS)));
     if (config.sessionsEnabled()) {
       config.queues().forEach(name -> survey.update(name, queue -> queue.sessions = true));

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * One client per entity that never receives: it renews and settles where a message's own link
- * cannot, and keeps the shared connection open while links come and go. Owned by one thread, but
- * for {@link #of}.
+ * One client per entity that never receives: it renews and settles when a message's link cannot,
+ * and keeps the shared connection open while links come and go. Owned by one thread, except for
+ * {@link #of}.
  */
 final class SettlementClients implements AutoCloseable {
   private static final long SILENCE = TimeUnit.SECONDS.toNanos(10);
@@ -33,20 +33,18 @@ final class SettlementClients implements AutoCloseable {
   private final ServiceBusSourceConfig config;
   private final ServiceBusFailures failures;
 
-  /** In the order of the settings. */
+  /** The entities, in the order of the settings. */
   private final List<EntityPath> entities;
 
   private final Map<EntityPath, ServiceBusReceiverAsyncClient> clients = new HashMap<>();
 
-  /** The answer to the question whether the broker is there; null while nobody asks. */
+  /** The pending liveness probe; null without one. */
   private @Nullable CompletableFuture<?> sign;
 
-  /** Ticker value at which a message came, or the question was put. */
+  /** The ticker's value when a message last arrived, or the probe was sent. */
   private long heardAt;
 
-  /**
-   * @param now the ticker's value
-   */
+  /** Creates the clients; {@code now} is the ticker's value. */
   SettlementClients(
       ServiceBusSourceConfig config,
       List<EntityPath> entities,
@@ -64,7 +62,7 @@ final class SettlementClients implements AutoCloseable {
   }
 
   /**
-   * Looks whether every entity exists and may be read, by peeking, which locks nothing.
+   * Checks that every entity exists and may be read, by peeking, which locks nothing.
    *
    * @throws BrokerException naming the setting at fault, or an outage
    */
@@ -75,7 +73,7 @@ final class SettlementClients implements AutoCloseable {
     }
     try {
       for (Map.Entry<EntityPath, CompletableFuture<?>> look : looks.entrySet()) {
-        // Each has its own time: a thousand answers may take longer than one, and keep coming.
+        // Each gets the full timeout, since a thousand responses take longer than one.
         await(
             look.getKey(),
             look.getValue(),
@@ -99,12 +97,12 @@ final class SettlementClients implements AutoCloseable {
   }
 
   /**
-   * Asks for a sign of the broker when nothing has come for a while: the SDK connects again for as
-   * long as it takes and tells no receiver of the outage. Does not wait for the answer.
+   * Probes the broker when nothing has arrived for a while, since the SDK reconnects indefinitely
+   * and reports no outage to its receivers. Does not wait for the response.
    *
-   * @param received whether a message has just come
+   * @param received whether a message has just arrived
    * @param now the ticker's value
-   * @throws BrokerException when the last question found no broker
+   * @throws BrokerException when the last probe failed or timed out
    */
   void listen(boolean received, long now) throws BrokerException, InterruptedException {
     if (received) {
@@ -124,7 +122,7 @@ final class SettlementClients implements AutoCloseable {
   private static CompletableFuture<?> peek(ServiceBusReceiverAsyncClient client) {
     return client
         .peekMessage(BEYOND_ALL)
-        // What is busy or disabled is there.
+        // An entity that is throttled or disabled still exists.
         .onErrorResume(ServiceBusFailures::isOfEntity, refusal -> Mono.empty())
         // Only the last of very many entities wait that long, and their links have deadlines too.
         .onErrorComplete(ServiceBusFailures::isUnanswered)

@@ -19,11 +19,11 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.sqs.model.ListQueuesRequest;
 
 /**
- * Lists the queues of the account and region that the settings lead to. SQS shows a new queue, and
- * still shows a deleted one, for up to a minute. Stateless.
+ * Lists the queues of the configured account and region. SQS may take a minute to list a new queue,
+ * or drop a deleted one. Stateless.
  */
 final class SqsQueueListing implements QueueListing {
-  /** The most that one call returns. */
+  /** The maximum number of queues that one call returns. */
   private static final int PAGE = 1_000;
 
   private static final EscapingLogger LOG = EscapingLogger.of(SqsQueueListing.class);
@@ -51,7 +51,7 @@ final class SqsQueueListing implements QueueListing {
     }
   }
 
-  /** A listing has the queues of one account and region, so a URL or ARN counts by its name. */
+  /** Matches a URL or ARN by its name only, since a listing covers one account and region. */
   @Override
   public Predicate<String> matcher(String entry) {
     return new WildcardPattern(entry.replaceFirst("^https?://.*/|^arn:.*:", ""))::matches;
@@ -63,7 +63,7 @@ final class SqsQueueListing implements QueueListing {
     return withoutDeadLetters(config, found, (queue, reason) -> {});
   }
 
-  /** A dead-letter queue is one to which the redrive policy of another leads. */
+  /** Removes the queues that are the target of another queue's redrive policy. */
   @Override
   public List<String> withoutDeadLetters(
       SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
@@ -81,7 +81,10 @@ final class SqsQueueListing implements QueueListing {
     }
   }
 
-  /** One that cannot be asked is left out, and keeps no other from being found. */
+  /**
+   * Whether a queue is not a dead-letter queue. One that cannot be checked is left out, without
+   * failing the search.
+   */
   private static boolean isOrdinary(
       SqsClients clients, String queue, Map<String, SkipReason> reasons) throws BrokerException {
     try {
