@@ -298,7 +298,7 @@ class InitTest {
             .toString();
 
     assertThat(said).contains("isolation.level=read_committed");
-    assertThat(said.contains("lull")).isEqualTo(abortsInLulls);
+    assertThat(said.contains("goes quiet")).isEqualTo(abortsInLulls);
   }
 
   @ParameterizedTest

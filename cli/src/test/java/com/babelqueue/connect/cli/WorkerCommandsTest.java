@@ -594,7 +594,8 @@ class WorkerCommandsTest {
         """;
 
     assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).toString())
-        .contains("isolation.level=read_committed", "lull", "identical.messages=may-duplicate");
+        .contains(
+            "isolation.level=read_committed", "goes quiet", "identical.messages=may-duplicate");
   }
 
   private void refuse(String key, String error) {

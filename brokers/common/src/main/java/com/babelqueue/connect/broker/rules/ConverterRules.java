@@ -223,7 +223,7 @@ public final class ConverterRules {
           warning(
               Keys.DROPPED_RECORDS,
               "On a worker without JMX metrics, a record on which a transform fails looks like a filtered one, and dropped.records=settle acknowledges its message",
-              "remove that setting to keep it"));
+              "remove that setting to keep the message"));
     }
     if (!sink) {
       registries(settings, warnings);

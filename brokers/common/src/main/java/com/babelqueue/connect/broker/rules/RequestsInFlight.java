@@ -1,7 +1,6 @@
 package com.babelqueue.connect.broker.rules;
 
 import java.util.Optional;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides when Connect's producer may have several requests in flight without risk to a source's
@@ -10,7 +9,6 @@ import org.jspecify.annotations.NullMarked;
  * <p>A partition that does not know a producer yet accepts any batch as its first, and then refuses
  * the earlier ones for ever (KAFKA-15591). Only version 2 of Kafka's transactions rules that out.
  */
-@NullMarked
 public final class RequestsInFlight {
   /** The setting for the number of requests in flight. */
   public static final String IN_FLIGHT = "producer.override.max.in.flight.requests.per.connection";

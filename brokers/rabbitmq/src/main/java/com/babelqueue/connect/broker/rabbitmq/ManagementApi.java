@@ -158,7 +158,7 @@ public final class ManagementApi {
               settings.usernameKey(), "may not use the address in " + setting, null);
       case HttpURLConnection.HTTP_NOT_FOUND ->
           throw BrokerException.misconfigured(
-              setting, "there is no management plugin, or not the virtual host", null);
+              setting, "the management plugin or the virtual host was not found (HTTP 404)", null);
       default ->
           throw BrokerException.outage("the address in " + setting + " answers " + status, null);
     }

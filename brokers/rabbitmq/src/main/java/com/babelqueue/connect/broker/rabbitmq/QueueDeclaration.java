@@ -43,8 +43,7 @@ public final class QueueDeclaration {
       Setting.oneOf("rabbitmq.queue.type", QueueType.DEFAULT)
           .low(
               "Queue type",
-              "The type of actively declared queues: classic, quorum, stream or default (the virtual host's "
-                  + "own default).");
+              "The type of actively declared queues; default leaves it to the virtual host.");
 
   static final Setting<Boolean> DURABLE =
       Setting.flag("rabbitmq.queue.durable", true)
@@ -229,7 +228,7 @@ public final class QueueDeclaration {
     try (Channel channel = connection.createChannel()) {
       declare(channel, queue, queueSetting, failures);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
-      throw failures.inUse("cannot look for queue " + queue, e);
+      throw failures.inUse("cannot check queue " + queue, e);
     }
   }
 

@@ -36,7 +36,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.text("rabbitmq.queue", null, PLACE)
           .high(
               "Queue",
-              "The queue to write, over the default exchange. Either this or rabbitmq.exchange.");
+              "The queue to write to, through the default exchange. Set this or rabbitmq.exchange.");
 
   static final Setting<String> EXCHANGE =
       Setting.text("rabbitmq.exchange", null, PLACE)
@@ -61,36 +61,31 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.oneOf("rabbitmq.unroutable", Unroutable.RETRY)
           .medium(
               "Messages without a subscriber",
-              "What happens to a message that rabbitmq.exchange routes to no queue: retry (see refused.timeout.ms) or drop"
-                  + " (it is counted as Unrouted and is gone, as is usual for publish and subscribe).");
+              "What happens to a message that rabbitmq.exchange routes to no queue: retry resends it (see refused.timeout.ms); drop discards it, as in publish-subscribe, and counts it as Unrouted.");
 
   static final Setting<List<String>> ROUTING_KEY_ALLOWED =
       Setting.list(ROUTING_KEY + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
           .medium(
               "Routing keys a record may choose",
-              "If rabbitmq.routing.key takes a part of the key from each record, this lists the allowed keys, or patterns such as urn:babel:orders:*. If it is empty, a record can reach every queue that is bound to the exchange. So set it if some of those queues are not meant for these records.");
+              "The keys, or patterns such as urn:babel:orders:*, that a template in rabbitmq.routing.key may produce. If empty, a record can reach every queue that is bound to the exchange.");
 
   static final Setting<DelayMode> DELAY =
       Setting.oneOf("rabbitmq.delay", DelayMode.NONE)
           .medium(
               "Delays",
-              "How a record's delay is kept: none (such a record is refused with the reason "
-                  + "delay), exchange "
-                  + "(the x-delayed-message exchange of the plugin of that name), queue (a durable "
-                  + "queue <queue>.delay.<ms> whose messages expire into the queue) or quorum (a quorum queue "
-                  + "<queue>.quorum.delay.<ms>, which also keeps them while the queue is full or missing).");
+              "How messages are delayed. none refuses a delayed record with the reason delay. exchange uses the x-delayed-message plugin. queue uses a durable queue <queue>.delay.<ms> whose messages expire into the destination. quorum uses a quorum queue <queue>.quorum.delay.<ms>, which also keeps them while the destination is full or missing.");
 
   static final Setting<String> DELAY_EXCHANGE =
       Setting.text("rabbitmq.delay.exchange", null, new ConfigDef.NonEmptyString())
           .medium(
               "Delayed-message exchange",
-              "The exchange of type x-delayed-message for delayed messages, which keep their usual routing key. You must bind the queues to it. Such an exchange cannot report a message that no binding matches, so that message is lost.");
+              "The exchange of type x-delayed-message for delayed messages, which keep their usual routing key. The sink binds rabbitmq.queue to it; with rabbitmq.exchange, bind the queues yourself. A message that no binding matches is silently lost.");
 
   static final Setting<Integer> DELAY_QUEUES_MAX =
       Setting.integer("rabbitmq.delay.queues.max", 100, Range.between(1, 10_000))
           .low(
               "Delay queues",
-              "The most delay queues one task has at the same time. A record that needs a further one "
+              "The maximum number of delay queues per task. A record that needs another "
                   + "is refused with the reason delay. An unused queue deletes itself after its "
                   + "delay plus about two hours, except with quorum.");
 

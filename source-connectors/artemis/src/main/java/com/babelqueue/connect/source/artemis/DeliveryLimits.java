@@ -52,7 +52,7 @@ final class DeliveryLimits {
           named(queues),
           ManagementClient.ADDRESS,
           DEFAULT_ATTEMPTS);
-      LOG.debug("This is what the broker says", e);
+      LOG.debug("The lookup of max-delivery-attempts failed", e);
       return;
     }
     List<String> dropping = queues.stream().filter(queue -> of(queue).drops()).toList();

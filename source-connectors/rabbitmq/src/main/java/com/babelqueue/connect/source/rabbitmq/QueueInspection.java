@@ -232,7 +232,7 @@ final class QueueInspection {
               + stream
               + " ends before offset "
               + next
-              + ", up to which it was read; if it was made anew, stop the connector, delete its"
+              + ", up to which it was read; if it was recreated, stop the connector, delete its"
               + " offsets and resume it";
       throw givesOthers
           ? BrokerException.unusable(RabbitMqSourceConfig.QUEUES.key(), fault, null)
@@ -325,8 +325,8 @@ final class QueueInspection {
           throw BrokerException.unusable(
               RabbitMqSourceConfig.STREAM_OFFSET.key(),
               isStream
-                  ? "must say where to begin, since queue " + queue + " is a stream"
-                  : "must be empty, since queue " + queue + " is no stream",
+                  ? "must say where to start, since queue " + queue + " is a stream"
+                  : "must be empty, since queue " + queue + " is not a stream",
               e);
         }
         // A long name truncates the type from the reply; assuming a quorum queue is safe.
@@ -346,8 +346,7 @@ final class QueueInspection {
           RabbitMqSourceConfig.QUEUES.key(),
           "queue "
               + queue
-              + " deletes itself, with its messages, when its last consumer goes, and so whenever"
-              + " this connector stops; declare it without auto-delete",
+              + " is deleted with its messages when its last consumer ends, and so whenever this connector stops; declare it without auto-delete",
           null);
     }
     if (drops() && !properties.deadLetters()) {
@@ -365,11 +364,11 @@ final class QueueInspection {
         config.rejectingSetting(),
         "queue "
             + queue
-            + " has no dead-letter exchange, so that RabbitMQ would drop what is rejected. Give it "
+            + " has no dead-letter exchange, so RabbitMQ would drop rejected messages. Give it "
             + DEAD_LETTER_EXCHANGE
             + ", or set "
             + RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY
-            + " where a policy does",
+            + "=true if a policy gives it one",
         null);
   }
 

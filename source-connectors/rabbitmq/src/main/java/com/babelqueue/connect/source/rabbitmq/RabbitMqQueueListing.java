@@ -99,7 +99,7 @@ final class RabbitMqQueueListing implements QueueListing {
                   queue.path("name").asText(),
                   SkipReason.OTHER_TYPE,
                   streams
-                      ? "it is no stream, and rabbitmq.stream.offset is set"
+                      ? "it is not a stream, and rabbitmq.stream.offset is set"
                       : "it is a stream, which needs rabbitmq.stream.offset");
             }
           }

@@ -155,7 +155,7 @@ final class ProcessingList {
     try {
       pipeline.sync();
     } catch (JedisException e) {
-      throw failed("looking at the lists of queue " + lists.queue(), e);
+      throw failed("checking the lists of queue " + lists.queue(), e);
     }
   }
 
@@ -163,7 +163,7 @@ final class ProcessingList {
     try {
       length(answer);
     } catch (JedisException e) {
-      throw failures.ofKey(connection, list, "looking at list " + list, setting, e);
+      throw failures.ofKey(connection, list, "checking list " + list, setting, e);
     }
   }
 
@@ -197,7 +197,7 @@ final class ProcessingList {
       }
       return moved;
     } catch (JedisException e) {
-      throw failed("handing back what was left in list " + lists.processing(), e);
+      throw failed("requeuing what was left in list " + lists.processing(), e);
     }
   }
 
@@ -370,7 +370,7 @@ final class ProcessingList {
     List<Boolean> found =
         inChunks(
             moved,
-            "handing messages back",
+            "requeuing messages",
             chunk ->
                 ListMove.tailToHead(connection, processing, queue, lists.head()).run(chunk, fence));
     return moved.size() == elements.size() ? found : Collections.nCopies(elements.size(), true);

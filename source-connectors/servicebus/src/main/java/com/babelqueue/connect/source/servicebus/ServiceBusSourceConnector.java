@@ -48,7 +48,7 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
     if (config.rejects() && config.entities().stream().anyMatch(EntityPath::deadLetters)) {
       problems.add(
           ServiceBusSourceConfig.QUEUES.key(),
-          "names a dead-letter queue, whose messages cannot be dead-lettered again; choose another policy than reject");
+          "names a dead-letter queue, whose messages cannot be dead-lettered again; choose a policy other than reject");
     }
     if (config.largestShare() > ServiceBusSourceConfig.MOST_ENTITIES) {
       problems.add(
