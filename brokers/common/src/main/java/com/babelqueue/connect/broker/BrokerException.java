@@ -18,7 +18,7 @@ public final class BrokerException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final boolean retriable;
-  private final boolean ofPlace;
+  private final boolean destinationSpecific;
   private final @Nullable String setting;
 
   /** The queue at fault. This field and the next three are set before the exception is thrown. */
@@ -28,11 +28,11 @@ public final class BrokerException extends Exception {
 
   private boolean timeout;
 
-  private boolean ofMessages;
+  private boolean onlyWithMessages;
 
   private BrokerException(
       boolean retriable,
-      boolean ofPlace,
+      boolean destinationSpecific,
       @Nullable String setting,
       String message,
       @Nullable Throwable cause) {
@@ -43,7 +43,7 @@ public final class BrokerException extends Exception {
                 .orElse(message)),
         cause);
     this.retriable = retriable;
-    this.ofPlace = ofPlace;
+    this.destinationSpecific = destinationSpecific;
     this.setting = setting;
   }
 
@@ -109,7 +109,7 @@ public final class BrokerException extends Exception {
 
   /** Whether the failure concerns one queue, topic or exchange, while others may work. */
   public boolean isOfPlace() {
-    return ofPlace;
+    return destinationSpecific;
   }
 
   /** Whether the same call may succeed later without any change of settings. */
@@ -124,10 +124,10 @@ public final class BrokerException extends Exception {
 
   /** Returns a copy that blames one queue, for a refusal that only reading that queue reveals. */
   public BrokerException ofQueue(String name) {
-    BrokerException own = new BrokerException(retriable, true, setting, getMessage(), getCause());
-    own.queue = name;
-    own.ofMessages = ofMessages;
-    return own;
+    BrokerException copy = new BrokerException(retriable, true, setting, getMessage(), getCause());
+    copy.queue = name;
+    copy.onlyWithMessages = onlyWithMessages;
+    return copy;
   }
 
   /** The queue at fault, as the settings name it; null if that is unknown. */
@@ -153,13 +153,13 @@ public final class BrokerException extends Exception {
    * Marks this failure as affecting only requests that send or receive messages, and returns it.
    */
   public BrokerException onlyWithMessages() {
-    ofMessages = true;
+    onlyWithMessages = true;
     return this;
   }
 
   /** Whether an empty poll or an idle connection succeeds while this failure lasts. */
   public boolean isOnlyWithMessages() {
-    return ofMessages;
+    return onlyWithMessages;
   }
 
   /** Notes what was tried, such as "writing to topic orders", and returns this failure. */

@@ -62,8 +62,8 @@ final class RecordProcessor {
   }
 
   /** Accepts records. No commit passes them until they are done. */
-  void take(Collection<SinkRecord> records, BackPressure backPressure) {
-    boolean defers = backPressure.defers(pipeline.blocked());
+  void take(Collection<SinkRecord> records, PartitionPauser partitionPauser) {
+    boolean defers = partitionPauser.defers(pipeline.blocked());
     Set<TopicPartition> deferred = new HashSet<>();
     for (SinkRecord consumed : records) {
       RecordOrigin origin = RecordOrigin.of(consumed);
@@ -77,7 +77,7 @@ final class RecordProcessor {
           && pipeline.isBlocked(next.message().queue())) {
         deferred.add(origin.partition());
         offsets.stopAt(origin);
-        backPressure.defer(origin, next.message().queue());
+        partitionPauser.defer(origin, next.message().queue());
         continue;
       }
       arrived.add(new Arrival(record, origin, offsets.take(origin), mapped));

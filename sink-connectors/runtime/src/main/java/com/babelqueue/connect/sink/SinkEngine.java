@@ -70,7 +70,7 @@ final class SinkEngine {
   private final SendPipeline pipeline;
   private final ErrantRecords errant;
   private final KafkaWrites writes;
-  private final BackPressure backPressure;
+  private final PartitionPauser partitionPauser;
   private final SendLinger linger;
   private final LongSupplier ticker;
   private final int recordsPerCommit;
@@ -146,7 +146,7 @@ final class SinkEngine {
             pipeline,
             errant,
             metrics);
-    this.backPressure = new BackPressure(context, config, metrics);
+    this.partitionPauser = new PartitionPauser(context, config, metrics);
     // Without records, the first put and so the first connection would come with the first commit.
     nextCall.soon();
   }
@@ -163,7 +163,7 @@ final class SinkEngine {
     failure.raise();
     boolean paused = records.isEmpty() && pause.isPaused();
     if (!paused) {
-      processor.take(pause.resume(records, backPressure::restore), backPressure);
+      processor.take(pause.resume(records, partitionPauser::restore), partitionPauser);
     }
     boolean gathering = false;
     try {
@@ -191,12 +191,12 @@ final class SinkEngine {
       offsets.resetStalls();
     }
     stalls.update(obstacle());
-    backPressure.update(flowing(), pipeline.blocked(), pipeline::isBlocked);
+    partitionPauser.update(flowing(), pipeline.blocked(), pipeline::isBlocked);
     if (paused) {
       connection.returnUnsent();
       // No confirmation can end an outage now.
       connection.isProvenIdle();
-      pause.awaitResume(offsets::hasOpen, backPressure::restore);
+      pause.awaitResume(offsets::hasOpen, partitionPauser::restore);
     }
     callAgain(gathering || (!records.isEmpty() && hasCapacity()), paused);
     if (offsets.uncommitted() >= recordsPerCommit) {
@@ -286,7 +286,7 @@ final class SinkEngine {
 
   void open(Collection<TopicPartition> partitions) {
     offsets.forget(partitions);
-    backPressure.opened(partitions);
+    partitionPauser.opened(partitions);
     if (losses != null) {
       losses.assigned(partitions);
       nextCall.soon();
@@ -297,7 +297,7 @@ final class SinkEngine {
   void close(Collection<TopicPartition> partitions) {
     offsets.forget(partitions);
     dropRecords(partitions);
-    backPressure.forget(partitions);
+    partitionPauser.forget(partitions);
     pause.forget(partitions);
     connection.revoked(partitions);
     offsets.showOpen();
@@ -366,7 +366,7 @@ final class SinkEngine {
 
   /** Whether the task may accept more records. */
   private boolean hasCapacity() {
-    return backPressure.hasCapacityFor(flowing(), pipeline.blocked());
+    return partitionPauser.hasCapacityFor(flowing(), pipeline.blocked());
   }
 
   /**

@@ -274,7 +274,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     checked.configValues().stream()
         .filter(value -> patterns.any() && value.name().equals(patterns.setting()))
         .forEach(value -> value.value(patterns.entries()));
-    offerQueues(checked, props);
+    recommendQueues(checked, props);
     boolean wanted = CheckKey.DEPTH.isAskedIn(props) && !patterns.any();
     return wanted && ConfigErrors.in(checked).isEmpty()
         ? withDepth(checked, configure(props))
@@ -302,7 +302,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /** Recommends the broker's queues if the only error is in the setting that lists the queues. */
-  private void offerQueues(Config checked, Map<String, String> props) {
+  private void recommendQueues(Config checked, Map<String, String> props) {
     QueueListing listing = listing();
     List<ConfigValue> wrong = ConfigErrors.in(checked);
     if (listing == null || wrong.size() != 1 || !wrong.get(0).name().equals(listing.setting())) {
@@ -363,7 +363,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
         SourceTopicRules.queueNames(parsed, problems::add);
       }
       SourceTopicRules.producer(parsed, problems::add);
-      if (patterns.boundNothing() && parsed.topic().takesMoreThan(Set.of())) {
+      if (patterns.isUnrestricted() && parsed.topic().takesMoreThan(Set.of())) {
         problems.add(
             patterns.setting(),
             "matches every queue while "

@@ -88,7 +88,8 @@ public final class ArtemisFailures {
    */
   public BrokerException queue(String queue, String queueSetting, Throwable failure) {
     String what = "queue " + queue + ": " + failure.getMessage();
-    if (find(failure, InvalidDestinationException.class).isPresent() || isOtherKind(failure)) {
+    if (find(failure, InvalidDestinationException.class).isPresent()
+        || isWrongRoutingType(failure)) {
       return BrokerException.unusable(queueSetting, what, failure);
     }
     if (find(failure, JMSSecurityException.class).isPresent()) {
@@ -102,7 +103,7 @@ public final class ArtemisFailures {
   }
 
   /** Whether the broker refused an address because it has the wrong routing type, or no queue. */
-  public static boolean isOtherKind(Throwable failure) {
+  public static boolean isWrongRoutingType(Throwable failure) {
     String detail = String.valueOf(failure.getMessage());
     return WRONG_ROUTING_TYPE.stream().anyMatch(detail::contains);
   }

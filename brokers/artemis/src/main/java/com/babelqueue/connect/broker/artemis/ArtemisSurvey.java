@@ -25,14 +25,14 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
 
   public void describe(ArtemisConnections connections, List<String> names, QueueSurvey survey)
       throws BrokerException {
-    JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.UNHEARD);
+    JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.IGNORED_LOSS);
     try {
       if (ArtemisConnections.isClassic(connection)) {
         survey.unseen("the queues (ActiveMQ Classic does not describe them)");
         return;
       }
       noteOtherNodes(connections.settings(), survey);
-      try (QueueLookup lookup = QueueLookup.open(connection)) {
+      try (ManagementLookup lookup = ManagementLookup.open(connection)) {
         List<String> plain = names.stream().map(DestinationName::withoutParameters).toList();
         lookup.preload(plain.stream().map(name -> DestinationName.parse(name).queue()).toList());
         for (int i = 0; i < names.size(); i++) {
@@ -67,7 +67,7 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
     }
   }
 
-  private QueueFacts describe(String written, DestinationName name, QueueLookup lookup)
+  private QueueFacts describe(String written, DestinationName name, ManagementLookup lookup)
       throws JMSException {
     if (!name.isQualified()
         && Objects.requireNonNullElse(name.type(), type) == RoutingType.MULTICAST) {
@@ -98,7 +98,8 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
     return facts;
   }
 
-  private QueueFacts topic(String written, String address, QueueLookup lookup) throws JMSException {
+  private QueueFacts topic(String written, String address, ManagementLookup lookup)
+      throws JMSException {
     State missing = lookup.createsAddress(address) ? State.CREATED : State.MISSING;
     QueueFacts topic =
         new QueueFacts(written, lookup.routingTypes(address).isEmpty() ? missing : State.EXISTS);

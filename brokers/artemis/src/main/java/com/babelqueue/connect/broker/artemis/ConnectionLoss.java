@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class ConnectionLoss implements JmsConnectionListener {
   /** Ignores the loss. Suits connections that only make requests, which fail by themselves. */
-  public static final ConnectionLoss UNHEARD =
+  public static final ConnectionLoss IGNORED_LOSS =
       new ConnectionLoss() {
         @Override
         protected void lost(@Nullable Throwable cause) {}

@@ -7,7 +7,7 @@
  * com.babelqueue.connect.broker.artemis.ArtemisHeaders} and {@link
  * com.babelqueue.connect.broker.artemis.ArtemisMetadata} turn the client's messages into plain
  * types, {@link com.babelqueue.connect.broker.artemis.ArtemisProjection} builds outgoing messages,
- * {@link com.babelqueue.connect.broker.artemis.QueueLookup} looks up queues and addresses, and
+ * {@link com.babelqueue.connect.broker.artemis.ManagementLookup} looks up queues and addresses, and
  * {@link com.babelqueue.connect.broker.artemis.ArtemisFailures} classifies failures.
  */
 @NullMarked

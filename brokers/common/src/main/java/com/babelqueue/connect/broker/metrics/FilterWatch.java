@@ -13,10 +13,12 @@ final class FilterWatch {
   private static final EscapingLogger LOG = EscapingLogger.of(FilterWatch.class);
 
   /** The number of drops that causes the warning; low enough to be reached in a first trial. */
-  private static final int MANY = 20;
+  private static final int DROP_THRESHOLD = 20;
 
-  /** The ticker's value when the drops reached {@link #MANY}. For the writing thread only. */
-  private @Nullable Long manyAt;
+  /**
+   * The ticker's value when the drops reached {@link #DROP_THRESHOLD}. For the writing thread only.
+   */
+  private @Nullable Long thresholdReachedAt;
 
   private volatile String warning = "";
 
@@ -30,13 +32,13 @@ final class FilterWatch {
    */
   void update(long dropped, boolean passedAny, long now, @Nullable Long oldest) {
     droppedAll = !passedAny && dropped > 0;
-    if (passedAny || dropped < MANY) {
+    if (passedAny || dropped < DROP_THRESHOLD) {
       warning = "";
       return;
     }
-    manyAt = Objects.requireNonNullElse(manyAt, now);
+    thresholdReachedAt = Objects.requireNonNullElse(thresholdReachedAt, now);
     // Connect reports a drop sooner than Kafka acknowledges an earlier record that has passed.
-    if (oldest == null || oldest - manyAt > 0) {
+    if (oldest == null || oldest - thresholdReachedAt > 0) {
       boolean first = warning.isEmpty();
       warning =
           "has passed no message since it started, and its transforms have dropped "

@@ -86,7 +86,7 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
     }
     Code code =
         Stream.of(Code.values())
-            .filter(one -> one.name().equals(parts.group(2)))
+            .filter(known -> known.name().equals(parts.group(2)))
             .findFirst()
             .orElse(Code.OTHER);
     return Optional.of(

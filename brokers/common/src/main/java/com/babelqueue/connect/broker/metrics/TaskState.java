@@ -19,13 +19,13 @@ public class TaskState implements TaskStateMXBean {
   private static final double NANOS_PER_SECOND = 1e9;
 
   /** How long an outage must last to count as a stall, so that one lost connection does not. */
-  private static final Duration BROKER_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration BROKER_GRACE_PERIOD = Duration.ofSeconds(2);
 
   /** The number of consecutive undelivered messages that counts as a stall. */
   private static final int UNDELIVERED_RUN = 10;
 
   /** The time after the last undelivered message at which the task counts as idle again. */
-  private static final Duration UNDELIVERED_MEMORY = Duration.ofMinutes(15);
+  private static final Duration UNDELIVERED_EXPIRY = Duration.ofMinutes(15);
 
   // The counters that both a source and a sink show.
   public final LongAdder gateRefusals = new LongAdder();
@@ -257,7 +257,7 @@ public class TaskState implements TaskStateMXBean {
   /** The most urgent reason for which messages do not move. */
   public final Stall stall() {
     Duration outage = outage();
-    if (outage.compareTo(BROKER_PATIENCE) >= 0) {
+    if (outage.compareTo(BROKER_GRACE_PERIOD) >= 0) {
       return new Stall(
           Code.NO_CONNECTION,
           "has had no working connection for " + outage.toSeconds() + " s: " + lastFailure);
@@ -273,7 +273,7 @@ public class TaskState implements TaskStateMXBean {
 
   private Stall deliversNothing() {
     return undeliveredInARow < UNDELIVERED_RUN
-            || now() - undeliveredAt > UNDELIVERED_MEMORY.toNanos()
+            || now() - undeliveredAt > UNDELIVERED_EXPIRY.toNanos()
         ? Stall.NONE
         : new Stall(
             Code.DELIVERS_NOTHING,
@@ -289,7 +289,7 @@ public class TaskState implements TaskStateMXBean {
    */
   private String causeOfUndelivered() {
     @Nullable LastDeadLetter last = lastDeadLetter;
-    return last == null || now() - last.at() > UNDELIVERED_MEMORY.toNanos()
+    return last == null || now() - last.at() > UNDELIVERED_EXPIRY.toNanos()
         ? "check the converters and transforms, and see dlq list or the log"
         : "the latest dead letter has the reason " + last.reason() + "; see dlq list or the log";
   }

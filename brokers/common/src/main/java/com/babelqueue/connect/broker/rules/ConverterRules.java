@@ -26,7 +26,7 @@ public final class ConverterRules {
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
   /** Converters that read a number or boolean, also from text that looks like one. */
-  private static final List<String> NUMBERS =
+  private static final List<String> NUMBER_CONVERTERS =
       List.of(
           "IntegerConverter",
           "LongConverter",
@@ -37,7 +37,7 @@ public final class ConverterRules {
           "SimpleHeaderConverter");
 
   /** Converters that wrap bytes in a format of their own. */
-  private static final List<String> FRAMES =
+  private static final List<String> FRAMING_CONVERTERS =
       List.of("JsonConverter", "AvroConverter", "ProtobufConverter", "JsonSchemaConverter");
 
   private static final String ENCODING = VALUE + ".converter.encoding";
@@ -56,7 +56,7 @@ public final class ConverterRules {
     List<String> needed = new ArrayList<>();
     if (!settings.transforms().changesBody()) {
       needed.add(VALUE);
-      refuse(VALUE, settings, Stream.of(NUMBERS, FRAMES), problems);
+      refuse(VALUE, settings, Stream.of(NUMBER_CONVERTERS, FRAMING_CONVERTERS), problems);
     }
     if (uses(settings, VALUE, STRING) && !isUtf8(settings)) {
       problems.add(
@@ -132,9 +132,9 @@ public final class ConverterRules {
   /** Reports converters that would change what a sink reads. */
   public static List<Finding> sink(ConnectorSettings settings) {
     List<Finding> problems = sinkChain(settings);
-    refuse(VALUE, settings, Stream.of(NUMBERS), problems);
+    refuse(VALUE, settings, Stream.of(NUMBER_CONVERTERS), problems);
     require(List.of(VALUE, KEY, HEADERS), settings, problems);
-    refuse(HEADERS, settings, Stream.of(NUMBERS, List.of("JsonConverter")), problems);
+    refuse(HEADERS, settings, Stream.of(NUMBER_CONVERTERS, List.of("JsonConverter")), problems);
     return problems;
   }
 
@@ -173,7 +173,7 @@ public final class ConverterRules {
     return settings.has(VALUE)
         && !uses(settings, VALUE, BYTE_ARRAY, STRING)
         && (settings.transforms().changesBody()
-            || uses(settings, VALUE, FRAMES.toArray(String[]::new)));
+            || uses(settings, VALUE, FRAMING_CONVERTERS.toArray(String[]::new)));
   }
 
   /**
@@ -195,7 +195,7 @@ public final class ConverterRules {
    */
   public static boolean mayWriteAddresses(ConnectorSettings settings) {
     return !uses(settings, VALUE, BYTE_ARRAY)
-        && !uses(settings, VALUE, FRAMES.toArray(String[]::new));
+        && !uses(settings, VALUE, FRAMING_CONVERTERS.toArray(String[]::new));
   }
 
   /** Whether the value converter is AWS Glue's for Avro, which writes nothing but records. */
@@ -397,7 +397,7 @@ public final class ConverterRules {
     if (setting.equals(HEADERS)) {
       return "change header values that look like numbers or JSON";
     }
-    if (NUMBERS.contains(converter)) {
+    if (NUMBER_CONVERTERS.contains(converter)) {
       return "fail on message bodies or change them";
     }
     return (converter.equals("JsonConverter") ? "Base64-encode" : "re-encode")
@@ -410,8 +410,8 @@ public final class ConverterRules {
     String lacking =
         Stream.concat(
                 Stream.of(KEY, VALUE, HEADERS)
-                    .filter(one -> !settings.has(one))
-                    .map(one -> "\"%s\": \"%s\"".formatted(one, BYTES)),
+                    .filter(setting -> !settings.has(setting))
+                    .map(setting -> "\"%s\": \"%s\"".formatted(setting, BYTES)),
                 lackingFormat(settings).stream())
             .collect(Collectors.joining(", "));
     needed.stream()

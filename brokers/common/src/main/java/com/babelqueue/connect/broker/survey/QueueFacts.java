@@ -84,14 +84,14 @@ public final class QueueFacts {
 
   /** The subscription through which the source reads. */
   public Optional<Subscription> ours() {
-    return knownSubscriptions().filter(one -> one.ours).findFirst();
+    return knownSubscriptions().filter(subscription -> subscription.ours).findFirst();
   }
 
   /** Marks a source's subscription, or adds it as a new one that begins at {@code start}. */
   public void subscribe(String subscription, String start) {
     List<Subscription> all = new ArrayList<>(knownSubscriptions().toList());
     Subscription own =
-        all.stream().filter(one -> one.name.equals(subscription)).findFirst().orElse(null);
+        all.stream().filter(known -> known.name.equals(subscription)).findFirst().orElse(null);
     if (own == null) {
       own = new Subscription(subscription);
       own.state = State.CREATED;
@@ -104,7 +104,7 @@ public final class QueueFacts {
 
   /** The consumers that are known to share a source's messages, its own tasks included. */
   public int competitors() {
-    Integer count = ours().map(one -> one.consumers).orElse(consumers);
+    Integer count = ours().map(subscription -> subscription.consumers).orElse(consumers);
     return count == null || Boolean.TRUE.equals(independentConsumers) ? 0 : count;
   }
 

@@ -48,7 +48,7 @@ public final class ConnectionCheck {
   private static final Duration POLL = Duration.ofMillis(500);
 
   /** A worker that has loaded many classes within this time is still loading. */
-  private static final Duration LATELY = Duration.ofSeconds(5);
+  private static final Duration LOADING_WINDOW = Duration.ofSeconds(5);
 
   private final String addressSetting;
   private final Duration limit;
@@ -139,16 +139,16 @@ public final class ConnectionCheck {
   Optional<Failure> check(Attempt attempt, List<OtherServer> others) {
     try {
       Optional<Throwable> failure;
-      boolean inDoubt;
+      boolean slowedByLoading;
       do {
         long before = loadedClasses.getAsLong();
         classes = before;
         loadedAt = ticker.getAsLong();
         failure = failureOf(attempt, others);
-        inDoubt =
+        slowedByLoading =
             classes != before && failure.filter(ConnectionCheck::mayBeDueToSlowness).isPresent();
-      } while (inDoubt && !isPastDeadline());
-      if (inDoubt && hasLoadedWithin(LATELY)) {
+      } while (slowedByLoading && !isPastDeadline());
+      if (slowedByLoading && hasLoadedWithin(LOADING_WINDOW)) {
         return Optional.of(
             new Failure(
                 addressSetting,

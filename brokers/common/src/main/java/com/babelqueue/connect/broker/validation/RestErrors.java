@@ -20,13 +20,13 @@ import org.apache.kafka.common.config.ConfigValue;
 final class RestErrors {
 
   /** Matches the Connect settings that our rules blame and that every worker defines. */
-  private static final Pattern CONNECTS =
+  private static final Pattern CONNECT_KEYS =
       Pattern.compile(
           "(key|value|header)\\.converter|tasks\\.max|transforms(\\.[^.]+\\.type)?|errors\\.tolerance");
 
-  private static final Pattern CONNECTS_OF_SOURCE =
+  private static final Pattern CONNECT_SOURCE_KEYS =
       Pattern.compile("exactly\\.once\\.support|transaction\\.boundary");
-  private static final Pattern CONNECTS_OF_SINK = Pattern.compile("topics(\\.regex)?");
+  private static final Pattern CONNECT_SINK_KEYS = Pattern.compile("topics(\\.regex)?");
   private static final Pattern KEY = Pattern.compile("\\w+(\\.\\w+)+");
 
   private RestErrors() {}
@@ -52,12 +52,13 @@ final class RestErrors {
                           errors.get(0),
                           "Unless all messages are BabelQueue envelopes, also add " + json)));
     }
-    Pattern ofType = def.names().contains(Keys.KAFKA_TOPIC) ? CONNECTS_OF_SOURCE : CONNECTS_OF_SINK;
+    Pattern ofType =
+        def.names().contains(Keys.KAFKA_TOPIC) ? CONNECT_SOURCE_KEYS : CONNECT_SINK_KEYS;
     for (ConfigValue value : wrong) {
       String key = value.name();
       // Connect gives any other key a null definition, on which some tools fail.
       if (!def.names().contains(key)
-          && !CONNECTS.matcher(key).matches()
+          && !CONNECT_KEYS.matcher(key).matches()
           && !ofType.matcher(key).matches()) {
         checked.configValues().remove(value);
         value
@@ -91,7 +92,7 @@ final class RestErrors {
       String error, String setting, Config checked, Map<String, String> props) {
     List<ConfigValue> values = checked.configValues();
     ConfigValue value =
-        values.stream().filter(one -> one.name().equals(setting)).findFirst().orElse(null);
+        values.stream().filter(entry -> entry.name().equals(setting)).findFirst().orElse(null);
     if (value == null) {
       value = new ConfigValue(setting);
       // This entry replaces Connect's, from which a form takes the value.

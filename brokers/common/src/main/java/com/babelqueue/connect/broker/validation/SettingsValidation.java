@@ -42,7 +42,7 @@ public final class SettingsValidation {
   /**
    * The time limit of a validation including its survey. Connect ends a REST request after 90 s.
    */
-  private static final Duration LONGEST = Duration.ofSeconds(75);
+  private static final Duration MAX_DURATION = Duration.ofSeconds(75);
 
   private SettingsValidation() {}
 
@@ -154,7 +154,7 @@ public final class SettingsValidation {
     if (!problems.any()) {
       ClusterCheck.addTo(result, parsed);
       if (PluginFindings.areWanted(parsed)) {
-        Duration left = LONGEST.minusNanos(System.nanoTime() - began);
+        Duration left = MAX_DURATION.minusNanos(System.nanoTime() - began);
         result.configValues().addAll(survey(rules, parsed, left).answers(settings));
       }
     }

@@ -94,7 +94,7 @@ public final class UnknownSettings {
    * Keys whose prefix does not make an unknown key a mistake: before 1.6.0 Pulsar's source had no
    * key with that prefix, and ran with unknown ones.
    */
-  private static final Set<String> LATER = Set.of(EXCLUDE, "queues.include.dead.letters");
+  private static final Set<String> ADDED_IN_1_6 = Set.of(EXCLUDE, "queues.include.dead.letters");
 
   private UnknownSettings() {}
 
@@ -219,7 +219,8 @@ public final class UnknownSettings {
 
   private static boolean beginsLikeOurs(String key, Set<String> ours) {
     String first = segment(key, 0);
-    return ours.stream().anyMatch(own -> segment(own, 0).equals(first) && !LATER.contains(own))
+    return ours.stream()
+            .anyMatch(own -> segment(own, 0).equals(first) && !ADDED_IN_1_6.contains(own))
         && Stream.concat(FRAMEWORK.stream(), FRAMEWORK_PREFIXES.stream())
             .noneMatch(own -> !first.equals("kafka") && segment(own, 0).equals(first));
   }

@@ -59,12 +59,12 @@ public final class ManagementApi {
     List<JsonNode> queues = new ArrayList<>();
     int pages = 1;
     for (int page = 1; page <= pages; page++) {
-      JsonNode answer =
+      JsonNode response =
           get(
               "/queues/%s?page=%d&page_size=%d&name=%s&disable_stats=true"
                   .formatted(encoded(factory.getVirtualHost()), page, PAGE, encoded(part)));
-      answer.path("items").forEach(queues::add);
-      pages = answer.path("page_count").asInt();
+      response.path("items").forEach(queues::add);
+      pages = response.path("page_count").asInt();
     }
     return queues;
   }
@@ -136,9 +136,9 @@ public final class ManagementApi {
       call.setRequestProperty("Authorization", settings.authorization(factory));
       return read(call);
     } catch (IOException e) {
-      String said = " does not answer (" + e.getClass().getSimpleName() + ")";
+      String detail = " does not answer (" + e.getClass().getSimpleName() + ")";
       throw ProtocolCheck.ofUrl(setting, url)
-          .explain(BrokerException.outage("the address in " + setting + said, e));
+          .explain(BrokerException.outage("the address in " + setting + detail, e));
     }
   }
 

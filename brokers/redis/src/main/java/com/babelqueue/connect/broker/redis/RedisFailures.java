@@ -149,14 +149,14 @@ public final class RedisFailures {
 
   private BrokerException refused(
       String doing, JedisDataException refusal, String usernameKey, String passwordKey) {
-    String said = refusal.getMessage() == null ? "" : refusal.getMessage();
-    String what = doing + ": " + said;
+    String detail = refusal.getMessage() == null ? "" : refusal.getMessage();
+    String what = doing + ": " + detail;
     return switch (code(refusal)) {
       case "NOAUTH", "WRONGPASS", "DENIED" ->
           BrokerException.misconfigured(passwordKey, what, refusal);
       case "NOPERM" ->
           // Other NOPERM errors are about commands, and so affect all queues.
-          said.contains(" key")
+          detail.contains(" key")
               ? BrokerException.unusable(usernameKey, what, refusal)
               : BrokerException.misconfigured(usernameKey, what, refusal);
       case "MOVED", "ASK" ->
@@ -164,7 +164,7 @@ public final class RedisFailures {
               ? BrokerException.outage(doing + ": the hash slot has moved", refusal)
               : BrokerException.misconfigured(
                   settings.keys().mode.key(), "the server is a node of a cluster", refusal);
-      case "ERR" -> error(what, said.toLowerCase(Locale.ROOT), passwordKey, refusal);
+      case "ERR" -> error(what, detail.toLowerCase(Locale.ROOT), passwordKey, refusal);
       // LOADING, READONLY, CLUSTERDOWN, MASTERDOWN, TRYAGAIN, BUSY, OOM, MISCONF, NOREPLICAS and
       // unknown codes count as temporary.
       default -> BrokerException.outage(what, refusal);
@@ -173,18 +173,18 @@ public final class RedisFailures {
 
   /** Classifies an error with the generic code ERR by its text. */
   private BrokerException error(
-      String what, String said, String passwordKey, JedisDataException refusal) {
-    if (said.contains("auth") || said.contains("invalid password")) {
+      String what, String detail, String passwordKey, JedisDataException refusal) {
+    if (detail.contains("auth") || detail.contains("invalid password")) {
       return BrokerException.misconfigured(passwordKey, what, refusal);
     }
-    if (said.contains("db index") || said.contains("select is not allowed")) {
+    if (detail.contains("db index") || detail.contains("select is not allowed")) {
       return BrokerException.misconfigured(settings.databaseKey(), what, refusal);
     }
-    if (said.contains("cluster support disabled")) {
+    if (detail.contains("cluster support disabled")) {
       return BrokerException.misconfigured(
           settings.keys().mode.key(), "the server is not part of a cluster", refusal);
     }
-    if (said.contains("unknown command") || said.contains("unknown subcommand")) {
+    if (detail.contains("unknown command") || detail.contains("unknown subcommand")) {
       return BrokerException.misconfigured(
           settings.addressKey(), what + " (Redis 6.2 or later is needed)", refusal);
     }
@@ -193,18 +193,20 @@ public final class RedisFailures {
 
   /** Returns the server's error from its code on, without a transaction's or script's prefix. */
   public static String text(JedisDataException refusal) {
-    String said = refusal.getMessage() == null ? "" : refusal.getMessage().replace(ABORTED, "");
-    return BEFORE_CROSS_SLOT.matcher(SCRIPT_PREFIX.matcher(said).replaceFirst("")).replaceFirst("");
+    String detail = refusal.getMessage() == null ? "" : refusal.getMessage().replace(ABORTED, "");
+    return BEFORE_CROSS_SLOT
+        .matcher(SCRIPT_PREFIX.matcher(detail).replaceFirst(""))
+        .replaceFirst("");
   }
 
   /** Returns an error's upper-case code; NOPERM also for a script's missing permission. */
   public static String code(JedisDataException refusal) {
-    String said = text(refusal);
-    if (SCRIPT_REFUSED.matcher(said).find()) {
+    String detail = text(refusal);
+    if (SCRIPT_REFUSED.matcher(detail).find()) {
       return "NOPERM";
     }
-    int end = said.indexOf(' ');
-    return end < 0 ? said : said.substring(0, end);
+    int end = detail.indexOf(' ');
+    return end < 0 ? detail : detail.substring(0, end);
   }
 
   private static BrokerException outage(String doing, RuntimeException failure) {

@@ -24,10 +24,10 @@ import redis.clients.jedis.exceptions.JedisException;
  */
 public final class ServerRules {
   /** The most arguments that ElastiCache Serverless accepts in a request. */
-  public static final int MOST_ARGUMENTS = 3_999;
+  public static final int MAX_ARGUMENTS = 3_999;
 
   /** The arguments left for messages, after a command's name, script, keys and options. */
-  public static final int MOST_MESSAGE_ARGUMENTS = MOST_ARGUMENTS - 10;
+  public static final int MAX_MESSAGE_ARGUMENTS = MAX_ARGUMENTS - 10;
 
   private static final EscapingLogger LOG = EscapingLogger.of(ServerRules.class);
 

@@ -51,7 +51,7 @@ public final class DeliveryLimits {
     lookups =
         lookups.thenCompose(
             previous ->
-                Mono.defer(() -> ask(entity))
+                Mono.defer(() -> fetchLimit(entity))
                     .subscribeOn(Schedulers.boundedElastic())
                     .timeout(ServiceBusClients.longestCall(settings))
                     .doOnNext(limit -> limits.put(entity, limit))
@@ -65,7 +65,7 @@ public final class DeliveryLimits {
                     .toFuture());
   }
 
-  private Mono<Integer> ask(EntityPath entity) {
+  private Mono<Integer> fetchLimit(EntityPath entity) {
     ServiceBusAdministrationAsyncClient client =
         ServiceBusClients.management(settings).buildAsyncClient();
     return entity.subscription() == null

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceBusFailures {
   /** The failure reasons that affect only individual messages. */
-  private static final Set<ServiceBusFailureReason> OF_A_MESSAGE =
+  private static final Set<ServiceBusFailureReason> MESSAGE_FAILURES =
       Set.of(
           ServiceBusFailureReason.MESSAGE_LOCK_LOST,
           ServiceBusFailureReason.MESSAGE_NOT_FOUND,
@@ -48,13 +48,13 @@ public final class ServiceBusFailures {
   private static final String MESSAGE_ID = "MessageId";
 
   /** The 4xx statuses that are transient: timeout and throttling. */
-  private static final Set<Integer> PASSING_STATUS = Set.of(408, 429);
+  private static final Set<Integer> TRANSIENT_STATUSES = Set.of(408, 429);
 
   /** The node that checks tokens; its refusal is about the credentials, not about an entity. */
   private static final String TOKEN_NODE = "$cbs";
 
   /** Service Bus's word for a permission, such as Send, in the error that reports it missing. */
-  private static final String RIGHT = "claim";
+  private static final String PERMISSION_WORD = "claim";
 
   private final ServiceBusSettings settings;
   private final String entitySetting;
@@ -82,7 +82,7 @@ public final class ServiceBusFailures {
    * @param failure the SDK's exception, possibly wrapped
    */
   public BrokerException of(String attempted, @Nullable Throwable failure) {
-    String said = attempted + " failed: " + describe(failure);
+    String message = attempted + " failed: " + describe(failure);
     if (status(failure) == HttpURLConnection.HTTP_PROXY_AUTH) {
       return HttpProxy.refusedLogin(
           ", and start the worker with -Djdk.http.auth.tunneling.disabledSchemes= so that Java sends them",
@@ -93,14 +93,15 @@ public final class ServiceBusFailures {
         || find(failure, MsalServiceException.class).isPresent()) {
       return isRefusedLogin(failure)
           ? BrokerException.misconfigured(
-              EntraLogin.keyOfCode(said).orElseGet(settings::loginKey), said, failure)
-          : BrokerException.outage(said, failure);
+              EntraLogin.keyOfCode(message).orElseGet(settings::loginKey), message, failure)
+          : BrokerException.outage(message, failure);
     }
     if (isNotAllowed(failure)) {
       // Either the receiver is of the wrong kind, or the entity forwards its messages and cannot be
       // read.
       boolean ofSessions = reason(failure).toLowerCase(Locale.ROOT).contains("session");
-      return BrokerException.unusable(ofSessions ? sessionsSetting : entitySetting, said, failure);
+      return BrokerException.unusable(
+          ofSessions ? sessionsSetting : entitySetting, message, failure);
     }
     Optional<TlsFault> tls = TlsFault.in(failure);
     if (tls.isPresent()) {
@@ -111,7 +112,7 @@ public final class ServiceBusFailures {
       return BrokerException.outage(
           attempted + " failed: the host name is unknown; check " + settings.addressKey(), failure);
     }
-    return judge(attempted, said, failure);
+    return judge(attempted, message, failure);
   }
 
   /**
@@ -131,7 +132,7 @@ public final class ServiceBusFailures {
    */
   private static boolean isRefusedLogin(@Nullable Throwable failure) {
     int status = status(failure);
-    return status >= 400 && status < 500 && !PASSING_STATUS.contains(status);
+    return status >= 400 && status < 500 && !TRANSIENT_STATUSES.contains(status);
   }
 
   /** Returns the HTTP status in a failure, or 0 if there was no response. */
@@ -146,14 +147,14 @@ public final class ServiceBusFailures {
         .orElse(0);
   }
 
-  private BrokerException judge(String attempted, String said, @Nullable Throwable failure) {
+  private BrokerException judge(String attempted, String message, @Nullable Throwable failure) {
     Optional<AmqpException> amqp = find(failure, AmqpException.class);
     AmqpErrorCondition condition = amqp.map(AmqpException::getErrorCondition).orElse(null);
     if (condition == AmqpErrorCondition.UNAUTHORIZED_ACCESS) {
       // A role may be granted for some entities only.
       return lacksPermission(amqp.get())
-          ? BrokerException.unusable(settings.addressKey(), said, failure)
-          : BrokerException.misconfigured(settings.addressKey(), said, failure);
+          ? BrokerException.unusable(settings.addressKey(), message, failure)
+          : BrokerException.misconfigured(settings.addressKey(), message, failure);
     }
     if (condition == AmqpErrorCondition.NOT_FOUND && !amqp.get().isTransient()) {
       return BrokerException.unusable(
@@ -163,14 +164,14 @@ public final class ServiceBusFailures {
           failure);
     }
     // Throttling, quotas, disabled entities and timeouts end without a change of settings.
-    return BrokerException.outage(said, failure);
+    return BrokerException.outage(message, failure);
   }
 
   /** Whether the credentials are valid but lack the permission for this entity. */
   private static boolean lacksPermission(AmqpException refusal) {
     return (refusal.getContext() instanceof SessionErrorContext link
             && !String.valueOf(link.getEntityPath()).contains(TOKEN_NODE))
-        || reason(refusal).contains(RIGHT);
+        || reason(refusal).contains(PERMISSION_WORD);
   }
 
   /**
@@ -181,7 +182,7 @@ public final class ServiceBusFailures {
   public static Optional<String> ofMessage(@Nullable Throwable failure) {
     return find(failure, ServiceBusException.class)
         .map(ServiceBusException::getReason)
-        .filter(OF_A_MESSAGE::contains)
+        .filter(MESSAGE_FAILURES::contains)
         .map(ServiceBusFailureReason::toString);
   }
 
@@ -280,18 +281,18 @@ public final class ServiceBusFailures {
 
   /** The first line of the innermost error of the SDK. */
   private static String describe(@Nullable Throwable failure) {
-    Throwable telling =
+    Throwable innermost =
         find(failure, AmqpException.class)
             .map(Throwable.class::cast)
             .or(() -> find(failure, UnsupportedOperationException.class))
             .or(() -> find(failure, ServiceBusException.class))
             .orElse(failure);
-    if (telling == null) {
+    if (innermost == null) {
       return "no answer";
     }
-    String text = telling.getMessage();
+    String text = innermost.getMessage();
     return text == null || text.isBlank()
-        ? telling.getClass().getSimpleName()
+        ? innermost.getClass().getSimpleName()
         : text.lines().findFirst().orElse("");
   }
 

@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CallPool;
-import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.sqs.internal.DirectClient;
 import com.babelqueue.connect.broker.sqs.internal.KeepAliveClient;
 import com.babelqueue.connect.broker.sqs.internal.ObservedEndpoint;
@@ -94,7 +94,7 @@ public final class SqsClients implements AutoCloseable {
   private final DirectClient direct;
 
   /** The URL prefix of each account's queues, which saves a lookup for each further queue. */
-  private final Map<String, String> urlStarts = new ConcurrentHashMap<>();
+  private final Map<String, String> urlPrefixes = new ConcurrentHashMap<>();
 
   private SqsClients(
       SqsSettings settings, SqsFailures failures, Region region, Optional<URI> endpoint) {
@@ -206,7 +206,7 @@ public final class SqsClients implements AutoCloseable {
   /** Adds whether queues exist and about how many messages wait or are in flight. */
   public void describe(List<String> names, String setting, QueueSurvey survey)
       throws BrokerException {
-    SideBySide.ask(
+    ParallelCalls.ask(
         names,
         "sqs-look-up",
         name -> {
@@ -351,7 +351,7 @@ public final class SqsClients implements AutoCloseable {
 
   private String lookUp(SqsQueue queue) {
     String account = String.valueOf(queue.account());
-    String known = urlStarts.get(account);
+    String known = urlPrefixes.get(account);
     if (known != null) {
       return known + queue.name();
     }
@@ -360,7 +360,7 @@ public final class SqsClients implements AutoCloseable {
         sqs.getQueueUrl(ask -> ask.queueName(queue.name()).queueOwnerAWSAccountId(queue.account()))
             .queueUrl();
     if (url.endsWith("/" + queue.name())) {
-      urlStarts.put(account, url.substring(0, url.lastIndexOf('/') + 1));
+      urlPrefixes.put(account, url.substring(0, url.lastIndexOf('/') + 1));
     }
     return url;
   }
@@ -398,13 +398,13 @@ public final class SqsClients implements AutoCloseable {
   private static Region region(
       SqsSettings settings, Collection<SqsQueue> queues, Optional<URI> endpoint)
       throws BrokerException {
-    Optional<String> told =
+    Optional<String> configuredRegion =
         settings
             .region()
             .or(() -> QueuePlaces.regions(queues).findFirst())
             .or(() -> endpoint.map(uri -> SqsQueue.regionOf(uri.getHost())));
-    if (told.isPresent()) {
-      return Region.of(told.get());
+    if (configuredRegion.isPresent()) {
+      return Region.of(configuredRegion.get());
     }
     if (endpoint.isPresent()) {
       return Region.of(REGION_OF_OTHER_SERVERS);

@@ -101,7 +101,7 @@ public final class SqsSettings {
               "The most connections that one task uses at once; 0 allows as many as it needs.");
 
   /** The longest timeout of any call, as a multiple of {@link #REQUEST_TIMEOUT}. */
-  public static final int MOST_TIMEOUTS = 8;
+  public static final int MAX_TIMEOUT_MULTIPLE = 8;
 
   /** SQS's longest wait for messages. */
   private static final Duration MAX_POLL_WAIT = Duration.ofSeconds(20);
@@ -223,7 +223,7 @@ public final class SqsSettings {
 
   /** Returns the socket's read timeout. Each call's own timeout expires sooner. */
   public Duration socketTimeout() {
-    return requestTimeout().multipliedBy(MOST_TIMEOUTS).plus(MAX_POLL_WAIT);
+    return requestTimeout().multipliedBy(MAX_TIMEOUT_MULTIPLE).plus(MAX_POLL_WAIT);
   }
 
   /** The most connections that one task opens. */

@@ -119,7 +119,7 @@ final class DestinationProducer {
     try (QueueBrowser browser = session.createBrowser(session.createQueue(name))) {
       browser.getEnumeration();
     } catch (JMSException e) {
-      if (ArtemisFailures.isOtherKind(e)) {
+      if (ArtemisFailures.isWrongRoutingType(e)) {
         throw e;
       }
       LOG.debug("Cannot browse queue {}", name, e);

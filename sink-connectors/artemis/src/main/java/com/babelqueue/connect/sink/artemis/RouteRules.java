@@ -5,8 +5,8 @@ import static com.babelqueue.connect.broker.artemis.RoutingType.MULTICAST;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.DestinationName;
+import com.babelqueue.connect.broker.artemis.ManagementLookup;
 import com.babelqueue.connect.broker.artemis.QueueDescription;
-import com.babelqueue.connect.broker.artemis.QueueLookup;
 import com.babelqueue.connect.broker.artemis.RoutingType;
 import com.babelqueue.connect.broker.rules.Finding;
 import jakarta.jms.JMSException;
@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class RouteRules {
   private static final String SETTING = ArtemisSinkConfig.QUEUE.key();
 
-  private final QueueLookup lookup;
+  private final ManagementLookup lookup;
   private final RoutingType configured;
   private final Consumer<Finding> findings;
 
-  RouteRules(QueueLookup lookup, RoutingType configured, Consumer<Finding> findings) {
+  RouteRules(ManagementLookup lookup, RoutingType configured, Consumer<Finding> findings) {
     this.lookup = lookup;
     this.configured = configured;
     this.findings = findings;
@@ -41,7 +41,7 @@ final class RouteRules {
    */
   Route route(String written) throws JMSException, BrokerException {
     DestinationName name = lookup.resolve(written);
-    QueueLookup.keptPrefix(SETTING, name).ifPresent(findings);
+    ManagementLookup.keptPrefix(SETTING, name).ifPresent(findings);
     RoutingType type = Objects.requireNonNullElse(name.type(), configured);
     if (name.isQualified()) {
       return toQualified(name, type);
@@ -53,7 +53,7 @@ final class RouteRules {
     QueueDescription named = lookup.queue(name.queue()).orElse(null);
     if (!receivers.isEmpty()) {
       if (type == ANYCAST && named != null && !named.address().equals(name.address())) {
-        findings.accept(QueueLookup.ambiguous(SETTING, named, receivers.get(0)));
+        findings.accept(ManagementLookup.ambiguous(SETTING, named, receivers.get(0)));
       } else if (type == ANYCAST
           && named != null
           && receivers.stream().anyMatch(queue -> !queue.name().equals(named.name()))) {

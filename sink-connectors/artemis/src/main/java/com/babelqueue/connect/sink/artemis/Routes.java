@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.artemis.ManagementClient;
-import com.babelqueue.connect.broker.artemis.QueueLookup;
+import com.babelqueue.connect.broker.artemis.ManagementLookup;
 import com.babelqueue.connect.broker.artemis.RoutingType;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -47,7 +47,7 @@ final class Routes {
   private @Nullable Long renewedAt;
 
   /** The open lookup, or null if none was needed since {@link #endLookups}. */
-  private @Nullable QueueLookup lookup;
+  private @Nullable ManagementLookup lookup;
 
   Routes(ArtemisSinkConfig config, JmsConnection connection, Consumer<Finding> findings) {
     this.config = config;
@@ -156,9 +156,9 @@ final class Routes {
     }
   }
 
-  private QueueLookup lookup() throws JMSException {
+  private ManagementLookup lookup() throws JMSException {
     if (lookup == null) {
-      lookup = QueueLookup.open(connection);
+      lookup = ManagementLookup.open(connection);
     }
     return lookup;
   }

@@ -231,7 +231,7 @@ class NamedQueueTest {
     ArtemisSinkConfig config = new ArtemisSinkConfig(settings(TEMPLATE));
     try (JmsConnection connection =
         new ArtemisConnections(config.broker(), "test")
-            .open(factory -> {}, ConnectionLoss.UNHEARD)) {
+            .open(factory -> {}, ConnectionLoss.IGNORED_LOSS)) {
       Routes routes = new Routes(config, connection, finding -> {});
 
       assertThat(routes.find(named("@billing.in"), 0).route().name()).isEqualTo(named("@billing"));
@@ -403,7 +403,7 @@ class NamedQueueTest {
     long later = Duration.ofMinutes(1).toNanos();
     try (JmsConnection connection =
         new ArtemisConnections(config.broker(), "test")
-            .open(factory -> {}, ConnectionLoss.UNHEARD)) {
+            .open(factory -> {}, ConnectionLoss.IGNORED_LOSS)) {
       Routes routes = new Routes(config, connection, finding -> {});
       for (String name : names) {
         routes.find(name, 0);

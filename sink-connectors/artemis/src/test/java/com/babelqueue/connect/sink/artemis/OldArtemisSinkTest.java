@@ -45,7 +45,8 @@ class OldArtemisSinkTest {
     settings.putAll(Map.of("name", "test", "topics", "t"));
     ArtemisSinkConfig config = new ArtemisSinkConfig(ClientTimeouts.generous(settings));
     connection =
-        new ArtemisConnections(config.broker(), "test").open(factory -> {}, ConnectionLoss.UNHEARD);
+        new ArtemisConnections(config.broker(), "test")
+            .open(factory -> {}, ConnectionLoss.IGNORED_LOSS);
     routes = new Routes(config, connection, findings::add);
   }
 

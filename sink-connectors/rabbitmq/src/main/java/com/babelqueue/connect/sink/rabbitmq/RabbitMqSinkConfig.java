@@ -28,18 +28,18 @@ import org.jspecify.annotations.Nullable;
 /** The settings of the RabbitMQ sink. Immutable; any thread may read it. */
 public final class RabbitMqSinkConfig extends SinkConfig {
 
-  private static final Validator PLACE =
+  private static final Validator DESTINATION_VALIDATOR =
       ConfigDef.CompositeValidator.of(
           new NameTemplate.Validator(VARIABLES), new ConfigDef.NonEmptyString());
 
   static final Setting<String> QUEUE =
-      Setting.text("rabbitmq.queue", null, PLACE)
+      Setting.text("rabbitmq.queue", null, DESTINATION_VALIDATOR)
           .high(
               "Queue",
               "The queue to write to, through the default exchange. Set this or rabbitmq.exchange.");
 
   static final Setting<String> EXCHANGE =
-      Setting.text("rabbitmq.exchange", null, PLACE)
+      Setting.text("rabbitmq.exchange", null, DESTINATION_VALIDATOR)
           .high(
               "Exchange",
               "The exchange to publish to. It must exist: a missing one fails the task, or, "

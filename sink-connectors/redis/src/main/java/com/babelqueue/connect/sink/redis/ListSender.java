@@ -242,7 +242,7 @@ final class ListSender implements Sender {
       send.rejected(
           "too_many_headers",
           "the message has more than "
-              + StreamPush.MOST_HEADERS
+              + StreamPush.MAX_HEADERS
               + " headers or fields; exclude some with headers.exclude");
     } else if (element.length > maxElementBytes) {
       send.rejected(
@@ -307,15 +307,15 @@ final class ListSender implements Sender {
       }
       return null;
     } catch (BrokerException e) {
-      String said =
+      String errorText =
           e.getCause() instanceof JedisDataException refusal
               ? String.valueOf(refusal.getMessage())
               : "";
-      suspicious |= said.startsWith("ERR");
+      suspicious |= errorText.startsWith("ERR");
       oversized |=
-          said.startsWith("ERR Protocol error")
-              || (said.startsWith("ERR")
-                  && push.largestCommand() > ServerRules.MOST_MESSAGE_ARGUMENTS);
+          errorText.startsWith("ERR Protocol error")
+              || (errorText.startsWith("ERR")
+                  && push.largestCommand() > ServerRules.MAX_MESSAGE_ARGUMENTS);
       return e;
     } catch (JedisException e) {
       suspicious = true;

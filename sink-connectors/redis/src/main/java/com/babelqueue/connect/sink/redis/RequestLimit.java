@@ -5,9 +5,9 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.Send;
 
 /**
- * Decides whether a batch is split to stay within {@link ServerRules#MOST_ARGUMENTS}. Its parts
- * must wait for each other to keep the order, which costs round trips, and no server says whether
- * it has that limit. So batches are split once a larger push has failed, in whatever way, unless an
+ * Decides whether a batch is split to stay within {@link ServerRules#MAX_ARGUMENTS}. Its parts must
+ * wait for each other to keep the order, which costs round trips, and no server says whether it has
+ * that limit. So batches are split once a larger push has failed, in whatever way, unless an
  * earlier one was accepted. Owned by the task's thread.
  */
 final class RequestLimit {
@@ -19,21 +19,21 @@ final class RequestLimit {
   /** Whether a message has to go into the next push. */
   boolean isFull(ListPush push, Send send, byte[] element) {
     return enforced
-        && push.arguments() + push.argumentsOf(send, element) > ServerRules.MOST_MESSAGE_ARGUMENTS;
+        && push.arguments() + push.argumentsOf(send, element) > ServerRules.MAX_MESSAGE_ARGUMENTS;
   }
 
   void accepted(ListPush push) {
-    disproved |= push.largestCommand() > ServerRules.MOST_ARGUMENTS;
+    disproved |= push.largestCommand() > ServerRules.MAX_ARGUMENTS;
   }
 
   void failed(ListPush push) {
-    if (!disproved && !enforced && push.largestCommand() > ServerRules.MOST_MESSAGE_ARGUMENTS) {
+    if (!disproved && !enforced && push.largestCommand() > ServerRules.MAX_MESSAGE_ARGUMENTS) {
       enforced = true;
       LOG.info(
           "A large batch for queue {} failed. In case the server limits its requests, as ElastiCache"
               + " Serverless does, this task now sends at most {} arguments in each",
           push.list(),
-          ServerRules.MOST_ARGUMENTS);
+          ServerRules.MAX_ARGUMENTS);
     }
   }
 }

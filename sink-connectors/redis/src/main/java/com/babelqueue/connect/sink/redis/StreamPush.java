@@ -19,7 +19,7 @@ import redis.clients.jedis.Protocol.Command;
  */
 final class StreamPush extends OncePush {
   /** The most headers of an entry. More do not fit into one command of a script. */
-  static final int MOST_HEADERS = 3_000;
+  static final int MAX_HEADERS = 3_000;
 
   private final String bodyField;
 
@@ -52,8 +52,8 @@ final class StreamPush extends OncePush {
   /** Whether a message has more fields than an entry can be written with. */
   static boolean hasTooManyFields(OutboundMessage message, String bodyField) {
     return message.header(EntryFields.HEADER) == null
-        ? message.headers().size() > MOST_HEADERS
-        : fields(message, bodyField).size() > 2 * (1 + MOST_HEADERS);
+        ? message.headers().size() > MAX_HEADERS
+        : fields(message, bodyField).size() > 2 * (1 + MAX_HEADERS);
   }
 
   static List<byte[]> fields(OutboundMessage message, String bodyField) {

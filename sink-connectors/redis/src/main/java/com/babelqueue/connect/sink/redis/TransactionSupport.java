@@ -91,7 +91,7 @@ final class TransactionSupport {
     return wanted
         && !refused
         && proven.contains(connection)
-        && transaction.largestCommand() <= ServerRules.MOST_MESSAGE_ARGUMENTS
+        && transaction.largestCommand() <= ServerRules.MAX_MESSAGE_ARGUMENTS
         && (!limited || transaction.bytes() <= largest);
   }
 

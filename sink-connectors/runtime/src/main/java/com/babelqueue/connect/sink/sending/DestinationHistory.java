@@ -22,7 +22,7 @@ final class DestinationHistory {
     acceptedAt = now;
   }
 
-  boolean tookWithin(long nanos, long now) {
+  boolean acceptedWithin(long nanos, long now) {
     return accepted && now - acceptedAt < nanos;
   }
 }

@@ -124,7 +124,7 @@ final class DestinationQueue {
   }
 
   /** Records that an attempt has ended, with any outcome. */
-  void cameBack(PendingMessage pending) {
+  void attemptEnded(PendingMessage pending) {
     inFlight--;
     inFlightBytes -= pending.size;
   }

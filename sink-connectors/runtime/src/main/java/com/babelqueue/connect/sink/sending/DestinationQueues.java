@@ -160,13 +160,13 @@ final class DestinationQueues {
     }
     queue.confirmed();
     queue.history.accepted(now);
-    cameBack(pending);
+    attemptEnded(pending);
   }
 
   /** Ends an attempt whose message is not resent. */
-  void cameBack(PendingMessage pending) {
+  void attemptEnded(PendingMessage pending) {
     DestinationQueue queue = queue(pending);
-    queue.cameBack(pending);
+    queue.attemptEnded(pending);
     // This includes messages for a retry or dead-letter topic, which a narrow window would only
     // slow.
     queue.history.window.succeeded();
@@ -176,7 +176,7 @@ final class DestinationQueues {
   /** Ends a failed attempt, and queues its message ahead of later ones. */
   void failed(PendingMessage pending, long now, RecordError error) {
     DestinationQueue queue = queue(pending);
-    queue.cameBack(pending);
+    queue.attemptEnded(pending);
     queue.fail(pending, now);
     arrived(pending);
     queue.refusalLogged |=
@@ -191,7 +191,7 @@ final class DestinationQueues {
   /** Ends a message's last failed attempt. Later messages are sent without a backoff. */
   void gaveUp(PendingMessage pending) {
     queue(pending).gaveUp();
-    cameBack(pending);
+    attemptEnded(pending);
   }
 
   /**
@@ -204,7 +204,7 @@ final class DestinationQueues {
   }
 
   /** Whether any destination has confirmed a message within this many ns. */
-  boolean tookWithin(long nanos, long now) {
+  boolean acceptedWithin(long nanos, long now) {
     return accepted && now - acceptedAt < nanos;
   }
 

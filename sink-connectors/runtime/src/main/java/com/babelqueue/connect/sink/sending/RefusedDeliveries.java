@@ -22,7 +22,7 @@ import org.apache.kafka.connect.errors.ConnectException;
  * blamed. Owned by the task thread.
  */
 final class RefusedDeliveries {
-  private static final long DRAINING = Duration.ofSeconds(5).toNanos();
+  private static final long MIN_GRACE_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final RetryTiers tiers;
   private final int maxAttempts;
@@ -64,33 +64,34 @@ final class RefusedDeliveries {
   void busy(PendingMessage pending, String reason) {
     metrics.retried.increment();
     long now = ticker.getAsLong();
-    boolean othersTake = queues.tookWithin(queues.blockedFor(pending, now), now);
+    boolean othersAccept = queues.acceptedWithin(queues.blockedFor(pending, now), now);
     resendOrGiveUp(
         pending,
         new RecordError(RecordError.BUSY, reason),
-        chooser == Chooser.RECORD && othersTake);
+        chooser == Chooser.RECORD && othersAccept);
   }
 
   /** Handles a refusal. A full fixed destination has no time limit. */
   void refused(PendingMessage pending, RecordError error) {
     long now = ticker.getAsLong();
     DestinationHistory history = queues.history(pending);
-    boolean toTier = errant.haveRetryTopics() && !history.tookWithin(patience(pending), now);
+    boolean toTier =
+        errant.haveRetryTopics() && !history.acceptedWithin(gracePeriodNanos(pending), now);
     refused(pending, error, chooser == Chooser.RECORD, toTier);
   }
 
   /**
    * Returns for how many ns a queue must have accepted nothing before its refusal costs an attempt.
    */
-  private long patience(PendingMessage pending) {
+  private long gracePeriodNanos(PendingMessage pending) {
     int attempts =
         AttemptsRule.KAFKA.reconcile(
             pending.message.attempts(),
             HeaderText.last(pending.record.headers(), ContractHeaders.ATTEMPTS));
     // A queue that has drained while the record waited is slow, and no reason for a dead letter.
     return attempts < Math.max(1, maxAttempts - 1)
-        ? DRAINING
-        : Math.max(DRAINING, tiers.delay(tiers.afterFailure(attempts - 1)).toNanos());
+        ? MIN_GRACE_NANOS
+        : Math.max(MIN_GRACE_NANOS, tiers.delay(tiers.afterFailure(attempts - 1)).toNanos());
   }
 
   /**
@@ -113,7 +114,7 @@ final class RefusedDeliveries {
     metrics.refused.increment();
     if (toTier) {
       noteRefusal(error);
-      queues.cameBack(pending);
+      queues.attemptEnded(pending);
       errant.addRefused(settle.apply(pending, error), pending.entry);
     } else {
       resendOrGiveUp(pending, error, mayBlame);

@@ -312,7 +312,7 @@ public final class SendPipeline {
       if (!attempt.pending.settled) {
         queues.add(attempt.pending);
       }
-      queues.cameBack(attempt.pending);
+      queues.attemptEnded(attempt.pending);
     }
   }
 
@@ -330,7 +330,7 @@ public final class SendPipeline {
 
   void rejected(SendAttempt attempt, RecordError error) {
     if (endFailedAttempt(attempt)) {
-      queues.cameBack(attempt.pending);
+      queues.attemptEnded(attempt.pending);
       toErrantRecord(attempt.pending, error);
     }
   }
@@ -360,7 +360,7 @@ public final class SendPipeline {
       return false;
     }
     if (attempt.pending.settled) {
-      queues.cameBack(attempt.pending);
+      queues.attemptEnded(attempt.pending);
       return false;
     }
     return true;

@@ -79,7 +79,8 @@ final class SqsSender implements Sender {
   private Duration callLimit() {
     long usual = config.settings().requestTimeout().toMillis();
     long max = Math.max(usual, SinkConfig.SEND_TIMEOUT.of(config).toMillis() * 3 / 4);
-    return Duration.ofMillis(timeoutFactor * Math.min(max, SqsSettings.MOST_TIMEOUTS * usual));
+    return Duration.ofMillis(
+        timeoutFactor * Math.min(max, SqsSettings.MAX_TIMEOUT_MULTIPLE * usual));
   }
 
   @Override

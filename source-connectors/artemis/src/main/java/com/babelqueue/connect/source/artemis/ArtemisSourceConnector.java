@@ -48,7 +48,7 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected void tryConnection(SourceConfig parsed) throws BrokerException {
-    QueueCheck.run((ArtemisSourceConfig) parsed);
+    TrialConsumerCheck.run((ArtemisSourceConfig) parsed);
   }
 
   @Override

@@ -29,7 +29,7 @@ final class BrokerManagement implements AutoCloseable {
   static <T> T ask(ArtemisSourceConfig config, Query<T> query) throws BrokerException {
     ArtemisConnections connections =
         new ArtemisConnections(config.broker(), config.connectorName() + "-search");
-    JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.UNHEARD);
+    JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.IGNORED_LOSS);
     try {
       ArtemisConnections.needArtemis(
           connection, ArtemisSourceConfig.QUEUES.key(), "lists no queues: name them one by one");

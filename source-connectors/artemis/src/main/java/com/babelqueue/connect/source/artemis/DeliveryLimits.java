@@ -22,7 +22,7 @@ final class DeliveryLimits {
   /** Artemis' default, which its management API omits. */
   private static final int DEFAULT_ATTEMPTS = 10;
 
-  private static final int MOST_NAMED = 10;
+  private static final int MAX_LOGGED_QUEUES = 10;
 
   private final Map<String, Limit> limits = new HashMap<>();
 
@@ -91,9 +91,9 @@ final class DeliveryLimits {
   }
 
   private static String named(List<String> queues) {
-    return queues.size() <= MOST_NAMED
+    return queues.size() <= MAX_LOGGED_QUEUES
         ? "queues " + queues
-        : queues.size() + " queues such as " + queues.subList(0, MOST_NAMED);
+        : queues.size() + " queues such as " + queues.subList(0, MAX_LOGGED_QUEUES);
   }
 
   /**

@@ -5,7 +5,7 @@ import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.artemis.ManagementClient;
-import com.babelqueue.connect.broker.artemis.QueueLookup;
+import com.babelqueue.connect.broker.artemis.ManagementLookup;
 import com.babelqueue.connect.broker.artemis.RoutingType;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.PluginFindings;
@@ -49,12 +49,12 @@ final class Prefixes {
     if (prefixed.isEmpty() || ArtemisConnections.isClassic(connection)) {
       return attachment;
     }
-    try (QueueLookup lookup = QueueLookup.open(connection)) {
+    try (ManagementLookup lookup = ManagementLookup.open(connection)) {
       Map<String, String> names = new HashMap<>();
       for (String written : prefixed) {
         String plain = DestinationName.withoutParameters(written);
         DestinationName name = lookup.resolve(plain);
-        QueueLookup.keptPrefix(SETTING, name)
+        ManagementLookup.keptPrefix(SETTING, name)
             .ifPresent(finding -> PluginFindings.report(config, finding));
         checkKind(name, attachment);
         // Keep an acceptor's prefix on a topic, since existing subscriptions have it in their

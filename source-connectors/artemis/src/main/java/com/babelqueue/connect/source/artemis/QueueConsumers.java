@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.internal.WriteBatch;
 import com.babelqueue.connect.source.Delivery;
@@ -253,7 +253,7 @@ final class QueueConsumers {
       return;
     }
     List<MessageConsumer> opened =
-        SideBySide.ask(
+        ParallelCalls.ask(
             some,
             "artemis-consume",
             link -> attachment.consume(sessions.apply(link.queue), link.queue, failures));
@@ -267,7 +267,7 @@ final class QueueConsumers {
   void close() throws BrokerException {
     queues.forEach(queue -> prefetch.withdraw(attachment.nameOf(queue)));
     if (!byConsumer.isEmpty()) {
-      SideBySide.ask(
+      ParallelCalls.ask(
           List.copyOf(byConsumer.keySet()),
           "artemis-close",
           consumer -> {

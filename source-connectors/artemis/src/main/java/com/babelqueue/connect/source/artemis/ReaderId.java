@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ReaderId extends IdGenerator {
 
   /** How long to wait for the old connection to end: three times Artemis' default idle timeout. */
-  static final Duration LONGEST_WAIT = Duration.ofMinutes(3);
+  static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
   private static final EscapingLogger LOG = EscapingLogger.of(ReaderId.class);
 
@@ -49,19 +49,19 @@ final class ReaderId extends IdGenerator {
   }
 
   /**
-   * Records that another connection has the id. After {@link #LONGEST_WAIT} that must be another
+   * Records that another connection has the id. After {@link #MAX_WAIT} that must be another
    * Connect cluster's live task, so this one takes a random id.
    */
   void refused(long now) {
     if (refusedSince == null) {
       refusedSince = now;
-    } else if (now - refusedSince >= LONGEST_WAIT.toNanos()) {
+    } else if (now - refusedSince >= MAX_WAIT.toNanos()) {
       LOG.warn(
           "The broker has had another connection of task {} for {} minutes, so this one reads beside"
               + " it and order is not guaranteed. Rename the connector if another Connect cluster"
               + " runs it too, or lower the acceptor's amqpIdleTimeout",
           name,
-          LONGEST_WAIT.toMinutes());
+          MAX_WAIT.toMinutes());
       id = name + "-" + UUID.randomUUID();
       refusedSince = null;
     }

@@ -454,7 +454,7 @@ class ArtemisReceiverTest extends ReceiverFixture {
     try (ArtemisReceiver second =
         new ArtemisReceiver(new ArtemisSourceConfig(ClientTimeouts.generous(props)), ticker::get)) {
       assertThatThrownBy(second::open).hasMessageContaining("last connection");
-      ticker.addAndGet(ReaderId.LONGEST_WAIT.toNanos());
+      ticker.addAndGet(ReaderId.MAX_WAIT.toNanos());
       assertThatThrownBy(second::open).hasMessageContaining("last connection");
       second.open();
     }

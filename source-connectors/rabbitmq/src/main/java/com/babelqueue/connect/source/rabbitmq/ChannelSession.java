@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.rabbitmq.QueueCounts;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
@@ -119,7 +119,7 @@ final class ChannelSession implements PushReceiver.Session {
 
   /** Checks that the queues exist, or declares them. */
   void declareQueues(RabbitMqSourceConfig config) throws BrokerException {
-    SideBySide.ask(
+    ParallelCalls.ask(
         queues,
         QueueChannels.leftForInspection(connection),
         "rabbitmq-open",

@@ -24,7 +24,7 @@ final class InspectedQueues {
   /**
    * Inspects the queues of the settings that are new, and forgets those that are gone.
    *
-   * @throws BrokerException as {@link QueueInspection#run} says
+   * @throws BrokerException as {@link QueueSafetyCheck#run} says
    */
   void update(RabbitMqSourceConfig config, RabbitMqFailures failures, Connection connection)
       throws BrokerException {
@@ -32,7 +32,7 @@ final class InspectedQueues {
     List<String> added =
         config.queues().stream().filter(queue -> !traits.containsKey(queue)).toList();
     if (!added.isEmpty()) {
-      traits.putAll(new QueueInspection(config, failures, connection).run(added));
+      traits.putAll(new QueueSafetyCheck(config, failures, connection).run(added));
     }
   }
 

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -65,7 +65,9 @@ final class QueueChannels {
           null);
     }
     spareConsumer = maxPerChannel < limits.consumersPerChannel();
-    all = SideBySide.ask(Collections.nCopies(count, connection), THREADS, on -> open(on, failures));
+    all =
+        ParallelCalls.ask(
+            Collections.nCopies(count, connection), THREADS, on -> open(on, failures));
     all.forEach(channel -> channel.addShutdownListener(closed));
     all.forEach(channel -> tags.put(channel, new DeliveryTags()));
     for (int i = 0; i < queues.size(); i++) {
@@ -136,7 +138,7 @@ final class QueueChannels {
     if (items.isEmpty()) {
       return;
     }
-    SideBySide.ask(
+    ParallelCalls.ask(
         List.copyOf(group(items, queueOf).values()),
         THREADS,
         ofChannel -> {
@@ -149,7 +151,7 @@ final class QueueChannels {
 
   /** Closes the channels, and returns once the broker has handled all that was sent on them. */
   void close(RabbitMqFailures failures) throws BrokerException {
-    SideBySide.ask(
+    ParallelCalls.ask(
         all,
         THREADS,
         channel -> {

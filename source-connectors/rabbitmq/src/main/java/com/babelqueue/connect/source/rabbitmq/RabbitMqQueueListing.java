@@ -73,8 +73,8 @@ final class RabbitMqQueueListing implements QueueListing {
   public List<String> withoutDeadLetters(SourceConfig config, List<String> found)
       throws BrokerException {
     ManagementApi management = open(config);
-    Set<String> letters = origins(management, management.queues("")).keySet();
-    return found.stream().filter(queue -> !letters.contains(queue)).toList();
+    Set<String> deadLetterQueues = origins(management, management.queues("")).keySet();
+    return found.stream().filter(queue -> !deadLetterQueues.contains(queue)).toList();
   }
 
   /**

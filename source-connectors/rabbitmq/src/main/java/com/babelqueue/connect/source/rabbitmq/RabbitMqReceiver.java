@@ -104,7 +104,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
     if (previous != null) {
       opened.awaitRequeued(previous.overflowedQueues(), REQUEUE_WAIT);
     }
-    new QueueInspection(config, connections.failures(), opened.connection())
+    new QueueSafetyCheck(config, connections.failures(), opened.connection())
         .awaitResponses(inspected.with(QueueTraits::quorum), REQUEUE_WAIT);
     List<String> singleActive = inspected.with(QueueTraits::singleActiveConsumer);
     allowed.pin(
@@ -189,7 +189,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
 
   @Override
   public boolean mayBeStalled() throws BrokerException {
-    return new QueueInspection(config, connections.failures(), session().connection())
+    return new QueueSafetyCheck(config, connections.failures(), session().connection())
         .findsMessages();
   }
 

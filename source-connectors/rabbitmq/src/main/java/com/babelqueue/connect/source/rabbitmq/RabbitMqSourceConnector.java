@@ -67,7 +67,7 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
     new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")
         .look(
             (connection, failures) -> {
-              QueueInspection inspection = new QueueInspection(config, failures, connection);
+              QueueSafetyCheck inspection = new QueueSafetyCheck(config, failures, connection);
               if (ConnectionKeys.isStatusCheck(config)) {
                 inspection.requireExisting(config.queues());
               } else {
@@ -140,7 +140,7 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
                 }
               }
               if (!existing.isEmpty()) {
-                new QueueInspection(config, failures, connection).describe(existing, survey);
+                new QueueSafetyCheck(config, failures, connection).describe(existing, survey);
               }
             });
     survey.suggest(RabbitMqSourceConfig.MANAGEMENT_URL.key(), () -> listing().list(config, "*"));

@@ -117,7 +117,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   private void openOnOneNode() throws BrokerException {
     Connection opened = connections.open();
     connection = opened;
-    QueueInspection inspection = new QueueInspection(config, connections.failures(), opened);
+    QueueSafetyCheck inspection = new QueueSafetyCheck(config, connections.failures(), opened);
     if (!inspected) {
       inspection.run(config.queues());
       inspected = true;

@@ -207,14 +207,15 @@ final class ListReceiver extends RedisReceiver {
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
     return letGo(
-        deliveries, (queue, share) -> connected(session).processing(queue).bury(elements(share)));
+        deliveries,
+        (queue, share) -> connected(session).processing(queue).deadLetter(elements(share)));
   }
 
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
     return letGo(
         deliveries,
-        (queue, share) -> connected(session).processing(queue).putBack(elements(share)));
+        (queue, share) -> connected(session).processing(queue).requeue(elements(share)));
   }
 
   private List<Unsettled> letGo(List<Delivery> deliveries, Move move) throws BrokerException {

@@ -76,7 +76,7 @@ final class ListRecovery {
     }
     List<byte[]> strays = new ArrayList<>(processing.reconcile(own).strays());
     Collections.reverse(strays);
-    processing.putBack(strays);
+    processing.requeue(strays);
     return strays.size();
   }
 }

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.redis.MasterWatch;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
@@ -109,7 +109,7 @@ final class OpenConnections {
 
   /** Runs a task for each queue in parallel, each on a borrowed connection. */
   void forEach(List<QueueLists> all, Task task) throws BrokerException {
-    SideBySide.ask(
+    ParallelCalls.ask(
         all,
         "redis-open",
         lists -> {

@@ -39,7 +39,7 @@ final class ProcessingList {
   private static final int CHUNK = 200;
 
   /** How many elements one script removes; each takes three arguments. */
-  private static final int REMOVALS = ServerRules.MOST_MESSAGE_ARGUMENTS / 3;
+  private static final int REMOVALS = ServerRules.MAX_MESSAGE_ARGUMENTS / 3;
 
   private static final byte[] SWEEP =
       Fence.guarded(
@@ -130,7 +130,7 @@ final class ProcessingList {
    *
    * @throws BrokerException naming the setting at fault
    */
-  void requireRights() throws BrokerException {
+  void requirePermissions() throws BrokerException {
     Pipeline pipeline = new Pipeline(connection);
     Response<Object> move =
         pipeline.sendCommand(
@@ -159,9 +159,10 @@ final class ProcessingList {
     }
   }
 
-  private void require(Response<Long> answer, String list, String setting) throws BrokerException {
+  private void require(Response<Long> response, String list, String setting)
+      throws BrokerException {
     try {
-      length(answer);
+      length(response);
     } catch (JedisException e) {
       throw failures.ofKey(connection, list, "checking list " + list, setting, e);
     }
@@ -171,9 +172,9 @@ final class ProcessingList {
    * Returns a list's length. A node that is migrating the slot responds with ASK for a missing
    * list.
    */
-  private static long length(Response<Long> answer) {
+  private static long length(Response<Long> response) {
     try {
-      return answer.get();
+      return response.get();
     } catch (JedisAskDataException e) {
       return 0;
     }
@@ -364,7 +365,7 @@ final class ProcessingList {
    * @param elements the newest first, so that the oldest ends at the head
    * @return for each whether it was there
    */
-  List<Boolean> putBack(List<byte[]> elements) throws BrokerException {
+  List<Boolean> requeue(List<byte[]> elements) throws BrokerException {
     List<byte[]> moved = elements.stream().filter(element -> !unmoved.take(element)).toList();
     unmoved.settled();
     List<Boolean> found =
@@ -382,19 +383,19 @@ final class ProcessingList {
    * @param elements in the order in which they were received
    * @return for each whether it was there
    */
-  List<Boolean> bury(List<byte[]> elements) throws BrokerException {
+  List<Boolean> deadLetter(List<byte[]> elements) throws BrokerException {
     List<byte[]> inQueue = elements.stream().filter(unmoved::has).toList();
     List<byte[]> moved = elements.stream().filter(element -> !unmoved.take(element)).toList();
     try {
-      List<Boolean> found = bury(processing, moved);
-      bury(queue, inQueue);
+      List<Boolean> found = deadLetter(processing, moved);
+      deadLetter(queue, inQueue);
       return inQueue.isEmpty() ? found : Collections.nCopies(elements.size(), true);
     } finally {
       unmoved.settled();
     }
   }
 
-  private List<Boolean> bury(byte[] from, List<byte[]> elements) throws BrokerException {
+  private List<Boolean> deadLetter(byte[] from, List<byte[]> elements) throws BrokerException {
     return inChunks(
         elements,
         "moving messages to list " + lists.deadLetter(),

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.broker.redis.RedisFailures;
 import com.babelqueue.connect.broker.redis.RedisSettings;
@@ -88,7 +88,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
     for (int from = 0; from < all.size(); from += share) {
       shares.add(all.subList(from, Math.min(from + share, all.size())));
     }
-    SideBySide.ask(
+    ParallelCalls.ask(
         shares,
         "redis-validation",
         some -> {
@@ -96,7 +96,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
               connections.open(some.get(0).queue(), Duration.ZERO)) {
             for (QueueLists lists : some) {
               if (config.readsStreams()) {
-                requireRights(connection, connections.failures(), config, lists);
+                requirePermissions(connection, connections.failures(), config, lists);
                 continue;
               }
               ProcessingList processing =
@@ -107,7 +107,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
                       new UnmovedElements(),
                       connections.failures());
               processing.requireLists(config.rejects());
-              processing.requireRights();
+              processing.requirePermissions();
             }
             if (connections.reachesAllKeys()) {
               ListRules.probeSlots(connection, config, some);
@@ -128,7 +128,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
    * Checks the permissions for a stream. An error about the id or a missing stream shows that the
    * command is allowed.
    */
-  private static void requireRights(
+  private static void requirePermissions(
       Connection connection, RedisFailures failures, RedisSourceConfig config, QueueLists keys)
       throws BrokerException {
     for (CommandArguments command :

@@ -261,7 +261,7 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
   }
 
   /** Copies an entry to the dead-letter stream. */
-  CommandArguments bury(Fence fence, StreamEntry entry) {
+  CommandArguments deadLetter(Fence fence, StreamEntry entry) {
     byte[] target = keys.deadLetterKey();
     return entry.isSkipped()
         ? fence.script(COPY, List.of(key(), target)).add(entry.id())

@@ -128,8 +128,8 @@ final class StreamPull {
     return inPages(ids, page -> guard(commands.renew(page)));
   }
 
-  CommandArguments bury(StreamEntry entry) {
-    return commands.bury(fence, entry);
+  CommandArguments deadLetter(StreamEntry entry) {
+    return commands.deadLetter(fence, entry);
   }
 
   private CommandArguments guard(CommandArguments command) {

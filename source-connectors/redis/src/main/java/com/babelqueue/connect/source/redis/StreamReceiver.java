@@ -158,7 +158,7 @@ final class StreamReceiver extends RedisReceiver {
         send(
                 shares,
                 (stream, share) ->
-                    share.stream().map(delivery -> stream.bury(entry(delivery))).toList(),
+                    share.stream().map(delivery -> stream.deadLetter(entry(delivery))).toList(),
                 (stream, connection) -> replyOrOutOfMemory(connection))
             .iterator();
     List<Delivery> copied = new ArrayList<>();

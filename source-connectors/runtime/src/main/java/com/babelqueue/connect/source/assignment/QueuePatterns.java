@@ -64,7 +64,7 @@ public record QueuePatterns(
   }
 
   /** Whether some wildcard has no letter or digit, and so does not restrict the queue names. */
-  public boolean boundNothing() {
+  public boolean isUnrestricted() {
     return patterns.stream()
         .anyMatch(pattern -> pattern.codePoints().noneMatch(Character::isLetterOrDigit));
   }

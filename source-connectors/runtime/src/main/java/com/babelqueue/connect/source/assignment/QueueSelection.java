@@ -30,7 +30,7 @@ final class QueueSelection {
   private static final int REFUSED_MATCH_SKIP_ROUNDS = 15;
 
   private final Set<String> named;
-  private final QueueProbe.Attempt attempt;
+  private final UnreadableQueueFinder.Attempt attempt;
   private final UnreadableQueues unreadable = new UnreadableQueues();
 
   /** The round from which each unreadable queue is tried again. */
@@ -41,7 +41,7 @@ final class QueueSelection {
 
   private long round;
 
-  QueueSelection(List<String> named, QueueProbe.Attempt attempt) {
+  QueueSelection(List<String> named, UnreadableQueueFinder.Attempt attempt) {
     this.named = new LinkedHashSet<>(named);
     this.readable = new TreeSet<>(named);
     this.attempt = attempt;
@@ -100,7 +100,7 @@ final class QueueSelection {
                 queue ->
                     !queue.equals(blamed) && (isDue(queue) || (failure != null && reads(queue))))
             .toList();
-    failures.putAll(new QueueProbe(attempt, readable(), (int) round).unreadable(probed));
+    failures.putAll(new UnreadableQueueFinder(attempt, readable(), (int) round).unreadable(probed));
     for (String queue : probed) {
       if (!failures.containsKey(queue)) {
         readable.add(queue);

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * else. Records go out through {@link #add} and {@link #take}, followed by the engine's failure if
  * there is one. Connect's reports come back through {@link #report} and {@link #drainReports}.
  *
- * <p>It has no limit of its own: {@link Backpressure} receives only as much as fits, and only while
- * Connect polls. The absence of polls is a task's only sign of a pause (CONNECT-8).
+ * <p>It has no limit of its own: {@link ReceiveThrottle} receives only as much as fits, and only
+ * while Connect polls. The absence of polls is a task's only sign of a pause (CONNECT-8).
  */
 public final class RecordHandoff {
   /**

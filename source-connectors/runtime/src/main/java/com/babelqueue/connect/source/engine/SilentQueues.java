@@ -37,7 +37,7 @@ final class SilentQueues {
 
   private static final class Silence {
     long nanos;
-    long limit = Backpressure.SILENCE.toNanos();
+    long limit = ReceiveThrottle.SILENCE.toNanos();
   }
 
   SilentQueues(SourceConfig config, SourceMetrics metrics, long now) {

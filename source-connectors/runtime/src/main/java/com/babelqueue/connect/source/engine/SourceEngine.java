@@ -63,7 +63,7 @@ public final class SourceEngine {
   private final ReceiverConnection connection;
   private final ProducerWatch watch;
   private final RepeatedWarnings warnings;
-  private final Backpressure backpressure;
+  private final ReceiveThrottle backpressure;
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
@@ -136,7 +136,7 @@ public final class SourceEngine {
             metrics);
     metrics.refusalAdvice = processor.refusalAdvice();
     this.backpressure =
-        new Backpressure(
+        new ReceiveThrottle(
             receiver,
             connection,
             processor,

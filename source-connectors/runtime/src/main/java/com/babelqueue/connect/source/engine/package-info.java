@@ -5,7 +5,7 @@
  * com.babelqueue.connect.source.engine.RecordHandoff} carries its record to Connect and Connect's
  * report back, and {@code Settlements} tells the broker.
  *
- * <p>The other classes serve that path: {@code Backpressure} says how much to receive, {@code
+ * <p>The other classes serve that path: {@code ReceiveThrottle} says how much to receive, {@code
  * LockRenewal} and {@code HeldMessages} keep messages that wait, {@code StoppedQueues} those behind
  * a refused one, and {@code ReceiverConnection} reconnects.
  */

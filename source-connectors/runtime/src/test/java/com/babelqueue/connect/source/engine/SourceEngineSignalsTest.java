@@ -280,11 +280,11 @@ class SourceEngineSignalsTest {
     walk.metrics.depths(Map.of("orders", 0L));
     walk.handoff.pollBegins();
 
-    walk.pass(Backpressure.SILENCE.multipliedBy(3), Duration.ofSeconds(1));
+    walk.pass(ReceiveThrottle.SILENCE.multipliedBy(3), Duration.ofSeconds(1));
     assertThat(walk.broker.opens).isOne();
 
     walk.metrics.depths(Map.of());
-    walk.pass(Backpressure.SILENCE, Duration.ofSeconds(1));
+    walk.pass(ReceiveThrottle.SILENCE, Duration.ofSeconds(1));
     assertThat(walk.broker.opens).isEqualTo(2);
   }
 
@@ -295,11 +295,11 @@ class SourceEngineSignalsTest {
       walk.broker.sendMany(1);
       walk.acknowledge(walk.poll());
       walk.handoff.pollBegins();
-      walk.pass(Backpressure.SILENCE.dividedBy(2), Duration.ofSeconds(1));
+      walk.pass(ReceiveThrottle.SILENCE.dividedBy(2), Duration.ofSeconds(1));
     }
     assertThat(walk.broker.opens).as("while messages come").isOne();
 
-    walk.pass(Backpressure.SILENCE, Duration.ofSeconds(1));
+    walk.pass(ReceiveThrottle.SILENCE, Duration.ofSeconds(1));
 
     assertThat(walk.broker.opens).isEqualTo(2);
     walk.broker.sendMany(1);

@@ -74,7 +74,7 @@ final class ServiceBusReceiver
 
   @Override
   protected EntityLinks connect() throws BrokerException {
-    if (config.entities().size() > ServiceBusSourceConfig.MOST_ENTITIES) {
+    if (config.entities().size() > ServiceBusSourceConfig.MAX_ENTITIES) {
       throw BrokerException.misconfigured(
           config.queuesSetting(),
           ServiceBusSourceConfig.tooManyEntities(config.entities().size()),

@@ -79,7 +79,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
   public static final ConfigDef CONFIG_DEF = define();
 
   /** The limit of entities per connection: each takes two of its 5,000 AMQP sessions. */
-  static final int MOST_ENTITIES = 2_400;
+  static final int MAX_ENTITIES = 2_400;
 
   /**
    * The limit of sessions per entity. The SDK puts their links on one AMQP session, which Service
@@ -180,7 +180,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
     return "one task would read "
         + count
         + " queues, but a Service Bus connection serves "
-        + MOST_ENTITIES
+        + MAX_ENTITIES
         + " at most; raise tasks.max";
   }
 

@@ -50,7 +50,7 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
           ServiceBusSourceConfig.QUEUES.key(),
           "names a dead-letter queue, whose messages cannot be dead-lettered again; choose a policy other than reject");
     }
-    if (config.largestShare() > ServiceBusSourceConfig.MOST_ENTITIES) {
+    if (config.largestShare() > ServiceBusSourceConfig.MAX_ENTITIES) {
       problems.add(
           ServiceBusSourceConfig.QUEUES.key(),
           ServiceBusSourceConfig.tooManyEntities(config.largestShare()));
@@ -74,9 +74,9 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
     ServiceBusSourceConfig config = (ServiceBusSourceConfig) parsed;
     config.settings().tryAddress();
     List<EntityPath> all = config.entities();
-    for (int from = 0; from < all.size(); from += ServiceBusSourceConfig.MOST_ENTITIES) {
+    for (int from = 0; from < all.size(); from += ServiceBusSourceConfig.MAX_ENTITIES) {
       List<EntityPath> entities =
-          all.subList(from, Math.min(all.size(), from + ServiceBusSourceConfig.MOST_ENTITIES));
+          all.subList(from, Math.min(all.size(), from + ServiceBusSourceConfig.MAX_ENTITIES));
       ServiceBusClients clients = ServiceBusClients.of(config.settings());
       try (SettlementClients settlementClients =
           new SettlementClients(config, entities, clients, System.nanoTime())) {

@@ -39,7 +39,7 @@ final class SettlementClients implements AutoCloseable {
   private final Map<EntityPath, ServiceBusReceiverAsyncClient> clients = new HashMap<>();
 
   /** The pending liveness probe; null without one. */
-  private @Nullable CompletableFuture<?> sign;
+  private @Nullable CompletableFuture<?> probe;
 
   /** The ticker's value when a message last arrived, or the probe was sent. */
   private long heardAt;
@@ -67,27 +67,27 @@ final class SettlementClients implements AutoCloseable {
    * @throws BrokerException naming the setting at fault, or an outage
    */
   void check() throws BrokerException, InterruptedException {
-    Map<EntityPath, CompletableFuture<?>> looks = new HashMap<>();
+    Map<EntityPath, CompletableFuture<?>> peeks = new HashMap<>();
     for (EntityPath entity : entities) {
-      looks.put(entity, peek(of(entity)));
+      peeks.put(entity, peek(of(entity)));
     }
     try {
-      for (Map.Entry<EntityPath, CompletableFuture<?>> look : looks.entrySet()) {
+      for (Map.Entry<EntityPath, CompletableFuture<?>> peek : peeks.entrySet()) {
         // Each gets the full timeout, since a thousand responses take longer than one.
         await(
-            look.getKey(),
-            look.getValue(),
+            peek.getKey(),
+            peek.getValue(),
             System.nanoTime() + config.settings().operationTimeout().toNanos());
       }
     } finally {
-      looks.values().forEach(look -> look.cancel(true));
+      peeks.values().forEach(peek -> peek.cancel(true));
     }
   }
 
-  private void await(EntityPath entity, CompletableFuture<?> look, long deadline)
+  private void await(EntityPath entity, CompletableFuture<?> peek, long deadline)
       throws BrokerException, InterruptedException {
     try {
-      look.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+      peek.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       throw failures.of("looking up " + entity, e.getCause());
     } catch (TimeoutException e) {
@@ -107,14 +107,14 @@ final class SettlementClients implements AutoCloseable {
   void listen(boolean received, long now) throws BrokerException, InterruptedException {
     if (received) {
       heardAt = now;
-      sign = null;
-    } else if (sign == null && now - heardAt > SILENCE) {
+      probe = null;
+    } else if (probe == null && now - heardAt > SILENCE) {
       heardAt = now;
-      sign = peek(of(entities.get(0)));
-    } else if (sign != null
-        && (sign.isDone() || now - heardAt > config.settings().operationTimeout().toNanos())) {
-      CompletableFuture<?> asked = sign;
-      sign = null;
+      probe = peek(of(entities.get(0)));
+    } else if (probe != null
+        && (probe.isDone() || now - heardAt > config.settings().operationTimeout().toNanos())) {
+      CompletableFuture<?> asked = probe;
+      probe = null;
       await(entities.get(0), asked, System.nanoTime());
     }
   }

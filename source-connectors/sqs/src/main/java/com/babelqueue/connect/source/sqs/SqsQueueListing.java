@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
@@ -72,7 +72,7 @@ final class SqsQueueListing implements QueueListing {
     Map<String, SkipReason> reasons = new ConcurrentHashMap<>();
     try (SqsClients clients = ((SqsSourceConfig) config).open()) {
       List<List<String>> ordinary =
-          SideBySide.ask(
+          ParallelCalls.ask(
               found,
               "sqs-queue-search",
               queue -> isOrdinary(clients, queue, reasons) ? List.of(queue) : List.<String>of());

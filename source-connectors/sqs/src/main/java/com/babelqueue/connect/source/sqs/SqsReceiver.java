@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.retry.AdaptiveTimeout;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
@@ -61,7 +61,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
    */
   private volatile Session session;
 
-  private final AdaptiveTimeout timeout = new AdaptiveTimeout(SqsSettings.MOST_TIMEOUTS);
+  private final AdaptiveTimeout timeout = new AdaptiveTimeout(SqsSettings.MAX_TIMEOUT_MULTIPLE);
   private final UnreadResponses unread = new UnreadResponses(budget());
   private final UnreadableQueues unreadable = new UnreadableQueues();
   private final LongSupplier ticker;
@@ -91,7 +91,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
     SqsClients clients = config.open();
     try {
       List<ResolvedQueue> found =
-          SideBySide.ask(config.references(), "sqs-look-up", clients::resolve);
+          ParallelCalls.ask(config.references(), "sqs-look-up", clients::resolve);
       Map<String, ResolvedQueue> queues = new HashMap<>();
       for (int i = 0; i < found.size(); i++) {
         queues.put(config.queues().get(i), config.withTimeout(found.get(i)));

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
@@ -68,7 +68,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
   protected void tryConnection(SourceConfig parsed) throws BrokerException {
     SqsSourceConfig config = (SqsSourceConfig) parsed;
     try (SqsClients clients = config.open()) {
-      SideBySide.ask(
+      ParallelCalls.ask(
           config.references(),
           "sqs-look-up",
           queue -> check(config, clients, clients.resolve(queue)));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Finds out by bisection which of many queues cannot be read (SOURCE-11). Whatever the error says,
  * a queue is to blame if another can be read at the same time. Used once, by one thread.
  */
-final class QueueProbe {
+final class UnreadableQueueFinder {
   /** How many queues have to fail one by one before the broker itself is blamed. */
   private static final int SAMPLES = 3;
 
@@ -36,7 +36,7 @@ final class QueueProbe {
    * @param reading queues that could be read before
    * @param round grows with each probe, so that each samples other queues
    */
-  QueueProbe(Attempt attempt, List<String> reading, int round) {
+  UnreadableQueueFinder(Attempt attempt, List<String> reading, int round) {
     this.attempt = attempt;
     this.reading = reading;
     this.round = round;

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * use. In names, {@code @} stands for the test's own queue.
  */
 @SystemTest
-class QueueCheckTest extends ReceiverFixture {
+class TrialConsumerCheckTest extends ReceiverFixture {
   @BeforeEach
   void createQueues() throws Exception {
     broker.createQueue(named("@-billing"), named("@-billing.in"), "ANYCAST", Map.of());

@@ -15,7 +15,7 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
  * Pauses partitions while too much waits to be sent, so that the consumer keeps polling but reads
  * nothing. Owned by the task thread.
  */
-final class BackPressure {
+final class PartitionPauser {
   private static final int BLOCKED_FACTOR = 10;
 
   /**
@@ -39,7 +39,7 @@ final class BackPressure {
 
   private boolean paused;
 
-  BackPressure(SinkTaskContext context, SinkConfig config, SinkMetrics metrics) {
+  PartitionPauser(SinkTaskContext context, SinkConfig config, SinkMetrics metrics) {
     this.context = context;
     this.maxMessages = SinkConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
     this.maxBlocked = Math.max(maxMessages, Math.min(MAX_BLOCKED, BLOCKED_FACTOR * maxMessages));

@@ -4,14 +4,14 @@ import static com.babelqueue.connect.broker.artemis.RoutingType.ANYCAST;
 import static com.babelqueue.connect.broker.artemis.RoutingType.MULTICAST;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.ConnectionLoss;
 import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.artemis.ManagementClient;
+import com.babelqueue.connect.broker.artemis.ManagementLookup;
 import com.babelqueue.connect.broker.artemis.QueueDescription;
-import com.babelqueue.connect.broker.artemis.QueueLookup;
 import com.babelqueue.connect.broker.artemis.RoutingType;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.PluginFindings;
@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
  * consume, but it also creates a missing queue, and may displace a task. So each queue is looked up
  * first, and gets a trial consumer only if that is harmless. Used once, by one thread.
  */
-final class QueueCheck {
+final class TrialConsumerCheck {
   private static final String SETTING = ArtemisSourceConfig.QUEUES.key();
 
   private final ArtemisSourceConfig config;
   private final JmsConnection connection;
   private final ArtemisFailures failures;
 
-  private QueueCheck(
+  private TrialConsumerCheck(
       ArtemisSourceConfig config, JmsConnection connection, ArtemisFailures failures) {
     this.config = config;
     this.connection = connection;
@@ -53,9 +53,9 @@ final class QueueCheck {
   static void run(ArtemisSourceConfig config) throws BrokerException {
     ArtemisConnections connections =
         new ArtemisConnections(config.broker(), config.connectorName() + "-validation");
-    JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.UNHEARD);
+    JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.IGNORED_LOSS);
     try {
-      new QueueCheck(config, connection, connections.failures()).check();
+      new TrialConsumerCheck(config, connection, connections.failures()).check();
     } catch (JMSException e) {
       throw connections.failures().inUse("cannot check the queues", e);
     } finally {
@@ -78,7 +78,7 @@ final class QueueCheck {
       note("ActiveMQ Classic lists no queues", "this check has created any that were missing");
       return names;
     }
-    try (QueueLookup lookup = QueueLookup.open(connection)) {
+    try (ManagementLookup lookup = ManagementLookup.open(connection)) {
       List<String> plain = names.stream().map(DestinationName::withoutParameters).toList();
       lookup.preload(plain.stream().map(name -> DestinationName.parse(name).queue()).toList());
       List<String> harmless = new ArrayList<>();
@@ -98,7 +98,7 @@ final class QueueCheck {
     }
   }
 
-  private Optional<String> trialFor(DestinationName name, QueueLookup lookup)
+  private Optional<String> trialFor(DestinationName name, ManagementLookup lookup)
       throws BrokerException, JMSException {
     if (config.attachment().toTopics() && !name.isQualified()) {
       boolean creates =
@@ -125,7 +125,7 @@ final class QueueCheck {
     List<QueueDescription> ofAddress = lookup.queuesOf(name.address());
     if (!ofAddress.isEmpty()) {
       reportOtherQueues(named, ofAddress);
-      return ofAddress.stream().allMatch(QueueCheck::needsFullName)
+      return ofAddress.stream().allMatch(TrialConsumerCheck::needsFullName)
           ? Optional.of(name.name())
           : unlessDisturbed(name.name(), ofAddress);
     }
@@ -152,7 +152,7 @@ final class QueueCheck {
     }
     QueueDescription first = readable.get(0);
     if (named != null && !named.address().equals(first.address())) {
-      PluginFindings.report(config, QueueLookup.ambiguous(SETTING, named, first));
+      PluginFindings.report(config, ManagementLookup.ambiguous(SETTING, named, first));
     } else if (readable.size() > 1) {
       PluginFindings.report(
           config,
@@ -175,7 +175,7 @@ final class QueueCheck {
         : Optional.of(name);
   }
 
-  private Optional<String> missing(DestinationName name, QueueLookup lookup)
+  private Optional<String> missing(DestinationName name, ManagementLookup lookup)
       throws BrokerException, JMSException {
     if (lookup.createsQueue(name.address())) {
       return toBeCreated("Queue", name);
@@ -219,7 +219,7 @@ final class QueueCheck {
       if (names.isEmpty()) {
         attachment.checkSelector(session);
       } else {
-        SideBySide.ask(names, "artemis-consume", name -> tryConsumer(session, name));
+        ParallelCalls.ask(names, "artemis-consume", name -> tryConsumer(session, name));
       }
     } finally {
       connection.setPrefetchPolicy(original);

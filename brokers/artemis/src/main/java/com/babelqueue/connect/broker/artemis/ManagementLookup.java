@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * would. It caches the responses, so close it soon. Fails as {@link ManagementClient} does, and is
  * for the same thread.
  */
-public final class QueueLookup implements AutoCloseable {
+public final class ManagementLookup implements AutoCloseable {
   /**
    * The most queues to look up by name. Each lookup scans all queues, so beyond this all are
    * listed.
@@ -40,15 +40,15 @@ public final class QueueLookup implements AutoCloseable {
   /** The acceptor's name prefixes; null until first needed. */
   private @Nullable Map<String, RoutingType> prefixes;
 
-  private QueueLookup(ManagementClient management, int port) {
+  private ManagementLookup(ManagementClient management, int port) {
     this.management = management;
     this.port = port;
   }
 
   /** Opens a lookup, as {@link ManagementClient#open} does. Not for ActiveMQ Classic. */
-  public static QueueLookup open(JmsConnection connection) throws JMSException {
+  public static ManagementLookup open(JmsConnection connection) throws JMSException {
     URI connected = connection.getConnectedURI();
-    return new QueueLookup(
+    return new ManagementLookup(
         ManagementClient.open(connection), connected == null ? -1 : connected.getPort());
   }
 

@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
  * Makes a broker call for each of many queues in parallel, since each takes a round trip.
  * Stateless.
  */
-public final class SideBySide {
+public final class ParallelCalls {
   /** The default concurrency: enough for a thousand 20 ms calls within a validation's timeout. */
   private static final int THREADS = 64;
 
   /** The time to wait for the calls in flight after one has failed. */
   private static final long SHUTDOWN_SECONDS = 2;
 
-  private SideBySide() {}
+  private ParallelCalls() {}
 
   /**
    * Makes one call for each item, and returns when all calls have ended.

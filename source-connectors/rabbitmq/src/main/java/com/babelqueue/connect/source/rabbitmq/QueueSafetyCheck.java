@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.rabbitmq;
 import static com.babelqueue.connect.source.rabbitmq.QueueProperties.DEAD_LETTER_EXCHANGE;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.rabbitmq.QueueCounts;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
@@ -41,18 +41,18 @@ import org.jspecify.annotations.Nullable;
  * the probes run in parallel, or many remote queues would exceed the time for a start or
  * validation.
  */
-final class QueueInspection {
-  private static final EscapingLogger LOG = EscapingLogger.of(QueueInspection.class);
+final class QueueSafetyCheck {
+  private static final EscapingLogger LOG = EscapingLogger.of(QueueSafetyCheck.class);
 
   /**
    * Consumer arguments that no queue accepts: only streams allow the first, and only other queues
    * the second.
    */
-  private static final Map<String, Object> FIT_NO_QUEUE =
+  private static final Map<String, Object> CONFLICTING_ARGUMENTS =
       Map.of("x-stream-offset", "next", "x-priority", 0);
 
   /** How long to wait for a stream's first message. It is sent at once, but may be large. */
-  private static final Duration ANSWER = Duration.ofSeconds(15);
+  private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(15);
 
   private static final int NAMED_IN_WARNING = 10;
 
@@ -61,12 +61,12 @@ final class QueueInspection {
   private final Connection connection;
 
   /** Queues that need a dead-letter exchange and do not show their arguments; any thread adds. */
-  private final Set<String> untold = ConcurrentHashMap.newKeySet();
+  private final Set<String> undescribed = ConcurrentHashMap.newKeySet();
 
   /**
    * @param connection open; each probe uses a new channel, since a refusal closes it
    */
-  QueueInspection(RabbitMqSourceConfig config, RabbitMqFailures failures, Connection connection) {
+  QueueSafetyCheck(RabbitMqSourceConfig config, RabbitMqFailures failures, Connection connection) {
     this.config = config;
     this.failures = failures;
     this.connection = connection;
@@ -88,11 +88,11 @@ final class QueueInspection {
       traits.put(queues.get(i), found.get(i));
     }
     warnOfDrops(traits);
-    if (!untold.isEmpty()) {
+    if (!undescribed.isEmpty()) {
       // No finding, since the set-up may be right: check lists it as not seen.
       String text =
           "Cannot see whether queues such as %s have a dead-letter exchange, without which RabbitMQ drops what is rejected or exceeds a delivery limit. Grant the configure permission to find out"
-              .formatted(untold.iterator().next());
+              .formatted(undescribed.iterator().next());
       if (drops()) {
         LOG.warn("{}", text);
       } else {
@@ -114,16 +114,17 @@ final class QueueInspection {
         });
   }
 
-  private <T, R> List<R> ask(List<T> all, SideBySide.Question<T, R> question)
+  private <T, R> List<R> ask(List<T> all, ParallelCalls.Question<T, R> question)
       throws BrokerException {
-    return SideBySide.ask(
+    return ParallelCalls.ask(
         all, QueueChannels.leftForInspection(connection), "rabbitmq-look", question);
   }
 
   private void warnOfDrops(Map<String, QueueTraits> traits) {
     List<String> dropping =
         traits.entrySet().stream()
-            .filter(queue -> queue.getValue().limit().drops() && !untold.contains(queue.getKey()))
+            .filter(
+                queue -> queue.getValue().limit().drops() && !undescribed.contains(queue.getKey()))
             .map(queue -> queue.getKey() + " (limit " + queue.getValue().limit().count() + ")")
             .toList();
     if (dropping.isEmpty()) {
@@ -219,11 +220,11 @@ final class QueueInspection {
     try (Channel channel = connection.createChannel()) {
       channel.basicQos(1);
       // The last message read, or a later one, must exist: a stream keeps its newest messages.
-      if (next == 0 || gives(channel, stream, next - 1)) {
+      if (next == 0 || delivers(channel, stream, next - 1)) {
         return stream;
       }
-      boolean givesOthers = gives(channel, stream, "last");
-      if (!givesOthers && channel.messageCount(stream) > 0) {
+      boolean deliversOthers = delivers(channel, stream, "last");
+      if (!deliversOthers && channel.messageCount(stream) > 0) {
         // The messages are large and the network is slow, so none arrived in time.
         return stream;
       }
@@ -234,7 +235,7 @@ final class QueueInspection {
               + next
               + ", up to which it was read; if it was recreated, stop the connector, delete its"
               + " offsets and resume it";
-      throw givesOthers
+      throw deliversOthers
           ? BrokerException.unusable(RabbitMqSourceConfig.QUEUES.key(), fault, null)
           : BrokerException.outage(fault, null);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
@@ -245,11 +246,11 @@ final class QueueInspection {
   }
 
   /** Whether the stream delivers a message at or after an offset. */
-  private static boolean gives(Channel channel, String stream, Object offset)
+  private static boolean delivers(Channel channel, String stream, Object offset)
       throws IOException, BrokerException, InterruptedException {
     PrefetchBuffer<Delivery> given = new PrefetchBuffer<>(new ByteBudget(0));
     new QueueConsumer(channel, stream, 0, given, offset, DeliveryLimit.NONE).begin();
-    given.await(ANSWER);
+    given.await(DELIVERY_TIMEOUT);
     given.signal().check();
     return given.size() > 0;
   }
@@ -287,7 +288,7 @@ final class QueueInspection {
     if (properties.isPresent()) {
       requireKeeping(queue, properties.get());
     } else if (drops() || limit.drops()) {
-      untold.add(queue);
+      undescribed.add(queue);
     }
     return new QueueTraits(
         quorum,
@@ -315,12 +316,12 @@ final class QueueInspection {
       // A broker that accepts any argument delivers now; limit that to one message, which is
       // requeued at once.
       channel.basicQos(1);
-      channel.basicConsume(queue, false, FIT_NO_QUEUE, new DefaultConsumer(channel));
+      channel.basicConsume(queue, false, CONFLICTING_ARGUMENTS, new DefaultConsumer(channel));
       return Kind.OTHER;
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
-      String said = RabbitMqFailures.unmet(e).orElse("");
-      boolean isStream = said.contains("arg 'x-priority'");
-      if (isStream || said.contains("arg 'x-stream-offset'")) {
+      String refusal = RabbitMqFailures.unmet(e).orElse("");
+      boolean isStream = refusal.contains("arg 'x-priority'");
+      if (isStream || refusal.contains("arg 'x-stream-offset'")) {
         if (isStream != config.readsLogs()) {
           throw BrokerException.unusable(
               RabbitMqSourceConfig.STREAM_OFFSET.key(),
@@ -330,7 +331,7 @@ final class QueueInspection {
               e);
         }
         // A long name truncates the type from the reply; assuming a quorum queue is safe.
-        return isStream || said.endsWith("rabbit_classic_queue") ? Kind.OTHER : Kind.QUORUM;
+        return isStream || refusal.endsWith("rabbit_classic_queue") ? Kind.OTHER : Kind.QUORUM;
       }
       if (RabbitMqFailures.isMissing(e) && config.declarationOf(queue).declares()) {
         return Kind.MISSING;

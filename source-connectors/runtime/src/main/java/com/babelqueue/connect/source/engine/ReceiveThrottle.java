@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * Receives as much as the limits allow, and suspends the receiver when the task wants no messages.
  * The metrics show why (SOURCE-3). Owned by the engine's thread.
  */
-final class Backpressure {
+final class ReceiveThrottle {
 
   /**
    * How long a task may have capacity and get no message before the receiver is checked for a
@@ -42,7 +42,7 @@ final class Backpressure {
   /** The ticker value since which the task has had capacity and nothing in flight. */
   private long silentSince;
 
-  Backpressure(
+  ReceiveThrottle(
       Receiver receiver,
       ReceiverConnection connection,
       DeliveryProcessor processor,
