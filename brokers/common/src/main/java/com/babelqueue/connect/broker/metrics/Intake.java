@@ -19,7 +19,10 @@ public enum Intake {
   /** The task has reached {@code max.in.flight.messages} or {@code max.in.flight.bytes}. */
   BOUND_REACHED,
 
-  /** A sink still reads records, but one of them has not been delivered for 20 s. */
+  /**
+   * A sink still reads records, but one of them has not been delivered for 20 s, or its first
+   * message is being refused.
+   */
   BLOCKED,
 
   /** The broker is unreachable or refuses the task, which keeps retrying. */
