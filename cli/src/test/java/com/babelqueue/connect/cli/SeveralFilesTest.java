@@ -271,7 +271,7 @@ class SeveralFilesTest {
       quoteCharacter = '"',
       textBlock =
           """
-      PulsarSource pulsar.topics=a,t/n/b | pulsar.topics=a | | pulsar-admin topics unsubscribe --subscription=babelqueue persistent://t/n/b
+      PulsarSource pulsar.topics=a,t/n/b | pulsar.topics=a | | pulsar-admin topics unsubscribe -s babelqueue persistent://t/n/b
       PulsarSource pulsar.topics=a,b | pulsar.topics=a | pulsar.topics=b |
       PulsarSource pulsar.topics=a | pulsar.topics=public/default/a | |
       PulsarSource pulsar.topics=a | pulsar.topics=${env:T} | |
@@ -281,6 +281,8 @@ class SeveralFilesTest {
       RedisSource redis.queue.type=stream redis.queues=a redis.uri=redis://h/3 | redis.uri=${env:URI} | |
       RabbitMqSource rabbitmq.uri=amqp://h/my%20vh rabbitmq.queue.bindings=x rabbitmq.queues=a | rabbitmq.queues=b | | rabbitmqctl delete_queue '--vhost=my vh' -- a
       RabbitMqSource rabbitmq.uri=${env:URI} rabbitmq.queue.bindings=x rabbitmq.queues=a | rabbitmq.queues=b | | rabbitmqctl delete_queue --vhost=VHOST -- a
+      RabbitMqSource rabbitmq.queue.bindings=x=order.* rabbitmq.queues=a | rabbitmq.queue.bindings=y | | curl -fsS -u USER -X DELETE 'http://HOST:15672/api/bindings/%2F/e/x/q/a/order.%252A'
+      RabbitMqSource rabbitmq.queue.bindings=x rabbitmq.queues=a%s | rabbitmq.queue.bindings=y | | curl -fsS -u USER -X DELETE 'http://HOST:15672/api/bindings/%2F/e/x/q/a%25s/~'
       ServiceBusSource servicebus.queues=t/subscriptions/s | servicebus.queues=q | | az servicebus topic subscription delete --resource-group=GROUP --namespace-name=NAMESPACE --topic-name=t --name=s
       ArtemisSource artemis.subscription=s artemis.queues=topic://t | artemis.subscription=next | | artemis queue delete --name=s.t:global
       """)

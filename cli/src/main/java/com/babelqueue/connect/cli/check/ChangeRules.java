@@ -1,5 +1,15 @@
 package com.babelqueue.connect.cli.check;
 
+import static com.babelqueue.connect.broker.rules.BrokerFact.BINDINGS_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.DELETE_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.PATTERN_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.REMOVE_COMMAND;
+import static com.babelqueue.connect.broker.rules.BrokerFact.ROUTING_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.SELECTOR_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.UNBIND_COMMAND;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.rules.BrokerFact;
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.survey.QueueFacts;
@@ -10,6 +20,7 @@ import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.worker.Worker;
 import com.babelqueue.connect.config.WildcardPattern;
+import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /** Finds what an update of a connector drops, or leaves behind in the broker. For one thread. */
 final class ChangeRules {
   /** Only the broker knows which queues these settings select. */
-  private static final Set<String> ROUTES = Set.of("pulsar.topics.pattern", "rabbitmq.routing.key");
+  private static final Set<String> ROUTES =
+      Set.of(BrokerFacts.PULSAR.get(PATTERN_KEY), BrokerFacts.RABBITMQ.get(ROUTING_KEY));
 
   /** The settings that decide which queues, subscriptions and topics are used. */
   private static final Pattern CHOOSING =
@@ -29,7 +41,7 @@ final class ChangeRules {
           "\\w+\\.(queues?|queue\\.(type|bindings)|topics?|topics\\.pattern|entity|exchange|routing\\.(key|type)"
               + "|subscription(\\.name)?|selector|stream\\.group|virtual\\.host|database)|queues\\.(ex|in)clude.*|topics(\\.regex)?");
 
-  static final String BINDINGS = "rabbitmq.queue.bindings";
+  static final String BINDINGS = BrokerFacts.RABBITMQ.get(BINDINGS_KEY);
 
   private final ConnectorState before;
   private final ConnectorState after;
@@ -124,7 +136,7 @@ final class ChangeRules {
                     && queue.state != State.CREATED
                     && !queue.name.matches("(?s).*(\\*|\\$\\{).*"))
         // Without a description, the name may be the pattern itself.
-        .filter(queue -> queue.state != null || !before.view().has("pulsar.topics.pattern"))
+        .filter(queue -> queue.state != null || before.setting(PATTERN_KEY).isEmpty())
         .filter(queue -> queue.ours().filter(own -> own.state == State.CREATED).isEmpty())
         .flatMap(
             queue ->
@@ -148,7 +160,7 @@ final class ChangeRules {
   private Stream<Consequence> ofKept(QueueFacts queue) {
     String subscription = broker.subscriptionOf(before.view());
     if (!subscription.isEmpty()
-        && !before.setting("artemis.selector").equals(after.setting("artemis.selector"))) {
+        && !before.setting(SELECTOR_KEY).equals(after.setting(SELECTOR_KEY))) {
       String count =
           queue
               .ours()
@@ -173,14 +185,14 @@ final class ChangeRules {
               return leftBehind(
                   "The binding " + binding + " of " + queue.name,
                   "still routes messages to it",
-                  "rabbitmqadmin",
-                  "--vhost=" + namespace("VHOST"),
-                  "bindings",
-                  "delete",
-                  "--source=" + parts[0],
-                  "--destination-type=queue",
-                  "--destination=" + queue.name,
-                  "--routing-key=" + parts[1]);
+                  UNBIND_COMMAND,
+                  encoded(namespace("VHOST")),
+                  encoded(parts[0]),
+                  encoded(queue.name),
+                  // The management API names a binding by its encoded key, or by ~ for none.
+                  parts[1].isEmpty()
+                      ? "~"
+                      : encoded(URLEncoder.encode(parts[1], UTF_8).replace("*", "%2A")));
             });
   }
 
@@ -193,28 +205,10 @@ final class ChangeRules {
     String[] entity = name.split("(?i)/subscriptions/", -1);
     if (broker.equals(BrokerFacts.SERVICE_BUS) && entity.length == 2 && !entity[1].contains("/")) {
       return Optional.of(
-          leftBehind(
-              "The subscription " + name,
-              grows,
-              "az",
-              "servicebus",
-              "topic",
-              "subscription",
-              "delete",
-              "--resource-group=GROUP",
-              "--namespace-name=NAMESPACE",
-              "--topic-name=" + entity[0],
-              "--name=" + entity[1]));
+          leftBehind("The subscription " + name, grows, REMOVE_COMMAND, entity[0], entity[1]));
     } else if (before.view().has(BINDINGS)) {
       return Optional.of(
-          leftBehind(
-              "The bound queue " + name,
-              grows,
-              "rabbitmqctl",
-              "delete_queue",
-              "--vhost=" + namespace("VHOST"),
-              "--",
-              name));
+          leftBehind("The bound queue " + name, grows, REMOVE_COMMAND, namespace("VHOST"), name));
     } else if (subscription.isEmpty()) {
       return Optional.empty();
     }
@@ -224,43 +218,38 @@ final class ChangeRules {
               leftBehind(
                   what,
                   grows,
-                  "pulsar-admin",
-                  "topics",
-                  "unsubscribe",
-                  "--subscription=" + subscription,
-                  "persistent://"
-                      + (address.name().contains("/") ? "" : "public/default/")
-                      + address.name());
+                  REMOVE_COMMAND,
+                  subscription,
+                  (address.name().contains("/") ? "" : "public/default/") + address.name());
           case "artemis" ->
               leftBehind(
                   what,
                   grows,
-                  "artemis",
-                  "queue",
-                  "delete",
-                  "--name="
-                      + queue
-                          .ours()
-                          .map(own -> own.queue)
-                          .orElse(subscription + "." + address.name() + ":global"));
+                  REMOVE_COMMAND,
+                  queue
+                      .ours()
+                      .map(own -> own.queue)
+                      .orElse(subscription + "." + address.name() + ":global"));
           case "redis" ->
               leftBehind(
                   "The group " + subscription + " of " + name,
-                  "keeps redis.stream.delete.acknowledged from deleting entries",
-                  "redis-cli",
-                  "-n",
+                  "keeps " + broker.get(DELETE_KEY) + " from deleting entries",
+                  REMOVE_COMMAND,
                   namespace("DATABASE"),
-                  "XGROUP",
-                  "DESTROY",
                   name,
                   subscription);
           default -> null;
         });
   }
 
-  private static Consequence leftBehind(String what, String harm, String... command) {
+  private static String encoded(String pathSegment) {
+    return URLEncoder.encode(pathSegment, UTF_8).replace("+", "%20");
+  }
+
+  private Consequence leftBehind(
+      String what, String harm, BrokerFact command, Object... arguments) {
     return new Consequence(
         what + " stays, and " + harm + ". If nothing else needs it, remove it after the update:",
-        List.of(command));
+        broker.command(command, arguments));
   }
 }

@@ -1,5 +1,9 @@
 package com.babelqueue.connect.cli.check;
 
+import static com.babelqueue.connect.broker.rules.BrokerFact.DELETE_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.EXCHANGE_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.ROUTING_KEY;
+
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.survey.QueueFacts;
@@ -40,7 +44,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
     boolean keeps =
         settings.broker().readsStreams(settings)
             || !settings.broker().subscriptionOf(settings).isEmpty();
-    boolean removes = source && (!keeps || settings.is("redis.stream.delete.acknowledged", "true"));
+    boolean removes = source && (!keeps || connector.setting(DELETE_KEY).equalsIgnoreCase("true"));
     List<Map.Entry<String, String>> queueRows = rows(queues);
     routes().ifPresent(text -> queueRows.add(Map.entry("", text)));
     terminal.say(Style.BOLD, "", removes ? "Reads and removes" : "Reads");
@@ -66,8 +70,8 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
   /** The file's routing key and bindings, which no validation can prove right. */
   private Optional<String> routes() {
     List<String> routes = new ArrayList<>();
-    String key = connector.setting("rabbitmq.routing.key");
-    if (connector.view().has("rabbitmq.exchange")) {
+    String key = connector.setting(ROUTING_KEY);
+    if (!connector.setting(EXCHANGE_KEY).isEmpty()) {
       routes.add(key.isEmpty() ? "empty routing key" : "routing key " + key);
     }
     for (String binding : connector.list(ChangeRules.BINDINGS)) {

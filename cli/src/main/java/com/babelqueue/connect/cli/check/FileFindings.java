@@ -1,7 +1,11 @@
 package com.babelqueue.connect.cli.check;
 
+import static com.babelqueue.connect.broker.rules.BrokerFact.EXCHANGE_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.PATTERN_KEY;
+
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
@@ -308,10 +312,13 @@ final class FileFindings {
 
   /** Without a description in the validation's result, the queues are those of the settings. */
   static SurveyResult survey(List<ConfigValue> validation, ConnectorState connector) {
-    String key = connector.view().broker().queueKey(connector.isSource());
+    BrokerFacts broker = connector.view().broker();
     return SurveyResult.in(
         validation,
-        Stream.of(key, "pulsar.topics.pattern", "rabbitmq.exchange")
+        Stream.of(
+                broker.queueKey(connector.isSource()),
+                broker.get(PATTERN_KEY),
+                broker.get(EXCHANGE_KEY))
             .flatMap(one -> connector.list(one).stream())
             .toList());
   }

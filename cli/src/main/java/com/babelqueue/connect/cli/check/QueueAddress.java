@@ -1,5 +1,7 @@
 package com.babelqueue.connect.cli.check;
 
+import static com.babelqueue.connect.broker.rules.BrokerFact.NAMESPACE_KEY;
+
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import java.net.URLDecoder;
@@ -38,11 +40,11 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
     String path = find(PATH, location(connector.setting(broker + ".uri")));
     String scope =
         switch (broker) {
-          case "rabbitmq" -> first(connector.setting("rabbitmq.virtual.host"), decoded(path), "/");
+          case "rabbitmq" -> first(connector.setting(NAMESPACE_KEY), decoded(path), "/");
           case "redis" ->
               connector.setting("redis.sentinel.master")
                   + "/"
-                  + first(connector.setting("redis.database").replace("-1", ""), path, "0");
+                  + first(connector.setting(NAMESPACE_KEY).replace("-1", ""), path, "0");
           default -> "";
         };
     String name =
@@ -86,13 +88,11 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
     BrokerFacts broker = connector.view().broker();
     String scope = of(connector, "").scope();
     boolean unknown =
-        Stream.of("rabbitmq.uri", "rabbitmq.virtual.host", "redis.uri", "redis.database")
-            .anyMatch(connector.view()::isUnknown);
-    return unknown
-        ? Optional.empty()
-        : broker.equals(BrokerFacts.REDIS)
-            ? Optional.of(scope.replaceFirst(".*/", ""))
-            : Optional.of(scope).filter(any -> broker.equals(BrokerFacts.RABBITMQ));
+        Stream.of(broker + ".uri", broker.get(NAMESPACE_KEY)).anyMatch(connector.view()::isUnknown);
+    if (unknown || broker.get(NAMESPACE_KEY).isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(broker.equals(BrokerFacts.REDIS) ? scope.replaceFirst(".*/", "") : scope);
   }
 
   boolean isOnBrokerOf(QueueAddress other) {

@@ -1,5 +1,9 @@
 package com.babelqueue.connect.cli.check;
 
+import static com.babelqueue.connect.broker.rules.BrokerFact.DEAD_LETTER_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.PATTERN_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.SELECTOR_KEY;
+
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
@@ -15,8 +19,9 @@ import java.util.stream.Stream;
  * @param setting the key that names it
  */
 record SourceQueue(ConnectorState source, String setting, QueueAddress address) {
-  private static final String REGEX = "pulsar.topics.pattern";
-  private static final String SESSIONS = "servicebus.sessions.enabled";
+
+  private static final String SESSIONS = BrokerFacts.SERVICE_BUS.readsGroupsKey();
+  private static final String REGEX = BrokerFacts.PULSAR.get(PATTERN_KEY);
 
   static Stream<SourceQueue> allOf(ConnectorState source) {
 
@@ -43,8 +48,8 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
 
   /** Whether a message goes to only one of the two. */
   boolean competesWith(SourceQueue other) {
-    String selector = source.setting("artemis.selector");
-    String otherSelector = other.source.setting("artemis.selector");
+    String selector = source.setting(SELECTOR_KEY);
+    String otherSelector = other.source.setting(SELECTOR_KEY);
     return address.isOnBrokerOf(other.address)
         && (matches(other.address) || other.matches(address))
         && subscription().equals(other.subscription())
@@ -85,8 +90,8 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
         switch (address.broker()) {
           case "redis" ->
               !view.is("queues.include.dead.letters", "true")
-                  && (queue.name().endsWith(".dlq") || isNamedBy("redis.dead.letter.list", queue));
-          case "pulsar" -> rejects && isNamedBy("pulsar.dead.letter.topic", queue);
+                  && (queue.name().endsWith(".dlq") || isDeadLetterQueue(queue));
+          case "pulsar" -> rejects && isDeadLetterQueue(queue);
           case "servicebus" -> queue.name().matches(".*/(\\$deadletterqueue|subscriptions/.*)");
           default -> false;
         };
@@ -94,7 +99,8 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
         || source.list("queues.exclude").stream().anyMatch(entry -> excludes(entry, queue));
   }
 
-  private boolean isNamedBy(String template, QueueAddress queue) {
+  private boolean isDeadLetterQueue(QueueAddress queue) {
+    String template = source.view().broker().get(DEAD_LETTER_KEY);
     return excludes(source.view().text(template, "*.dlq").replaceAll("\\$\\{\\w+}", "*"), queue);
   }
 

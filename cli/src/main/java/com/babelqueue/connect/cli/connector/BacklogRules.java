@@ -1,8 +1,11 @@
 package com.babelqueue.connect.cli.connector;
 
+import static com.babelqueue.connect.broker.rules.BrokerFact.FRAME_KEY;
+
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.kafka.TopicState;
+import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.DeadLetterAge;
 import com.babelqueue.connect.broker.rules.Finding;
@@ -41,7 +44,7 @@ final class BacklogRules {
   private static final int MOST_NAMED = 3;
 
   /** Without it, an element of a Redis list has no headers. */
-  private static final String REDIS_FRAME = "redis.frame.enabled";
+  private static final String REDIS_FRAME = BrokerFacts.REDIS.get(FRAME_KEY);
 
   private final KafkaSession kafka;
   private final ConnectorState sink;
@@ -183,7 +186,7 @@ final class BacklogRules {
     ConnectorSettings settings = sink.view();
     boolean skips = !settings.has(Keys.NULL_VALUES);
     boolean sendsKeys =
-        settings.broker().prefix().equals("pulsar")
+        settings.broker().equals(BrokerFacts.PULSAR)
             || settings.asMap().values().stream().anyMatch(value -> value.contains("${key"));
     // Whoever has chosen not to send deletes keeps no copy of the topic.
     if (!skips && (sendsKeys || !settings.is(Keys.NULL_VALUES, "send"))) {
@@ -207,7 +210,7 @@ final class BacklogRules {
       lost.add("does not send keys");
       remedies.add("headers.set=mq_key=${key}");
     }
-    if (settings.broker().prefix().equals("redis")
+    if (settings.broker().equals(BrokerFacts.REDIS)
         && !settings.broker().readsStreams(settings)
         && !settings.is(REDIS_FRAME, "true")) {
       remedies.add(REDIS_FRAME + "=true");

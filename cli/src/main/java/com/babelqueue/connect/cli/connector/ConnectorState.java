@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli.connector;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.rules.BrokerFact;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
@@ -138,6 +139,13 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
 
   public String setting(String key) {
     return view.text(key);
+  }
+
+  /**
+   * Returns the value of one of the broker's keys; empty if it is not set, or the broker lacks it.
+   */
+  public String setting(BrokerFact key) {
+    return view.text(view.broker().get(key));
   }
 
   /** A redrive's offset stays at the first dead letter that it left, which is no lag. */

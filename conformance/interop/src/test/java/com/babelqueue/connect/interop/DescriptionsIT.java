@@ -138,7 +138,7 @@ class DescriptionsIT {
       rabbit.channel().basicConsume("shop-us", true, (any, message) -> {}, any -> {});
       assertThat(site.plan(with(declaring, "name", "named", "rabbitmq.queues", "shop-eu")).err())
           .as("with an application on the queue")
-          .contains("bindings delete")
+          .contains("-X DELETE", "/api/bindings/")
           .doesNotContain("delete_queue");
       deleteConnectors();
     }
@@ -375,7 +375,7 @@ class DescriptionsIT {
       assertThat(plan.err())
           .containsOnlyOnce("pulsar-admin")
           .contains(
-              "  pulsar-admin topics unsubscribe --subscription=babelqueue persistent://public/default/audit\n");
+              "  pulsar-admin topics unsubscribe -s babelqueue persistent://public/default/audit\n");
       assertThat(plan.out()).contains("would be updated", "Reads\n  events");
       assertThat(site.plan(with(source, "tasks.max", "2")).out()).doesNotContain("Reads");
       deleteConnectors();

@@ -6,8 +6,10 @@ import com.babelqueue.connect.config.EnumSetting;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.platform.commons.support.ReflectionSupport;
@@ -17,6 +19,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * tests of the module with that table need this one.
  */
 final class BrokerRow {
+  private static final Set<String> SINK_FACTS = Set.of("EXCHANGE_KEY", "ROUTING_KEY", "FRAME_KEY");
+
   private final Class<?> connector;
   private final ConfigDef definition;
   private final Object row;
@@ -54,30 +58,36 @@ final class BrokerRow {
 
   private void verifySource(Map<String, String> example) throws ReflectiveOperationException {
     assertThat(call(configure(example), "queuesSetting")).isEqualTo(call(row, "queuesKey"));
-    String stream = field("streamKey");
-    String subscription = field("subscriptionKey");
-    for (String key : List.of(stream, subscription, field("readsGroupsKey"))) {
-      assertThat(key.isEmpty() || definition.names().contains(key)).as(key).isTrue();
+    Map<String, String> facts = facts();
+    facts.forEach(
+        (fact, key) -> {
+          if (fact.endsWith("_KEY") && !SINK_FACTS.contains(fact)) {
+            assertThat(definition.names()).as(fact).contains(key);
+          }
+        });
+    if (facts.containsKey("STREAM_VALUE")) {
+      String stream = facts.get("STREAM_KEY");
+      definition.configKeys().get(stream).validator.ensureValid(stream, facts.get("STREAM_VALUE"));
     }
-    String streamValue = field("requiredStreamValue");
-    if (!streamValue.isEmpty()) {
-      definition.configKeys().get(stream).validator.ensureValid(stream, streamValue);
-    }
-    String defaultSubscription = field("defaultSubscription");
-    if (!defaultSubscription.isEmpty()) {
-      assertThat(definition.defaultValues()).containsEntry(subscription, defaultSubscription);
+    if (facts.containsKey("DEFAULT_SUBSCRIPTION")) {
+      assertThat(definition.defaultValues())
+          .containsEntry(facts.get("SUBSCRIPTION_KEY"), facts.get("DEFAULT_SUBSCRIPTION"));
     }
   }
 
-  private String field(String name) throws ReflectiveOperationException {
-    Field field = row.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return (String) field.get(row);
+  private Map<String, String> facts() {
+    Map<String, String> facts = new HashMap<>();
+    ((Map<?, ?>) call(row, "facts"))
+        .forEach((fact, text) -> facts.put(fact.toString(), text.toString()));
+    return facts;
   }
 
   private void verifySink(Map<String, String> example) throws ReflectiveOperationException {
     assertThat(call(configure(example), "destinationSetting"))
         .isEqualTo(call(row, "destinationKey"));
+    Map<String, String> keys = facts();
+    keys.keySet().retainAll(SINK_FACTS);
+    assertThat(definition.names()).containsAll(keys.values());
     String group = call(row, "groupKey").toString();
     assertThat(group.isEmpty() || definition.names().contains(group)).as(group).isTrue();
     verifyFields(call(configure(example), "nativeFields"));
@@ -106,14 +116,15 @@ final class BrokerRow {
     // Pulsar's field only tells whether there is a body, which no setting changes.
     settable.removeIf(key -> key.equals("body.kind") && row.toString().equals("pulsar"));
     List<Object> listed = new ArrayList<>();
-    for (String entry : field("fields").split("\\s", -1)) {
-      String[] parts = entry.split("=", -1);
-      listed.add(parts[0]);
-      if (parts.length > 1 && !parts[1].startsWith("rabbitmq.property.")) {
-        assertThat(definition.names()).contains(parts[1]);
-      }
-    }
-    listed.remove("");
+    ((Set<?>) call(row, "fields")).forEach(property -> listed.add(call(property, "key")));
+    ((Map<?, ?>) call(row, "fieldKeys"))
+        .forEach(
+            (property, key) -> {
+              listed.add(call(property, "key"));
+              if (!key.toString().startsWith("rabbitmq.property.")) {
+                assertThat(definition.names()).contains(key.toString());
+              }
+            });
     assertThat(listed).containsExactlyInAnyOrderElementsOf(settable);
   }
 

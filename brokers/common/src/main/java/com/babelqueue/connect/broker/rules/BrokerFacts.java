@@ -1,112 +1,257 @@
 package com.babelqueue.connect.broker.rules;
 
+import static com.babelqueue.connect.broker.message.MessageProperty.APP_ID;
+import static com.babelqueue.connect.broker.message.MessageProperty.BODY_KIND;
+import static com.babelqueue.connect.broker.message.MessageProperty.CONTENT_ENCODING;
+import static com.babelqueue.connect.broker.message.MessageProperty.CONTENT_TYPE;
+import static com.babelqueue.connect.broker.message.MessageProperty.CORRELATION_ID;
+import static com.babelqueue.connect.broker.message.MessageProperty.GROUP;
+import static com.babelqueue.connect.broker.message.MessageProperty.ID;
+import static com.babelqueue.connect.broker.message.MessageProperty.PARTITION_KEY;
+import static com.babelqueue.connect.broker.message.MessageProperty.PERSISTENT;
+import static com.babelqueue.connect.broker.message.MessageProperty.PRIORITY;
+import static com.babelqueue.connect.broker.message.MessageProperty.REPLY_TO;
+import static com.babelqueue.connect.broker.message.MessageProperty.REPLY_TO_GROUP;
+import static com.babelqueue.connect.broker.message.MessageProperty.TIMESTAMP;
+import static com.babelqueue.connect.broker.message.MessageProperty.TO;
+import static com.babelqueue.connect.broker.message.MessageProperty.TTL_MS;
+import static com.babelqueue.connect.broker.message.MessageProperty.TYPE;
+import static com.babelqueue.connect.broker.rules.BrokerFact.BINDINGS_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.DEAD_LETTER_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.DEFAULT_SUBSCRIPTION;
+import static com.babelqueue.connect.broker.rules.BrokerFact.DELETE_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.EXCHANGE_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.FRAME_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.NAMESPACE_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.OFFSET_GUARANTEE;
+import static com.babelqueue.connect.broker.rules.BrokerFact.PATTERN_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.READS_GROUPS_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.READS_GROUPS_VALUE;
+import static com.babelqueue.connect.broker.rules.BrokerFact.REMOVE_COMMAND;
+import static com.babelqueue.connect.broker.rules.BrokerFact.ROUTING_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.SELECTOR_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.STREAM_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.STREAM_VALUE;
+import static com.babelqueue.connect.broker.rules.BrokerFact.SUBSCRIPTION_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.UNBIND_COMMAND;
+
 import com.babelqueue.connect.broker.message.MessageProperty;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One row of the table of brokers: what rules and the command line know of a broker without its
- * plugin. {@code SettingsReferenceContract} holds each row against the real configuration. A key
- * that the broker lacks is empty. A row does not change once this class has handed it out.
+ * plugin. {@code SettingsReferenceContract} checks each row against the real configuration. A key
+ * that the broker lacks is empty. Immutable.
+ *
+ * @param name the broker's name as its connector classes spell it
+ * @param fields the message properties that the broker has a field for, apart from those in {@code
+ *     fieldKeys}
+ * @param fieldKeys the properties with a field that a key of the sink overrides, and that key
  */
-public final class BrokerFacts {
-  public static final BrokerFacts SQS = new BrokerFacts("Sqs", "queues", "queue");
-  public static final BrokerFacts RABBITMQ = new BrokerFacts("RabbitMq", "queues", "queue");
-  public static final BrokerFacts SERVICE_BUS = new BrokerFacts("ServiceBus", "queues", "entity");
-  public static final BrokerFacts PULSAR = new BrokerFacts("Pulsar", "topics", "topic");
-  public static final BrokerFacts REDIS = new BrokerFacts("Redis", "queues", "queue");
-  public static final BrokerFacts ARTEMIS = new BrokerFacts("Artemis", "queues", "queue");
+public record BrokerFacts(
+    String name,
+    String queuesKey,
+    String destinationKey,
+    List<String> addressKeys,
+    Set<Trait> traits,
+    Map<BrokerFact, String> facts,
+    Set<MessageProperty> fields,
+    Map<MessageProperty, String> fieldKeys) {
+
+  /** A property that a broker has or lacks. */
+  public enum Trait {
+    /** A URL, an ARN or a namespace may come before a queue's name. */
+    QUALIFIED_NAMES,
+    /** Every message has a number, by which a redelivery is recognized. */
+    NUMBERED_MESSAGES,
+    /** Any message may have a group or key, so no setting shows whether some do. */
+    OPTIONAL_GROUPS
+  }
+
+  public static final BrokerFacts SQS =
+      new BrokerFacts(
+          "Sqs",
+          "sqs.queues",
+          "sqs.queue",
+          List.of("sqs.endpoint", "sqs.region"),
+          Set.of(Trait.QUALIFIED_NAMES, Trait.NUMBERED_MESSAGES),
+          Map.of(READS_GROUPS_KEY, "sqs.queues", READS_GROUPS_VALUE, "(?i).*[.]fifo"),
+          Set.of(),
+          Map.of(GROUP, "sqs.message.group.id"));
+
+  public static final BrokerFacts RABBITMQ =
+      new BrokerFacts(
+          "RabbitMq",
+          "rabbitmq.queues",
+          "rabbitmq.queue",
+          List.of("rabbitmq.addresses", "rabbitmq.uri"),
+          Set.of(),
+          Map.of(
+              STREAM_KEY,
+              "rabbitmq.stream.offset",
+              BINDINGS_KEY,
+              "rabbitmq.queue.bindings",
+              EXCHANGE_KEY,
+              "rabbitmq.exchange",
+              ROUTING_KEY,
+              "rabbitmq.routing.key",
+              NAMESPACE_KEY,
+              "rabbitmq.virtual.host",
+              REMOVE_COMMAND,
+              "rabbitmqctl delete_queue --vhost=%1$s -- %2$s",
+              UNBIND_COMMAND,
+              "curl -fsS -u USER -X DELETE http://HOST:15672/api/bindings/%s/e/%s/q/%s/%s"),
+          Set.of(ID, CORRELATION_ID, TYPE, TIMESTAMP, APP_ID, CONTENT_ENCODING),
+          Map.of(
+              REPLY_TO,
+              "rabbitmq.property.reply.to",
+              CONTENT_TYPE,
+              "rabbitmq.property.content.type",
+              PERSISTENT,
+              "rabbitmq.property.delivery.mode",
+              PRIORITY,
+              "rabbitmq.property.priority",
+              TTL_MS,
+              "rabbitmq.property.expiration"));
+
+  public static final BrokerFacts SERVICE_BUS =
+      new BrokerFacts(
+          "ServiceBus",
+          "servicebus.queues",
+          "servicebus.entity",
+          List.of("servicebus.namespace", "servicebus.connection.string"),
+          Set.of(Trait.NUMBERED_MESSAGES),
+          Map.of(
+              READS_GROUPS_KEY,
+              "servicebus.sessions.enabled",
+              READS_GROUPS_VALUE,
+              "(?i)true",
+              REMOVE_COMMAND,
+              "az servicebus topic subscription delete --resource-group=GROUP --namespace-name=NAMESPACE --topic-name=%1$s --name=%2$s"),
+          Set.of(
+              ID,
+              CORRELATION_ID,
+              TYPE,
+              TIMESTAMP,
+              CONTENT_TYPE,
+              CONTENT_ENCODING,
+              REPLY_TO_GROUP,
+              BODY_KIND),
+          Map.of(
+              GROUP,
+              "servicebus.session.id",
+              PARTITION_KEY,
+              "servicebus.partition.key",
+              TO,
+              "servicebus.to",
+              REPLY_TO,
+              "servicebus.reply.to",
+              TTL_MS,
+              "servicebus.time.to.live.ms"));
+
+  public static final BrokerFacts PULSAR =
+      new BrokerFacts(
+          "Pulsar",
+          "pulsar.topics",
+          "pulsar.topic",
+          List.of("pulsar.service.url"),
+          Set.of(Trait.QUALIFIED_NAMES, Trait.NUMBERED_MESSAGES, Trait.OPTIONAL_GROUPS),
+          Map.of(
+              PATTERN_KEY,
+              "pulsar.topics.pattern",
+              SUBSCRIPTION_KEY,
+              "pulsar.subscription.name",
+              DEFAULT_SUBSCRIPTION,
+              "babelqueue",
+              READS_GROUPS_KEY,
+              "pulsar.subscription.type",
+              READS_GROUPS_VALUE,
+              "(?i)Key_Shared",
+              DEAD_LETTER_KEY,
+              "pulsar.dead.letter.topic",
+              OFFSET_GUARANTEE,
+              "exactly-once",
+              REMOVE_COMMAND,
+              "pulsar-admin topics unsubscribe -s %1$s persistent://%2$s"),
+          Set.of(TIMESTAMP, GROUP, PARTITION_KEY),
+          Map.of());
+
+  public static final BrokerFacts REDIS =
+      new BrokerFacts(
+          "Redis",
+          "redis.queues",
+          "redis.queue",
+          List.of("redis.host.and.ports", "redis.uri"),
+          Set.of(),
+          Map.of(
+              STREAM_KEY,
+              "redis.queue.type",
+              STREAM_VALUE,
+              "stream",
+              DELETE_KEY,
+              "redis.stream.delete.acknowledged",
+              SUBSCRIPTION_KEY,
+              "redis.stream.group",
+              DEAD_LETTER_KEY,
+              "redis.dead.letter.list",
+              NAMESPACE_KEY,
+              "redis.database",
+              FRAME_KEY,
+              "redis.frame.enabled",
+              OFFSET_GUARANTEE,
+              "exactly-once",
+              REMOVE_COMMAND,
+              "redis-cli -n %1$s XGROUP DESTROY %2$s %3$s"),
+          Set.of(),
+          Map.of());
+
+  public static final BrokerFacts ARTEMIS =
+      new BrokerFacts(
+          "Artemis",
+          "artemis.queues",
+          "artemis.queue",
+          List.of("artemis.uri"),
+          Set.of(Trait.OPTIONAL_GROUPS),
+          Map.of(
+              SUBSCRIPTION_KEY,
+              "artemis.subscription",
+              SELECTOR_KEY,
+              "artemis.selector",
+              OFFSET_GUARANTEE,
+              "effectively-once",
+              REMOVE_COMMAND,
+              "artemis queue delete --name=%s"),
+          Set.of(
+              ID,
+              CORRELATION_ID,
+              TYPE,
+              TIMESTAMP,
+              CONTENT_TYPE,
+              CONTENT_ENCODING,
+              REPLY_TO,
+              REPLY_TO_GROUP,
+              PERSISTENT,
+              BODY_KIND),
+          Map.of(
+              GROUP,
+              "artemis.group.id",
+              PRIORITY,
+              "artemis.priority",
+              TTL_MS,
+              "artemis.time.to.live.ms"));
+
   public static final List<BrokerFacts> ALL =
       List.of(SQS, RABBITMQ, SERVICE_BUS, PULSAR, REDIS, ARTEMIS);
 
-  static {
-    SQS.addressKeys = List.of("sqs.endpoint", "sqs.region");
-    SQS.qualifiesNames = true;
-    SQS.numbersEveryQueue = true;
-    SQS.readsGroupsKey = "sqs.queues";
-    SQS.showsGroups = queue -> queue.matches("(?i).*[.]fifo");
-    SQS.groupKey = "sqs.message.group.id";
-    SQS.fields = "group=sqs.message.group.id";
-
-    RABBITMQ.addressKeys = List.of("rabbitmq.addresses", "rabbitmq.uri");
-    RABBITMQ.streamKey = "rabbitmq.stream.offset";
-    RABBITMQ.fields =
-        """
-        id correlation.id type timestamp app.id content.encoding reply.to=rabbitmq.property.reply.to
-        content.type=rabbitmq.property.content.type persistent=rabbitmq.property.delivery.mode
-        priority=rabbitmq.property.priority ttl.ms=rabbitmq.property.expiration""";
-
-    SERVICE_BUS.addressKeys = List.of("servicebus.namespace", "servicebus.connection.string");
-    SERVICE_BUS.numbersEveryQueue = true;
-    SERVICE_BUS.readsGroupsKey = "servicebus.sessions.enabled";
-    SERVICE_BUS.showsGroups = "true"::equalsIgnoreCase;
-    SERVICE_BUS.groupKey = "servicebus.session.id";
-    SERVICE_BUS.fields =
-        """
-        id correlation.id type timestamp content.type content.encoding reply.to.group body.kind
-        group=servicebus.session.id partition.key=servicebus.partition.key to=servicebus.to
-        reply.to=servicebus.reply.to ttl.ms=servicebus.time.to.live.ms""";
-
-    PULSAR.addressKeys = List.of("pulsar.service.url");
-    PULSAR.qualifiesNames = true;
-    PULSAR.numbersEveryQueue = true;
-    PULSAR.subscriptionKey = "pulsar.subscription.name";
-    PULSAR.defaultSubscription = "babelqueue";
-    PULSAR.readsGroupsKey = "pulsar.subscription.type";
-    PULSAR.showsGroups = "Key_Shared"::equalsIgnoreCase;
-    PULSAR.skipsByOffsetWith = "exactly-once";
-    PULSAR.hasOptionalGroups = true;
-    PULSAR.fields = "timestamp group partition.key";
-
-    REDIS.addressKeys = List.of("redis.host.and.ports", "redis.uri");
-    REDIS.streamKey = "redis.queue.type";
-    REDIS.requiredStreamValue = "stream";
-    REDIS.subscriptionKey = "redis.stream.group";
-    REDIS.skipsByOffsetWith = "exactly-once";
-
-    ARTEMIS.addressKeys = List.of("artemis.uri");
-    ARTEMIS.subscriptionKey = "artemis.subscription";
-    ARTEMIS.groupKey = "artemis.group.id";
-    ARTEMIS.skipsByOffsetWith = "effectively-once";
-    ARTEMIS.hasOptionalGroups = true;
-    ARTEMIS.fields =
-        """
-        id correlation.id type timestamp content.type content.encoding reply.to reply.to.group
-        persistent body.kind group=artemis.group.id priority=artemis.priority
-        ttl.ms=artemis.time.to.live.ms""";
-  }
-
-  private final String name;
-  private final String destinationKey;
-  private String queuesKey;
-  private List<String> addressKeys;
-  private boolean qualifiesNames;
-  private boolean numbersEveryQueue;
-  private String streamKey = "";
-  private String requiredStreamValue = "";
-  private String subscriptionKey = "";
-  private String defaultSubscription = "";
-  private String readsGroupsKey = "";
-  private Predicate<String> showsGroups = value -> false;
-  private String groupKey = "";
-  private String skipsByOffsetWith = "";
-  private boolean hasOptionalGroups;
-
-  /** The properties that have a field, each with the sink's own setting for it, if there is one. */
-  private String fields = "";
-
-  private BrokerFacts(String name, String queuesSuffix, String destinationSuffix) {
-    this.name = name;
-    queuesKey = prefix() + "." + queuesSuffix;
-    destinationKey = prefix() + "." + destinationSuffix;
-    addressKeys = List.of(prefix() + ".uri");
-  }
-
-  /** By the connector's class, or without one by its keys. Any other broker gets the usual keys. */
+  /**
+   * Finds a connector's row by its class, or without one by its keys. Any other broker gets the
+   * usual keys.
+   */
   static BrokerFacts of(ConnectorSettings settings) {
     String name = settings.text(Keys.CLASS).replaceAll(".*\\.|(Source|Sink)(Connector)?$", "");
     Set<String> keys = settings.asMap().keySet();
@@ -117,116 +262,116 @@ public final class BrokerFacts {
         return row;
       }
     }
-    BrokerFacts other = new BrokerFacts(name, "queues", "queue");
-    keys.stream()
-        .filter(key -> key.matches("(?!redrive)\\w+\\.queues"))
-        .findFirst()
-        .ifPresent(key -> other.queuesKey = key);
-    return other;
+    String prefix = name.toLowerCase(Locale.ROOT);
+    String queuesKey =
+        keys.stream()
+            .filter(key -> key.matches("(?!redrive)\\w+\\.queues"))
+            .findFirst()
+            .orElse(prefix + ".queues");
+    return new BrokerFacts(
+        name,
+        queuesKey,
+        prefix + ".queue",
+        List.of(prefix + ".uri"),
+        Set.of(),
+        Map.of(),
+        Set.of(),
+        Map.of());
   }
 
   public boolean isListed() {
     return ALL.contains(this);
   }
 
-  /** As in the names of its connector classes. */
-  public String name() {
-    return name;
-  }
-
-  /** How its settings begin, without the dot, such as {@code sqs}. */
+  /** Returns the start of the broker's keys, without the dot, such as {@code sqs}. */
   public String prefix() {
     return name.toLowerCase(Locale.ROOT);
   }
 
-  public String queuesKey() {
-    return queuesKey;
+  /** Returns the fact, or "" if this broker lacks it. */
+  public String get(BrokerFact fact) {
+    return facts.getOrDefault(fact, "");
   }
 
-  public String destinationKey() {
-    return destinationKey;
+  /** Returns a command's words with the arguments filled in. An argument never adds a word. */
+  public List<String> command(BrokerFact command, Object... arguments) {
+    return Stream.of(get(command).split(" ", -1)).map(word -> word.formatted(arguments)).toList();
   }
 
-  /** The key that names a source's queues, or a sink's destination. */
+  /** Returns the key that names a source's queues, or a sink's destination. */
   public String queueKey(boolean source) {
     return source ? queuesKey : destinationKey;
   }
 
-  public List<String> addressKeys() {
-    return addressKeys;
-  }
-
   /** Whether a URL, an ARN or a namespace may come before a queue's name. */
   public boolean qualifiesNames() {
-    return qualifiesNames;
+    return traits.contains(Trait.QUALIFIED_NAMES);
   }
 
   public boolean readsStreams(ConnectorSettings source) {
-    return requiredStreamValue.isEmpty()
-        ? source.has(streamKey)
-        : source.is(streamKey, requiredStreamValue);
+    return facts.containsKey(STREAM_VALUE)
+        ? source.is(get(STREAM_KEY), get(STREAM_VALUE))
+        : source.has(get(STREAM_KEY));
   }
 
-  /** The key that {@link #readsGroups} looks at. */
+  /** Returns the key that {@link #readsGroups} reads. */
   public String readsGroupsKey() {
-    return readsGroupsKey;
+    return get(READS_GROUPS_KEY);
   }
 
   /** Whether the settings show that a source reads FIFO groups, sessions or keys in their order. */
   public boolean readsGroups(ConnectorSettings source) {
-    return source.list(readsGroupsKey).stream().anyMatch(showsGroups);
+    return source.list(readsGroupsKey()).stream()
+        .anyMatch(value -> value.matches(get(READS_GROUPS_VALUE)));
   }
 
   /** Whether any message may have a group or key, so that no setting shows whether some do. */
   public boolean hasOptionalGroups() {
-    return hasOptionalGroups;
+    return traits.contains(Trait.OPTIONAL_GROUPS);
   }
 
-  /** Empty if the property has no field; else the key that overrides it, or "" for none. */
-  Optional<String> fieldKey(MessageProperty property) {
-    return Stream.of(fields.split("\\s", -1))
-        .map(entry -> (entry + "=").split("=", -1))
-        .filter(entry -> entry[0].equals(property.key()))
-        .map(entry -> entry[1])
-        .findFirst();
+  /**
+   * Returns the key that overrides a property's field, "" if none does, or null without a field.
+   */
+  @Nullable String fieldKey(MessageProperty property) {
+    return fields.contains(property) ? "" : fieldKeys.get(property);
   }
 
   /** Whether a queue's name alone shows that it has groups. */
   public boolean isFifo(String queue) {
-    return readsGroupsKey.equals(queuesKey) && showsGroups.test(queue);
+    return readsGroupsKey().equals(queuesKey) && queue.matches(get(READS_GROUPS_VALUE));
   }
 
-  /** The key that gives a sink's messages their group or session. */
+  /** Returns the key that gives a sink's messages their group or session. */
   public String groupKey() {
-    return groupKey;
+    return fieldKeys.getOrDefault(GROUP, "");
   }
 
-  /** Whether a redelivery is recognized by its number, and so whatever its content is. */
+  /** Whether a redelivery is recognized by its number, and so regardless of its content. */
   public boolean numbersMessages(ConnectorSettings source) {
-    return numbersEveryQueue || readsStreams(source);
+    return traits.contains(Trait.NUMBERED_MESSAGES) || readsStreams(source);
   }
 
   public String subscriptionKey() {
-    return subscriptionKey;
+    return get(SUBSCRIPTION_KEY);
   }
 
-  /** Sources of one queue that differ in this each get all messages. Empty for a plain queue. */
+  /**
+   * Returns a source's subscription or group, or "" for a plain queue. Sources of one queue that
+   * differ in it each get all messages.
+   */
   public String subscriptionOf(ConnectorSettings source) {
-    if (!streamKey.isEmpty() && !readsStreams(source)) {
+    boolean hasStreams = facts.containsKey(STREAM_KEY);
+    if (hasStreams && !readsStreams(source)) {
       return "";
     }
-    String fallback = streamKey.isEmpty() ? defaultSubscription : source.text("name");
-    return source.has(subscriptionKey) ? source.text(subscriptionKey) : fallback;
-  }
-
-  /** The {@code delivery.guarantee} with which its sink skips by offset. */
-  String skipsByOffsetWith() {
-    return skipsByOffsetWith;
+    String fallback = hasStreams ? source.text("name") : get(DEFAULT_SUBSCRIPTION);
+    return source.has(subscriptionKey()) ? source.text(subscriptionKey()) : fallback;
   }
 
   /** Whether the sink skips a record whose offset it has sent before. */
   public boolean skipsByOffset(ConnectorSettings sink) {
-    return sink.has(Keys.DELIVERY) && sink.is(Keys.DELIVERY, skipsByOffsetWith);
+    return sink.has(Keys.DELIVERY) && sink.is(Keys.DELIVERY, get(OFFSET_GUARANTEE));
   }
 
   @Override

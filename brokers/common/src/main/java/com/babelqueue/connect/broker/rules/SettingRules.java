@@ -1,5 +1,7 @@
 package com.babelqueue.connect.broker.rules;
 
+import static com.babelqueue.connect.broker.rules.BrokerFact.OFFSET_GUARANTEE;
+
 import com.babelqueue.connect.broker.HeaderFilter;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.MessageProperty;
@@ -55,7 +57,7 @@ public final class SettingRules {
               "Set raw for ordinary messages, babelqueue for envelopes, or auto for both."));
     }
     if (settings.is(Keys.DELIVERY, "effectively-once")
-        && settings.broker().skipsByOffsetWith().equals("exactly-once")) {
+        && settings.broker().get(OFFSET_GUARANTEE).equals("exactly-once")) {
       found.add(
           Finding.warning(
               Keys.DELIVERY,
@@ -72,7 +74,7 @@ public final class SettingRules {
    * is used.
    */
   private static String whyUnused(ConnectorSettings sink, MessageProperty property) {
-    String own = sink.broker().fieldKey(property).orElse(null);
+    String own = sink.broker().fieldKey(property);
     if (property == MessageProperty.ID && !sink.is("idempotency.store", "", "none")) {
       return "";
     } else if (own != null) {
