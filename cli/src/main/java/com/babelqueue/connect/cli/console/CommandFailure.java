@@ -15,7 +15,7 @@ public final class CommandFailure extends RuntimeException {
     super(message, cause);
   }
 
-  /** The line for a failure that the JVM or its machine has caused; empty for any other. */
+  /** Returns the error line for a failure that the JVM or its machine caused; empty for others. */
   public static Optional<String> ofEnvironment(Throwable failure) {
     return EnvironmentFault.in(failure)
         .map(fault -> "On this machine " + fault + ". JAVA_OPTS takes the JVM's options.");

@@ -8,7 +8,7 @@ public final class CommonOptions {
   @Option(names = "--json", order = 90, description = "Print JSON instead of text.")
   boolean json;
 
-  /** With the start of the JVM, an unreachable server is reported within ten seconds. */
+  /** The timeout. By default an unreachable server is reported within 10 s, JVM start included. */
   @Option(
       names = "--timeout",
       order = 91,

@@ -4,9 +4,9 @@ import java.time.Clock;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a command gets from its process. */
+/** The terminal, environment and clock that a command uses. */
 public record Context(Terminal terminal, Map<String, String> environment, Clock clock) {
-  /** An environment variable; null if it is unset or empty. */
+  /** Returns an environment variable; null if it is unset or empty. */
   public @Nullable String variable(String name) {
     String value = environment.get(name);
     return value == null || value.isEmpty() ? null : value;

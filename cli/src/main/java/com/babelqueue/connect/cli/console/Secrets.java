@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Masks secrets in text from servers, files and arguments: the values that it has been told, and
- * whatever has the shape of one. For one thread.
+ * Masks secrets in text from servers, files and arguments: registered values, and anything that
+ * looks like a secret. For one thread.
  */
 public final class Secrets {
   public static final String MASK = "[hidden]";
@@ -23,7 +23,7 @@ public final class Secrets {
           "(?i)password|passwd|passphrase|secret|token|credential|authorization|cookie|jaas"
               + "|connection.string|(api|access|private|keystore).?key|auth.params|user.info|sas.key$");
 
-  /** Such names say where a secret is, or how it is used. */
+  /** Matches names that only say where a secret is, or how it is used. */
   private static final Pattern ABOUT_SECRET =
       Pattern.compile("(?i)[._-](url|endpoint|file|location|provider|class|type|method|ms)$");
 
@@ -36,22 +36,27 @@ public final class Secrets {
 
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*:[^}]*}");
 
-  /** Settings whose values the output names, so that masking them would give a password away. */
+  /**
+   * Matches settings whose values the output shows. Masking those would reveal an equal password.
+   */
   private static final Pattern NAMING =
       Pattern.compile("(.*\\.)?(name|topics?|queues?|exchange|entity|group|host|user|username)");
 
   private static final Pattern USER = Pattern.compile("://([^\\s:/]{1,200}):\\S{1,500}@");
 
-  /** How Kafka's {@code ConfigException} quotes a value, or any part of one. */
+  /** Matches the text in which Kafka's {@code ConfigException} quotes a value, or a part of it. */
   private static final Pattern REFUSED =
       Pattern.compile("(?s)Invalid value (.*?) for configuration ([\\w.-]*\\w)");
 
   private final Set<String> names = new HashSet<>();
 
-  /** The settings that hold a header's value. That may be any word, so only quotes are masked. */
+  /**
+   * The settings that hold a header's value. It may be any word, so it is masked only in "Invalid
+   * value" errors.
+   */
   private final Set<String> unquotable = new HashSet<>();
 
-  /** Longest first, so that no part of one is left. */
+  /** The secrets, longest first, so that none is masked only in part. */
   private final Set<String> known =
       new TreeSet<>(Comparator.comparingInt((String s) -> -s.length()).thenComparing(s -> s));
 
@@ -78,7 +83,7 @@ public final class Secrets {
     }
   }
 
-  /** Learns the secrets among settings. */
+  /** Registers the secrets among settings. */
   public void addSettings(Map<String, String> settings) {
     settings.forEach(
         (name, value) -> {
@@ -89,7 +94,7 @@ public final class Secrets {
             names.addAll(List.of(value.split("[\\s,._:/*-]+", -1)));
           }
           if (holdsHeaderValue(name, settings)) {
-            // A predicate knows its settings without their prefix.
+            // A predicate's errors name its settings without their prefix.
             unquotable.addAll(List.of(name, name.replaceFirst("^predicates\\..*\\.", "")));
           }
           USER.matcher(value).results().forEach(found -> names.add(found.group(1)));
@@ -99,7 +104,7 @@ public final class Secrets {
         });
   }
 
-  /** Learns the secrets among arguments, which usage errors quote. */
+  /** Registers the secrets among arguments, since usage errors quote arguments. */
   public void addArguments(String... arguments) {
     for (String argument : arguments) {
       String[] setting = argument.replaceFirst("^--set=", "").split("=", 2);
@@ -127,7 +132,7 @@ public final class Secrets {
     return masked;
   }
 
-  /** A password that is also a word or a name is masked only where it is not used as one. */
+  /** Returns a regex for a secret. It skips places where the same text serves as a word or name. */
   private String occurrenceOf(String secret) {
     // A short password is a part of many words.
     String alone = "(?<!\\p{Alnum})" + Pattern.quote(secret) + "(?!\\p{Alnum})";

@@ -8,16 +8,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the name that someone meant, and none where no name is really similar. Stateless. */
+/** Suggests a known name for a mistyped one, if any is similar. Stateless. */
 public final class Suggestion {
-  /** A shorter word is one typing mistake away from too many others. */
+  /** The shortest word that is corrected; shorter ones resemble too many others. */
   private static final int SHORTEST = 3;
 
   private static final int SHORTEST_ABBREVIATION = 4;
 
   private Suggestion() {}
 
-  /** Null unless the word is a known name with a typing mistake, or the beginning of only one. */
+  /** Returns the known name of which the word is a typo or a unique prefix, or null. */
   public static @Nullable String of(String word, Set<String> known) {
     Map<String, String> byPlain = new TreeMap<>();
     known.forEach(name -> byPlain.put(plain(name), name));
@@ -32,13 +32,13 @@ public final class Suggestion {
         : null;
   }
 
-  /** The question whether a similar name was meant, or else other advice. */
+  /** Returns "Did you mean ...?" if a name is similar, and {@code otherwise} if none is. */
   public static String question(String word, Set<String> known, String otherwise) {
     String nearest = of(word, known);
     return nearest == null ? otherwise : "Did you mean " + nearest + "?";
   }
 
-  /** The dashes of options would make any two of them look alike. */
+  /** Lower-cases a name and strips leading dashes, which would make all options look alike. */
   private static String plain(String name) {
     return name.replaceFirst("^-+", "").toLowerCase(Locale.ROOT);
   }

@@ -20,7 +20,7 @@ public final class Table {
 
   private record Row(Style style, List<String> cells, List<String> remarks) {}
 
-  /** A heading that begins with {@code >} is that of a column of numbers. */
+  /** Creates a table. A heading that begins with {@code >} marks a right-aligned column. */
   public Table(Terminal terminal, String... headings) {
     this.terminal = terminal;
     this.headings = List.of(headings);
@@ -31,7 +31,7 @@ public final class Table {
     rows.add(new Row(style, Stream.of(cells).map(terminal::safe).toList(), new ArrayList<>()));
   }
 
-  /** Prose below the last row. */
+  /** Adds prose below the last row. */
   public void remark(String text) {
     rows.get(rows.size() - 1).remarks().add(text);
   }

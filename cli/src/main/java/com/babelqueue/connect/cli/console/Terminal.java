@@ -31,7 +31,7 @@ public final class Terminal {
   private static final int DEFAULT_COLUMNS = 80;
   private static final int MIN_COLUMNS = 40;
 
-  /** Each character can become six, and PrintableText cuts at 2,000. */
+  /** The chunk size for escaping: a character can become six, and PrintableText cuts at 2,000. */
   private static final int ESCAPED_AT_ONCE = 150;
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -44,12 +44,12 @@ public final class Terminal {
   private final int columns;
   private final Secrets secrets = new Secrets();
 
-  /** Whether the cursor is behind a line that the next output replaces. */
+  /** Whether the cursor is on a progress line, which the next output replaces. */
   private boolean transientLine;
 
   private @Nullable ArrayNode collected;
 
-  /** How text stands out. */
+  /** A text's colour or weight. */
   public enum Style {
     PLAIN("0"),
     BOLD("1"),
@@ -81,7 +81,7 @@ public final class Terminal {
             : DEFAULT_COLUMNS;
   }
 
-  /** The streams of this process, in UTF-8 whatever the locale. */
+  /** Returns this process's terminal, in UTF-8 whatever the locale. */
   public static Terminal ofProcess() {
     return new Terminal(
         new PrintStream(new FileOutputStream(FileDescriptor.out), false, UTF_8),
@@ -91,7 +91,8 @@ public final class Terminal {
   }
 
   /**
-   * Java 17 cannot tell, so the launcher says it. Without the launcher, Linux or the console do.
+   * Whether standard output is a terminal. Java 17 cannot tell, so this asks the launcher, else
+   * Linux, else the console.
    */
   @SuppressWarnings("SystemConsoleNull")
   private static boolean outputIsTerminal() {
@@ -117,7 +118,7 @@ public final class Terminal {
     return colour;
   }
 
-  /** The width to fit into; unlimited in a pipe or a file. */
+  /** Returns the line width; unlimited in a pipe or a file. */
   public int columns() {
     return interactive ? columns : Integer.MAX_VALUE;
   }
@@ -126,12 +127,12 @@ public final class Terminal {
     return secrets;
   }
 
-  /** Untrusted text on one line, without secrets; cut if it is very long. */
+  /** Returns untrusted text on one line, with secrets masked; cut if it is very long. */
   public String safe(String text) {
     return PrintableText.of(secrets.mask(text));
   }
 
-  /** The same without any cut or mask, for a message's own content. */
+  /** Escapes control characters without cutting or masking, for a message's content. */
   public static String escaped(String text) {
     StringBuilder escaped = new StringBuilder();
     for (int from = 0; from < text.length(); ) {
@@ -143,7 +144,7 @@ public final class Terminal {
     return escaped.toString();
   }
 
-  /** A number with its noun: "1 dead letter", "1,200 dead letters". */
+  /** Formats a number with its noun: "1 dead letter", "1,200 dead letters". */
   public static String count(long number, String noun) {
     return number(number) + " " + noun + (number == 1 ? "" : "s");
   }
@@ -156,32 +157,32 @@ public final class Terminal {
     print("");
   }
 
-  /** Prose, wrapped at the terminal's width. */
+  /** Prints prose, wrapped at the terminal's width. */
   public void say(String text) {
     say(Style.PLAIN, "", text);
   }
 
-  /** Prose of which each line begins with an indent. */
+  /** Prints styled prose, with each line indented. */
   public void say(Style style, String indent, String text) {
     TextWidth.wrap(safe(text), columns() - indent.length())
         .forEach(line -> print(indent + styled(style, line)));
   }
 
-  /** A line of a message's body: wrapped, but neither cut nor masked. */
+  /** Prints a line of a message's body: wrapped, but neither cut nor masked. */
   public void content(String indent, String text) {
     TextWidth.wrap(escaped(text), columns() - indent.length())
         .forEach(line -> print(indent + line));
   }
 
-  /** A line that is never wrapped: a command to copy, or a line of a file. */
+  /** Prints a line without wrapping it: a command to copy, or a line of a file. */
   public void verbatim(String text) {
     print(escaped(text));
   }
 
-  /** A line that was made of {@link #safe} and {@link #styled} pieces. */
+  /** Prints a line made of {@link #safe} and {@link #styled} pieces. */
   void print(String line) {
     endTransientLine();
-    // The same bytes on every system, since output is also saved as a connector's file.
+    // Always LF, since output is also saved as a connector's file.
     out.print(line + '\n');
   }
 
@@ -191,7 +192,7 @@ public final class Terminal {
         : text;
   }
 
-  /** A line that the next one replaces; nothing without a terminal. */
+  /** Shows a line that the next output replaces, on a terminal only. */
   public void progress(String text) {
     if (steerable) {
       out.print("\r" + TextWidth.cut(safe(text), columns - 1) + "\u001b[K");
@@ -207,7 +208,7 @@ public final class Terminal {
     }
   }
 
-  /** Starts again at the top of a terminal. */
+  /** Clears the screen, on a terminal only. */
   public void clear() {
     if (steerable) {
       out.print("\u001b[H\u001b[2J");
@@ -222,7 +223,7 @@ public final class Terminal {
     collected = list;
   }
 
-  /** JSON in ASCII, which is safe whatever its strings hold. */
+  /** Prints JSON in ASCII, which is safe whatever its strings hold. */
   public void json(JsonNode value, boolean oneLine) {
     if (collected != null) {
       collected.add(value);
@@ -238,7 +239,7 @@ public final class Terminal {
     }
   }
 
-  /** Exact bytes, for a pipe or a file. */
+  /** Writes exact bytes to a pipe or a file. */
   public void bytes(byte[] content) {
     if (interactive) {
       throw new IllegalStateException("bytes must not reach a terminal");
@@ -250,12 +251,12 @@ public final class Terminal {
     }
   }
 
-  /** For the help, which is our own text. */
+  /** Returns a writer for the help, which needs no escaping. */
   public PrintWriter writer() {
     return new PrintWriter(new OutputStreamWriter(out, UTF_8), true);
   }
 
-  /** A remark on standard error, which leaves the output fit for a pipe. */
+  /** Prints a remark on standard error, so that piped output stays clean. */
   public void note(String text) {
     note(TextWidth.wrap(safe(text), columns()));
   }
@@ -265,12 +266,12 @@ public final class Terminal {
     lines.forEach(line -> err.print(escaped(line) + '\n'));
   }
 
-  /** One line on standard error. */
+  /** Prints an error line on standard error. */
   public void error(String text) {
     note(List.of("error: " + safe(text)));
   }
 
-  /** Returns false once nobody reads the output any more. */
+  /** Flushes the output; returns false once nobody reads it. */
   public boolean flush() {
     endTransientLine();
     return !out.checkError();

@@ -39,7 +39,7 @@ public record TextFile(Path file, String text, boolean portable) {
       return new TextFile(file, TextEncoding.decode(bytes), TextEncoding.explain(bytes).isEmpty());
     } catch (IllegalArgumentException e) {
       String latin = new String(bytes, ISO_8859_1);
-      // That is the encoding of .properties files, and of no other.
+      // Only .properties files may be in ISO 8859-1.
       if (latin.matches("(?s)\\s*[{\\[].*") || file.toString().matches(".*\\.(json|ya?ml)")) {
         throw new CommandFailure(file + " " + e.getMessage() + ".", e);
       }
@@ -47,7 +47,7 @@ public record TextFile(Path file, String text, boolean portable) {
     }
   }
 
-  /** Parses it as a {@code .properties} file. */
+  /** Parses the text as a {@code .properties} file. */
   public Map<String, String> properties() {
     Properties properties = new Properties();
     try {
@@ -62,7 +62,7 @@ public record TextFile(Path file, String text, boolean portable) {
     return settings;
   }
 
-  /** What went wrong with a file, without its name. */
+  /** Describes an I/O failure without the file's name. */
   public static String why(IOException e) {
     if (e instanceof NoSuchFileException) {
       return "no such file or directory";

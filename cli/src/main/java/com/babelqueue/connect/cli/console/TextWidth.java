@@ -13,7 +13,9 @@ final class TextWidth {
     return text.codePoints().map(TextWidth::of).sum();
   }
 
-  /** East Asian scripts and emoji take two columns, combining marks none. */
+  /**
+   * Returns a character's width: two for East Asian scripts and emoji, zero for combining marks.
+   */
   private static int of(int character) {
     if (Character.getType(character) == Character.NON_SPACING_MARK) {
       return 0;
@@ -25,7 +27,7 @@ final class TextWidth {
     return wide ? 2 : 1;
   }
 
-  /** Shortens the middle: names tend to differ at their ends. */
+  /** Shortens text in the middle, since names tend to differ at their ends. */
   static String cut(String text, int columns) {
     if (of(text) <= columns) {
       return text;
@@ -52,7 +54,7 @@ final class TextWidth {
     return lines;
   }
 
-  /** How many chars from the start fit. */
+  /** Returns how many leading chars fit into the columns. */
   private static int fitting(String text, int columns) {
     int at = 0;
     for (int used = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {

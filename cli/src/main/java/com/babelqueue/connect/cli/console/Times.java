@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Times as people type and read them. Stateless. */
+/** Parses and formats times and durations for people. Stateless. */
 public final class Times {
   private static final Pattern SPAN = Pattern.compile("(\\d{1,5})([smhd]?)");
 
   private Times() {}
 
-  /** How long ago, in the largest unit that keeps it meaningful: 45s, 12m, 30h, 9d. */
+  /** Formats the time since a timestamp, as in 45s, 12m, 30h or 9d; "-" for null. */
   public static String age(@Nullable Long millis, Clock clock) {
     if (millis == null) {
       return "-";
@@ -28,7 +28,7 @@ public final class Times {
     return span(Duration.ofMillis(Math.max(0, clock.millis() - millis)));
   }
 
-  /** In one unit, such as {@code 90s} or {@code 3d}. */
+  /** Formats a duration in one unit, such as {@code 90s} or {@code 3d}. */
   public static String span(Duration age) {
     if (age.toSeconds() < 120) {
       return age.toSeconds() + "s";
@@ -39,7 +39,7 @@ public final class Times {
     return age.toHours() < 48 ? age.toHours() + "h" : age.toDays() + "d";
   }
 
-  /** ISO 8601 in UTC. */
+  /** Formats a timestamp as ISO 8601 in UTC. */
   public static @Nullable String iso(@Nullable Long millis) {
     return millis == null ? null : Instant.ofEpochMilli(millis).toString();
   }

@@ -1,7 +1,7 @@
 /**
- * What all commands share: output, files, common options and failures. Start with {@link
- * com.babelqueue.connect.cli.console.Terminal}, through which all text passes, so that none of it
- * can steer a terminal.
+ * Output, files, options and failures that all commands share. Start with {@link
+ * com.babelqueue.connect.cli.console.Terminal}, through which all text passes, so that none can
+ * control a terminal.
  */
 @NullMarked
 package com.babelqueue.connect.cli.console;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts dead letters by reason, origin and age, in bounded memory. For one thread. */
 final class DeadLetterCounts {
-  /** Reasons and origins are untrusted, so there may be as many as there are records. */
+  /** The limit on groups. Reasons and origins are untrusted, so each record could have its own. */
   private static final int MAX_GROUPS = 1_000;
 
   private static final int MAX_NAME = 300;
@@ -24,7 +24,7 @@ final class DeadLetterCounts {
           .thenComparingInt(line -> line.position().length())
           .thenComparing(Line::position);
 
-  /** The ages that are counted apart. */
+  /** The age buckets. */
   enum Age {
     UNDER_1H("under 1h", Duration.ofHours(1)),
     UNDER_1D("1h to 1d", Duration.ofDays(1)),
@@ -58,7 +58,7 @@ final class DeadLetterCounts {
   private final Map<Group, Tally> groups = new HashMap<>();
   private final Map<Age, Long> ages = new EnumMap<>(Age.class);
 
-  /** The newest so far; the oldest of them is first. */
+  /** The newest dead letters so far, with the oldest at the head. */
   private final PriorityQueue<Line> lines = new PriorityQueue<>(BY_TIME);
 
   DeadLetterCounts(long now, int maxLines) {
@@ -104,7 +104,7 @@ final class DeadLetterCounts {
     return all;
   }
 
-  /** The largest first. */
+  /** Returns the groups, largest first. */
   List<Map.Entry<Group, Tally>> groups() {
     return groups.entrySet().stream()
         .sorted(
@@ -118,7 +118,7 @@ final class DeadLetterCounts {
     return ages.getOrDefault(age, 0L);
   }
 
-  /** The newest first. */
+  /** Returns the listed dead letters, newest first. */
   List<Line> lines() {
     return lines.stream().sorted(BY_TIME.reversed()).toList();
   }

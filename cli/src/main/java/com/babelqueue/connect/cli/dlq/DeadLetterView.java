@@ -30,7 +30,7 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** One dead letter as text, as JSON, or as the bytes of its body. */
+/** Renders one dead letter as text, as JSON, or as the bytes of its body. */
 final class DeadLetterView {
   private static final int SHOWN_CHARACTERS = 2_000;
   private static final int SHOWN_LINES = 40;
@@ -141,13 +141,13 @@ final class DeadLetterView {
         : hex;
   }
 
-  /** Null for bytes that are not UTF-8, or that hold a NUL as binary formats do. */
+  /** Decodes UTF-8; null for other bytes, and for those with a NUL, as in binary formats. */
   private static @Nullable String text(byte[] bytes) {
     String text = HeaderText.of(bytes);
     return text == null || text.indexOf('\0') >= 0 ? null : text;
   }
 
-  /** Null if the body is there, or the record has none. */
+  /** Returns why the body is unavailable; null if it is whole, or the record has none. */
   private @Nullable String whyNoBody() {
     return switch (letter.state()) {
       case WHOLE -> null;
@@ -182,7 +182,7 @@ final class DeadLetterView {
     } else {
       List<String> lines =
           text.substring(0, Math.min(text.length(), SHOWN_CHARACTERS)).lines().toList();
-      // Indented, so that a body cannot pass for our own lines.
+      // Indented, so that a body cannot be mistaken for the command's own output.
       lines.stream().limit(SHOWN_LINES).forEach(line -> terminal.content(INDENT, line));
       cut = text.length() > SHOWN_CHARACTERS || lines.size() > SHOWN_LINES;
     }
@@ -260,7 +260,7 @@ final class DeadLetterView {
     return result;
   }
 
-  /** Text under the name; other bytes under the name with {@code _base64}. */
+  /** Adds bytes to JSON: as text, or as Base64 with {@code _base64} appended to the name. */
   private static void put(ObjectNode object, String name, byte @Nullable [] value) {
     String text = value == null ? null : text(value);
     if (value == null || text != null) {

@@ -4,7 +4,7 @@ import com.babelqueue.connect.cli.console.Context;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The group of commands {@code dlq}. */
+/** The {@code dlq} command group. */
 @Command(
     name = "dlq",
     description = "List, show and redrive dead letters.",

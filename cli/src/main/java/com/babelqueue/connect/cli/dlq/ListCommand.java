@@ -33,7 +33,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code dlq list}. */
 @Command(
     name = "list",
     description = "Count dead letters by reason, origin and age, and list the newest.",
@@ -81,7 +80,7 @@ final class ListCommand extends TopicCommand {
     ProgressBar bar = new ProgressBar(terminal, range);
     for (TopicPartition partition : range.partitions()) {
       int number = partition.partition();
-      // Joined as a redrive would, since a filter by URN needs the body.
+      // Parts are joined as in a redrive, since a filter by URN needs the body.
       DeadLetterJoiner joiner =
           new DeadLetterJoiner(
               partition,

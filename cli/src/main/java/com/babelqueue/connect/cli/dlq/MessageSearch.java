@@ -30,7 +30,7 @@ final class MessageSearch {
   /** How many bodies could not be searched, since they are too large or lack parts. */
   private long unsearched;
 
-  /** The ids of a dead letter's message, first the one that its producer is likeliest to know. */
+  /** Returns a message's ids, first the one that its producer most likely knows. */
   static Stream<String> idsOf(StoredDeadLetter letter) {
     return Stream.of(
             letter.envelope() == null ? null : letter.envelope().id(),
@@ -48,7 +48,7 @@ final class MessageSearch {
       return true;
     }
     unsearched += letter.state() == StoredDeadLetter.State.WHOLE ? 0 : 1;
-    // Byte for byte, so that text is also found in a body that is partly binary.
+    // Compares bytes, so that text is also found in a partly binary body.
     String wanted = new String(text.getBytes(UTF_8), ISO_8859_1);
     return Stream.of(letter.content().value(), letter.isRestored() ? letter.stored().value() : null)
         .anyMatch(body -> body != null && new String(body, ISO_8859_1).contains(wanted));

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 
-/** How far a command has read a topic; shown on a terminal only. For one thread. */
+/** Shows how far a command has read a topic, on a terminal only. For one thread. */
 final class ProgressBar {
   private static final int WIDTH = 24;
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -21,7 +21,7 @@ final class ProgressBar {
     this.range = range;
   }
 
-  /** Partitions are read one after the other. */
+  /** Updates the bar, assuming that partitions are read in order. */
   void show(TopicPartition partition, long offset, Supplier<String> text) {
     if (!terminal.isInteractive() || System.nanoTime() - shownAt < REFRESH_NANOS) {
       return;

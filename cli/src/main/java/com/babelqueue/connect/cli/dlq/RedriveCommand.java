@@ -49,10 +49,10 @@ import picocli.CommandLine.Option;
 final class RedriveCommand extends TopicCommand {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** A change of leaders passes within this time. */
+  /** The minimum wait for a write, long enough for a leader change. */
   private static final Duration MIN_WRITE_WAIT = Duration.ofSeconds(30);
 
-  /** In lower case, as the help shows them. */
+  /** The values of {@code --timestamp}, in lower case for the help. */
   enum Timestamp {
     created,
     now
@@ -122,7 +122,7 @@ final class RedriveCommand extends TopicCommand {
       description = "Leave out what this redrive connector has handled without a ledger.")
   List<String> earlierConnectors = new ArrayList<>();
 
-  /** Set by the shutdown hook's thread. */
+  /** Whether to stop; set by the shutdown hook's thread. */
   private volatile boolean stopping;
 
   RedriveCommand(Context context) {
@@ -221,7 +221,8 @@ final class RedriveCommand extends TopicCommand {
                 + " that are not accounted for.");
       }
     }
-    // Such offsets could also be those of a sink that forwards dead letters, so a person decides.
+    // Offsets without a ledger may also belong to a sink that forwards dead letters, so the user
+    // decides.
     try {
       for (String id : kafka.admin().groups()) {
         if (id.startsWith("connect-") && !ledger.offsetsWithoutLedger(id).isEmpty()) {
@@ -232,7 +233,7 @@ final class RedriveCommand extends TopicCommand {
         }
       }
     } catch (BrokerException e) {
-      // Only a hint is lost.
+      // Listing groups serves only this hint, so a failure is ignored.
       return;
     }
   }

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a redrive did, and why it left any dead letter. */
+/** Prints what a redrive did, and why it skipped any dead letter. */
 final class RedriveSummary {
   private final Terminal terminal;
   private final String topic;
@@ -39,7 +39,7 @@ final class RedriveSummary {
   }
 
   /**
-   * @param interrupted whether it ended before the topic did
+   * @param interrupted whether the redrive stopped before the topic's end
    * @param missing target topics that do not exist
    */
   void print(boolean interrupted, Set<String> missing) {
@@ -81,7 +81,6 @@ final class RedriveSummary {
     }
   }
 
-  /** Adds a line to what is printed. */
   void warn(String warning) {
     warnings.add(warning);
   }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 final class ShowCommand extends TopicCommand {
   private static final Pattern POSITION = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
 
-  /** How much farther back each search for a first part begins. */
+  /** The factor by which each search for a first part goes farther back. */
   private static final int WIDENING = 64;
 
   @Parameters(

@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What the commands on one dead-letter topic share: the topic, Kafka, and its failures. */
+/** The base of commands on one dead-letter topic: opens Kafka and explains its failures. */
 abstract class TopicCommand implements Callable<Integer> {
   final Context context;
   final Terminal terminal;
@@ -43,7 +43,10 @@ abstract class TopicCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the exit code. Kafka has not been contacted yet, so usage errors come first. */
+  /**
+   * Runs the command and returns the exit code. Kafka has not been contacted yet, so usage errors
+   * come first.
+   */
   abstract int run(KafkaSession kafka) throws BrokerException, InterruptedException;
 
   ParameterException usage(String message) {

@@ -1,7 +1,6 @@
 /**
  * The commands for dead letters. Start with {@link com.babelqueue.connect.cli.dlq.DlqCommand}. They
- * only read options and print: what a dead letter is and how it returns is the redrive connector's
- * code.
+ * only read options and print; the redrive connector's code parses and redrives dead letters.
  */
 @NullMarked
 package com.babelqueue.connect.cli.dlq;

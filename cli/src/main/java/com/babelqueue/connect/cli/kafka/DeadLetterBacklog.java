@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * The dead letters of a topic that were not redriven.
  *
  * @param exact false if they were too many to read, and offsets were counted instead
- * @param oldest in ms since the epoch; null without any
+ * @param oldest in ms since the epoch; null if there are none
  */
 public record DeadLetterBacklog(
     String topic, long count, boolean exact, @Nullable Long oldest, @Nullable Long newest) {
-  /** So many offsets are read at most, since status has to be quick. */
+  /** The most offsets to read from a partition, since status has to be quick. */
   private static final long MAX_READ = 20_000;
 
-  /** Of a longer partition so many are read at either end, for their times. */
+  /** The offsets to read at either end of a longer partition, for their timestamps. */
   private static final long SAMPLE = 100;
 
   public static DeadLetterBacklog of(KafkaSession kafka, String topic)

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where Kafka is, named as in Kafka's own tools. */
+/** The options for connecting to Kafka, named as in Kafka's own tools. */
 public final class KafkaOptions {
   private static final String SERVERS = "bootstrap.servers";
   private static final String VARIABLE = "BABELQUEUE_BOOTSTRAP_SERVER";
@@ -37,7 +37,7 @@ public final class KafkaOptions {
           "Properties of Kafka's clients, such as TLS and SASL. Default: $BABELQUEUE_COMMAND_CONFIG.")
   @Nullable Path file;
 
-  /** For a command that describes these options in its own way. */
+  /** Creates the options for a command that declares them itself. */
   public static KafkaOptions of(String servers, @Nullable Path file) {
     KafkaOptions options = new KafkaOptions();
     options.servers = servers;
@@ -45,7 +45,7 @@ public final class KafkaOptions {
     return options;
   }
 
-  /** Whether the user has said anything about Kafka. */
+  /** Whether an option or variable names Kafka or its client settings. */
   public boolean isGiven(Context context) {
     return servers != null || file != null || context.variable(VARIABLE) != null;
   }

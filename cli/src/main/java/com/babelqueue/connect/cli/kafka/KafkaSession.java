@@ -50,16 +50,16 @@ public final class KafkaSession implements AutoCloseable {
   private @Nullable KafkaWriter writer;
   private @Nullable Consumer<byte[], byte[]> consumer;
 
-  /** Takes the records of one poll. */
+  /** A handler for the records of one poll. */
   @FunctionalInterface
   public interface Batch {
-    /** Returns whether to read on. */
+    /** Returns whether to continue reading. */
     boolean accept(List<ConsumerRecord<byte[], byte[]>> records)
         throws BrokerException, InterruptedException;
   }
 
   /**
-   * @param foreignKeys those of {@code --command-config} that only librdkafka knows
+   * @param foreignKeys the keys of {@code --command-config} that only librdkafka knows
    */
   KafkaSession(
       KafkaSettings settings,
@@ -89,7 +89,9 @@ public final class KafkaSession implements AutoCloseable {
     return admin;
   }
 
-  /** Makes the producer with the first record, so that commands that only read have none. */
+  /**
+   * Returns a writer that opens its producer at the first record, so read-only commands have none.
+   */
   public RecordWriter writer() {
     return (record, result) -> {
       if (writer == null) {
@@ -100,9 +102,9 @@ public final class KafkaSession implements AutoCloseable {
   }
 
   /**
-   * Says so if this is not the worker's cluster.
+   * Returns an error text if the worker uses another Kafka cluster.
    *
-   * @param clusterId the worker's; empty if it does not tell
+   * @param clusterId the worker's cluster; empty if unknown
    */
   public Optional<String> mismatch(String clusterId) throws BrokerException, InterruptedException {
     return clusterId.isEmpty() || clusterId.equals(admin().clusterId())
@@ -118,7 +120,7 @@ public final class KafkaSession implements AutoCloseable {
   }
 
   /**
-   * The offsets that a topic holds now.
+   * Returns the offsets that a topic holds now.
    *
    * @throws CommandFailure if there is no such topic
    */
@@ -133,7 +135,7 @@ public final class KafkaSession implements AutoCloseable {
     return range.get();
   }
 
-  /** What has been redriven of a topic, for commands that can do without. */
+  /** Reads a topic's redrive ledger. If access is denied, it warns and returns an empty one. */
   public Ledger redriven(TopicRange range) throws BrokerException, InterruptedException {
     try (TopicLedger ledger = TopicLedger.read(admin(), writer(), range, context.clock())) {
       return ledger;
@@ -186,9 +188,9 @@ public final class KafkaSession implements AutoCloseable {
   }
 
   /**
-   * The same for dead letters.
+   * Reads a partition's records into a joiner of dead letters.
    *
-   * @param readOn gets the offset of each record after the joiner has
+   * @param readOn gets each record's offset after the joiner, and returns whether to continue
    */
   public void read(
       TopicPartition partition, long from, long to, DeadLetterJoiner joiner, LongPredicate readOn)
@@ -209,18 +211,18 @@ public final class KafkaSession implements AutoCloseable {
     joiner.finish();
   }
 
-  /** A consumed record as the redrive and the joiner take it. */
+  /** Converts a consumed record for the redrive and the joiner. */
   public static CarriedRecord carried(ConsumerRecord<byte[], byte[]> record) {
     return CarriedRecord.of(record.key(), record.value(), record.headers());
   }
 
-  /** One line in the terms of the command line; the failure itself names a connector's settings. */
+  /** Explains a failure in one line that names options instead of a connector's settings. */
   public String explain(BrokerException failure) {
     return CommandFailure.ofEnvironment(failure).orElseGet(() -> explainKafka(failure));
   }
 
   private String explainKafka(BrokerException failure) {
-    // Such a file works where the defaults happen to say the same.
+    // A librdkafka file works where the defaults happen to match, so only a failure mentions it.
     if (!foreignKeys.isEmpty() && failure.getMessage().contains(KafkaSettings.CLIENT_PREFIX)) {
       return "--command-config is written for librdkafka (%s), but Kafka's Java client reads it. Use sasl.mechanism, sasl.jaas.config and ssl.truststore.location."
           .formatted(String.join(", ", foreignKeys));
@@ -247,7 +249,7 @@ public final class KafkaSession implements AutoCloseable {
           .formatted(kafka, timeout.toSeconds());
     }
     if (failure.getCause() instanceof RejectedSettingsException rejected) {
-      // Kafka's parser of sasl.jaas.config quotes the words that it trips over.
+      // Kafka's parser of sasl.jaas.config quotes invalid words, which may be secrets.
       boolean sasl = String.valueOf(failure.setting()).contains(".sasl.");
       return "Kafka's client rejects --command-config: "
           + (sasl ? rejected.getMessage() : describe(Causes.of(rejected.getCause())))
@@ -260,7 +262,7 @@ public final class KafkaSession implements AutoCloseable {
         + (security ? ". Check --command-config." : ".");
   }
 
-  /** The outermost causes only say that a client could not be made. */
+  /** Returns the first cause's message that says more than that a client could not be created. */
   private static String describe(List<Throwable> causes) {
     return causes.stream()
         .map(cause -> String.valueOf(cause.getMessage()))

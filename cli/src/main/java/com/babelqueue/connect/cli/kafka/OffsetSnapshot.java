@@ -28,26 +28,26 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where some topics end, and how far some groups have read, at one moment. The requests run in
+ * The end offsets of topics and committed offsets of groups at one moment. The requests run in
  * parallel, so that many connectors take no longer than one. For one thread.
  */
 public final class OffsetSnapshot {
 
-  /** The largest lag that is read, since status has to be quick. */
+  /** The largest lag whose records are read, since status has to be quick. */
   private static final long MAX_READ = 20_000;
 
-  /** Likewise for all groups together, since each partition takes a fetch. */
+  /** The most partitions to read for all groups together, since each takes a fetch. */
   private static final int MAX_PARTITIONS_READ = 100;
 
   private static final int SAMPLED_PARTITIONS = 6;
 
-  /** Of each partition. All of them are in memory at once, and each may have a MiB. */
+  /** The sample size per partition. All records are in memory at once, and each may have a MiB. */
   private static final int SAMPLED_RECORDS = 5;
 
   private final Map<TopicPartition, Long> starts = new HashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
 
-  /** With the records from the first open transaction on, which {@link #ends} leaves out. */
+  /** The end offsets including open transactions, which {@link #ends} leaves out. */
   private final Map<TopicPartition, Long> highWatermarks = new HashMap<>();
 
   private final Set<String> missing = new HashSet<>();
@@ -64,7 +64,7 @@ public final class OffsetSnapshot {
   private OffsetSnapshot() {}
 
   /**
-   * Asks Kafka. What this user may not see is noted, and is no failure.
+   * Reads the offsets from Kafka. Denied topics and groups are recorded and cause no failure.
    *
    * @throws BrokerException when Kafka does not respond
    */
@@ -161,7 +161,7 @@ public final class OffsetSnapshot {
           });
       return found.get();
     } catch (BrokerException e) {
-      // Read on a sink's topics is optional for status.
+      // The Read permission on a sink's topics is optional for status.
       return true;
     }
   }
@@ -174,12 +174,12 @@ public final class OffsetSnapshot {
     return missing.contains(topic);
   }
 
-  /** Whether Kafka does not tell this user anything of a topic, not even whether it exists. */
+  /** Whether Kafka denies this user all information on a topic, even whether it exists. */
   public boolean isHidden(String topic) {
     return hidden.contains(topic);
   }
 
-  /** Why the offsets of groups could not be read. */
+  /** Returns the failures to read groups' offsets. */
   public Collection<BrokerException> failures() {
     return deniedGroups.values();
   }
@@ -194,7 +194,7 @@ public final class OffsetSnapshot {
     return offsets(group, topics).mapToLong(OffsetAndMetadata::offset).sum();
   }
 
-  /** The records behind a group's offsets; null if this user may not see them all. */
+  /** Returns a group's total lag; null if this user may not see the group or a topic. */
   public @Nullable Long lag(String group, Set<String> topics) {
     return deniedGroups.containsKey(group) || topics.stream().anyMatch(hidden::contains)
         ? null
@@ -242,19 +242,21 @@ public final class OffsetSnapshot {
     return sample;
   }
 
-  /** Whether members of a group have all these partitions. */
+  /** Whether all these partitions are assigned to members of a group. */
   public boolean isAssigned(String group, List<TopicPartition> partitions) {
     Set<TopicPartition> assigned = new HashSet<>();
     members(group).forEach(member -> assigned.addAll(member.assignment().topicPartitions()));
     return assigned.containsAll(partitions);
   }
 
-  /** Empty also if this user may not see them. */
+  /** Returns a group's members; empty also if this user may not see them. */
   public List<MemberDescription> members(String group) {
     return members.getOrDefault(group, List.of());
   }
 
-  /** A partition where an open transaction holds back records that an earlier snapshot had too. */
+  /**
+   * Returns a partition whose open transaction already held back records in an earlier snapshot.
+   */
   public Optional<TopicPartition> inTransactionSince(OffsetSnapshot earlier, Set<String> topics) {
     return partitions(topics)
         .filter(partition -> earlier.highWatermarks.getOrDefault(partition, 0L) > end(partition))

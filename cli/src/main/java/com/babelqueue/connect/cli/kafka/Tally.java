@@ -4,7 +4,7 @@ import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** How many dead letters there are, and since when. For one thread. */
+/** Counts dead letters and tracks their oldest and newest times. For one thread. */
 public final class Tally {
   private long count;
   private @Nullable Long oldest;
@@ -22,7 +22,7 @@ public final class Tally {
     }
   }
 
-  /** As {@code dlq show} takes it. */
+  /** Formats a position as {@code dlq show} takes it. */
   public static String position(TopicPartition partition, long offset) {
     return partition.partition() + ":" + offset;
   }
@@ -31,7 +31,7 @@ public final class Tally {
     return count;
   }
 
-  /** In ms since the epoch; null without any. */
+  /** Returns the oldest time in ms since the epoch; null if there is none. */
   public @Nullable Long oldest() {
     return oldest;
   }
@@ -40,7 +40,7 @@ public final class Tally {
     return newest;
   }
 
-  /** The position of the first one. */
+  /** Returns the first dead letter's position. */
   public String example() {
     return example;
   }

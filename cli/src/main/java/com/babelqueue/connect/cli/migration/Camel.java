@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Apache Camel's connectors, those of components (up to 0.11) and those of Kamelets, from their
+ * Converts Apache Camel's connectors, both components (up to 0.11) and Kamelets, based on their
  * source code. Options have the names that {@link CamelOptions} gives them.
  */
 final class Camel implements Vendor {
-  /** Polling, logging, recovery, and how to create what exists by the time of a switch. */
+  /** The ignored options: polling, logging, recovery, and creation of queues that already exist. */
   private static final String NO_EFFECT =
       """
       camel.source.(maxBatchPollSize|maxPollDuration|maxNotCommittedRecords|pollingConsumer.+)
@@ -28,7 +28,7 @@ final class Camel implements Vendor {
       servicebusreceivemode
       """;
 
-  /** Camel's headers that can be a key, as regular expressions, and our {@code kafka.key}. */
+  /** Maps regexes for Camel's key headers to our {@code kafka.key}. */
   private static final Map<String, String> KEYS =
       Map.of(
           "CamelAwsSqsMessageId", SqsConversion.MESSAGE_ID,
@@ -81,7 +81,7 @@ final class Camel implements Vendor {
     conversion.set("kafka.topic", String.join(",", OldSettings.split(topics)));
     conversion.shareQueues();
     boolean sqs = conversion.broker() == Conversion.Broker.SQS;
-    // SQS gives only the attributes that are asked for.
+    // SQS returns only the requested attributes.
     String names =
         sqs
             ? conversion.old.take("messageattributenames").replaceFirst("^(All|\\.\\*)$", "*")
@@ -104,7 +104,7 @@ final class Camel implements Vendor {
       transforms.remove(onValue);
       value = Shape.TEXT;
     } else if (conversion.type.contains("Spring")) {
-      // Spring's message converter goes by the content type.
+      // Spring's message converter chooses the value's type by the content type.
       Converter converter = Converter.of(conversion, Converter.VALUE);
       value = converter == Converter.TEXT ? Shape.TEXT : Shape.BYTES;
       if (!converter.isPlain()) {
@@ -144,7 +144,7 @@ final class Camel implements Vendor {
     CamelOptions.read(conversion, "queueNameOrArn");
     String queue = conversion.queue("queuenameorarn");
     String region = old.take("region");
-    // The oldest releases take the name of a Java constant.
+    // The oldest releases spell the region as a Java constant.
     region = region.matches("\\w+") ? region.toLowerCase(Locale.ROOT).replace('_', '-') : region;
     if (!old.peek("queueownerawsaccountid").isEmpty()
         && !region.isEmpty()
@@ -154,7 +154,7 @@ final class Camel implements Vendor {
               .formatted(region, old.take("queueownerawsaccountid"), queue);
     }
     String url = old.take("queueurl", queue);
-    // The Kamelet has this option, and does not use it.
+    // The Kamelet declares queueURL but ignores it.
     SqsConversion.queue(
         conversion, old.spelling("queueurl").startsWith("camel.kamelet.") ? queue : url);
     conversion.set("sqs.region", region);

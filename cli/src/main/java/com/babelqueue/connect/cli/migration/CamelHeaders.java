@@ -3,11 +3,13 @@ package com.babelqueue.connect.cli.migration;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** The headers in which Camel has a message's properties and route, from its source. Stateless. */
+/**
+ * Converts Camel's headers for a message's properties and route, based on its source. Stateless.
+ */
 final class CamelHeaders {
   private static final String PREFIX = "CamelHeader.";
 
-  /** What the RabbitMQ component's headers began with in its early releases. */
+  /** The prefix of the RabbitMQ component's headers in early releases. */
   private static final String EARLY = PREFIX + "rabbitmq.";
 
   /** Our name of a property, and how Camel's header for it ends in later and early releases. */
@@ -72,7 +74,7 @@ final class CamelHeaders {
         "The record's key is not sent. If consumers read it, add --set 'headers.set=camel.kafka.connector.record.key=${key}'");
   }
 
-  /** Returns the note on the properties that are not kept. */
+  /** Maps Camel's headers to message properties, and returns a note on those that are lost. */
   private static String keepProperties(Conversion conversion) {
     if (conversion.broker() == Conversion.Broker.SQS) {
       return "Camel's own headers no longer set a delay. For one in seconds, add --set 'message.delay.ms=${header.CamelHeader.NAME}000'";
@@ -101,7 +103,7 @@ final class CamelHeaders {
         + ", name that in rabbitmq.property.delivery.mode.";
   }
 
-  /** Spring gives every message a content type, and text also an encoding. */
+  /** Sets Spring's defaults: a content type for every message, and an encoding for text. */
   private static void keepSpringsContentType(Conversion conversion) {
     boolean text = Converter.of(conversion, Converter.VALUE) != Converter.BYTES;
     String type = text ? "text/plain" : "application/octet-stream";
@@ -145,7 +147,7 @@ final class CamelHeaders {
     String remedy =
         " If every record has its routing key in one, add --set '%1$s=%2$s' --set %1$s.allowed=NAMES"
             .formatted(setting, variable(key));
-    // Any producer may write the header, but only a file that names it is a reason to stop.
+    // Any producer may write the header, but the conversion stops only if the file names it.
     if (!conversion.old.mentions(key)) {
       conversion.note(change + remedy);
     } else if (new Transforms(conversion).anyNames(key)) {

@@ -29,7 +29,7 @@ final class CamelOptions {
     String side = conversion.source ? "camel.source." : "camel.sink.";
     String kamelet = kamelet(conversion);
     dropUnread(conversion, side, kamelet);
-    // A question for an option that the file lacks then names a setting that can answer it.
+    // These aliases let the prompt for a missing option name a setting that --set can supply.
     for (String option :
         List.of(
             path,
@@ -47,7 +47,7 @@ final class CamelOptions {
       expandUrl(conversion, side, path);
     }
     String own = "[\\w-]*" + conversion.broker().facts().prefix() + "[\\w-]*\\.";
-    // Each overrides those before it.
+    // Each prefix overrides those before it.
     for (String prefix :
         List.of(
             "camel\\.component\\." + own + "(configuration\\.)?",
@@ -69,7 +69,7 @@ final class CamelOptions {
     }
   }
 
-  /** What the settings of the connector's Kamelet begin with; empty if it has none. */
+  /** Returns the prefix of the Kamelet's settings; empty if the connector has no Kamelet. */
   private static String kamelet(Conversion conversion) {
     Matcher type = KAMELET.matcher(conversion.type);
     if (!type.find()) {
@@ -83,7 +83,7 @@ final class CamelOptions {
     return "camel.kamelet." + name + "-" + type.group(2) + ".";
   }
 
-  /** A connector reads the settings of its own generation only; an upgrade may have left others. */
+  /** Drops leftover settings of another Camel generation, which the old connector did not read. */
   private static void dropUnread(Conversion conversion, String side, String kamelet) {
     OldSettings old = conversion.old;
     String unread =
@@ -109,7 +109,7 @@ final class CamelOptions {
           "%1$surl is no URL that can be read here. Add --set %1$surl=URL.".formatted(side));
       return;
     }
-    // Beside a URL, Camel reads none of these.
+    // With a URL, Camel ignores path and endpoint settings.
     old.keys(side + "(path|endpoint)\\..+").forEach(key -> old.put(key, ""));
     String endpoint = side + "endpoint.";
     old.put(endpoint + path, url.group(3));

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Confluent's self-managed connectors, from their documentation and published records. */
+/** Converts Confluent's self-managed connectors, based on their docs and published records. */
 final class Confluent implements Vendor {
   private static final String NO_EFFECT =
       """

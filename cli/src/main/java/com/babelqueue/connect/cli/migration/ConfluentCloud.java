@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** What Confluent Cloud's managed connectors add to {@link Confluent}'s, from their settings. */
+/** Converts the settings that Confluent Cloud's managed connectors add to {@link Confluent}'s. */
 final class ConfluentCloud implements Vendor {
   static final String GROUP_PREFIX = "connect-lcc-";
 
@@ -60,7 +60,7 @@ final class ConfluentCloud implements Vendor {
       conversion.ask(
           "The file does not say how the topic's keys are written. Look at one, and add --set key.converter=CLASS; for text such as Struct{...} that is "
               + Converter.TEXT_CLASS);
-      // So that nothing asks for a worker's.
+      // A temporary value, so that no later step asks for the worker's converter.
       conversion.set(Converter.KEY, Converter.TEXT_CLASS);
     }
     new Confluent().convert(conversion);
@@ -71,7 +71,7 @@ final class ConfluentCloud implements Vendor {
     return true;
   }
 
-  /** For a sink that continues at the managed one's offsets. */
+  /** Asks for the managed sink's consumer group, to continue at its offsets. */
   static void askForGroup(Conversion conversion) {
     conversion.askFor(
         Migration.GROUP,

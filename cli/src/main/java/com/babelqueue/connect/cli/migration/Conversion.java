@@ -74,19 +74,19 @@ final class Conversion {
     return source && broker().facts().readsGroups(new ConnectorSettings(settings));
   }
 
-  /** One of our settings; empty if it is not set. */
+  /** Returns a new setting; empty if it is not set. */
   String get(String key) {
     return ours.getOrDefault(key, "").strip();
   }
 
-  /** Sets one of ours, unless the value is empty. */
+  /** Sets a new setting, unless the value is empty. */
   void set(String key, String value) {
     if (!value.isEmpty()) {
       ours.put(key, value);
     }
   }
 
-  /** Carries the settings that match under their names in {@link ForeignSettings}. */
+  /** Copies matching old settings under the names that {@link ForeignSettings} gives them. */
   void carry(String regex) {
     for (String key : old.keys(regex)) {
       ForeignSettings.ours(key, source).ifPresent(name -> set(name, old.take(key)));
@@ -101,7 +101,7 @@ final class Conversion {
     return value;
   }
 
-  /** The old setting for the queue, which only {@code --queue} makes optional. */
+  /** Takes the old queue setting, which is required unless {@code --queue} is given. */
   String queue(String key) {
     return redirection.hasQueue() ? old.take(key) : required(key);
   }
@@ -112,7 +112,7 @@ final class Conversion {
     return redirection.hasTopic() ? redirection.topic() : required(key);
   }
 
-  /** A setting that the conversion depends on, in lower case. The first choice is the default. */
+  /** Takes an old setting with fixed choices, in lower case. The first choice is the default. */
   String choice(String key, String... choices) {
     String value = old.take(key, choices[0]).toLowerCase(Locale.ROOT);
     if (List.of(choices).contains(value)) {
@@ -129,7 +129,7 @@ final class Conversion {
         choice(key, Boolean.toString(fallback), Boolean.toString(!fallback)));
   }
 
-  /** Stops at a setting that we have no equivalent of, until the user removes it. */
+  /** Asks the user to remove an old setting that has no equivalent, if it is set. */
   void unsupported(String key, String why) {
     if (!old.take(key).isEmpty()) {
       ask(
@@ -138,7 +138,7 @@ final class Conversion {
     }
   }
 
-  /** Stops until {@code --set} has decided on one of our settings. */
+  /** Asks for a new setting, unless it has a value or {@code --set} names it. */
   void askFor(String key, String example, String why) {
     if (get(key).isEmpty() && !old.isFlag(key)) {
       ask("%s Add --set %s=%s".formatted(why, key, example));
@@ -157,7 +157,7 @@ final class Conversion {
     notes.add(text);
   }
 
-  /** For a source whose tasks each read every queue. */
+  /** Lets all tasks of a source read every queue, except with exactly-once. */
   void shareQueues() {
     String tasks = get("tasks.max");
     if (!tasks.equals("1") && !get(Keys.EXACTLY_ONCE).equalsIgnoreCase("required")) {

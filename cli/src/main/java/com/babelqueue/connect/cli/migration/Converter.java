@@ -5,13 +5,13 @@ import com.babelqueue.connect.broker.rules.Keys;
 import java.util.List;
 import java.util.Map;
 
-/** What a key or value converter does, as far as a conversion depends on it. */
+/** The kinds of key or value converter that a conversion distinguishes. */
 enum Converter {
   BYTES,
   TEXT,
   /** JSON without a schema. */
   JSON,
-  /** Any other, whose bytes may depend on the schema. */
+  /** Any other converter, whose bytes may depend on the schema. */
   WITH_SCHEMA;
 
   static final String KEY = Keys.KEY_CONVERTER;
@@ -25,7 +25,10 @@ enum Converter {
     return this == BYTES || this == TEXT;
   }
 
-  /** As in Connect, a converter's options come from where its class comes from. */
+  /**
+   * Copies the worker's converters where the file names none. As in Connect, a converter's options
+   * come from the same place as its class.
+   */
   static void inherit(Conversion conversion, Map<String, String> worker) {
     for (String setting : List.of(KEY, VALUE, HEADER)) {
       if (conversion.get(setting).isEmpty() && worker.containsKey(setting)) {
@@ -51,7 +54,7 @@ enum Converter {
     }
   }
 
-  /** The converter of a setting. Asks for it if it came from the worker. */
+  /** Classifies a setting's converter, and asks for it if the file does not name it. */
   static Converter of(Conversion conversion, String setting) {
     String type = conversion.get(setting);
     if (type.isEmpty()) {
@@ -78,7 +81,7 @@ enum Converter {
         : WITH_SCHEMA;
   }
 
-  /** Names the converters that no key or value depends on, since our connectors want all three. */
+  /** Sets the converters that no key or value depends on, since our connectors need all three. */
   static void nameTheRest(Conversion conversion) {
     if (!conversion.source && decodesTextNeedlessly(conversion)) {
       conversion.set(VALUE, BYTES_CLASS);
@@ -101,7 +104,10 @@ enum Converter {
     }
   }
 
-  /** An option of the converter may name another encoding, which is a conversion on purpose. */
+  /**
+   * Whether a sink's StringConverter only decodes UTF-8. Another encoding is a deliberate
+   * conversion.
+   */
   private static boolean decodesTextNeedlessly(Conversion sink) {
     return ConverterRules.isOne(sink.get(VALUE), "StringConverter")
         && sink.get("transforms").isEmpty()

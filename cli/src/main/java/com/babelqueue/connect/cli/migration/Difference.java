@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
-/** What a user has to accept before it changes. In lower case, as the help shows them. */
+/** The kinds of change that need {@code --accept}, in lower case for the help. */
 public enum Difference {
   destination,
   value,

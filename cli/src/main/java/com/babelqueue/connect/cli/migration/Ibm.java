@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
-/** IBM's RabbitMQ source, from its source code. */
+/** Converts IBM's RabbitMQ source, based on its source code. */
 final class Ibm implements Vendor {
   @Override
   public String classes() {

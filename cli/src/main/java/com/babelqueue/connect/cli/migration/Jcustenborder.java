@@ -6,9 +6,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * jcustenborder's RabbitMQ source and sink, and their fork themeetgroup, from their source code.
- */
+/** Converts jcustenborder's RabbitMQ connectors and themeetgroup's fork, based on their code. */
 final class Jcustenborder implements Vendor {
   private static final String MAPPING = "rabbitmq.queue.topic.mapping";
 

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another project's connector as one of ours.
+ * The result of converting another project's connector.
  *
- * @param broker as our settings begin, such as {@code sqs}
+ * @param broker the prefix of the broker's settings, such as {@code sqs}
  * @param trial whether it runs beside the old connector, on a queue of its own
  * @param config complete only if there are no obstacles
  * @param obstacles what the user has to answer or accept first, each with its flag
@@ -44,7 +44,10 @@ public record Migration(
           + "|(errors|topic\\.creation|(producer|consumer|admin)\\.override)\\..+|config\\.action\\.reload"
           + "|offsets\\.storage\\.topic|exactly\\.once\\.support|transaction\\.boundary(\\.interval\\.ms)?";
 
-  /** Licences, comments, and a worker's or client's settings, which Connect does not read here. */
+  /**
+   * The ignored settings: licences, comments, and worker or client settings that Connect does not
+   * read here.
+   */
   private static final String NO_EFFECT =
       """
       connector.plugin.version confluent.(license|topic).* _?comment.* task.max max.tasks
@@ -59,7 +62,7 @@ public record Migration(
           + "|transforms\\.formerRoute\\d+\\.(regex|replacement)";
 
   /**
-   * What the command line adds to the file.
+   * The command-line input to a conversion.
    *
    * @param settings those of {@code --set}
    * @param worker the old worker's settings; empty if they are unknown
@@ -71,7 +74,7 @@ public record Migration(
       Map<String, String> worker,
       Set<Difference> accepted) {}
 
-  /** Converts a file's settings, among which is {@code name} only if the file has one. */
+  /** Converts a file's settings, which include {@code name} only if the file has one. */
   public static Migration of(Map<String, String> file, Answers answers) {
     Redirection redirection = answers.redirection();
     Conversion conversion = convert(file, answers.settings(), answers.worker(), redirection);
@@ -92,7 +95,9 @@ public record Migration(
     return result(name, trial, conversion, answers.accepted());
   }
 
-  /** For a connector that keeps the old one's name, queue or topic. */
+  /**
+   * Checks a connector that keeps the old one's name, queue or topic, and keeps a sink's offsets.
+   */
   private static void takeOver(
       Conversion conversion, String name, Map<String, String> file, Answers answers) {
     String former = conversion.old.inFile("name");
@@ -174,7 +179,10 @@ public record Migration(
     return conversion;
   }
 
-  /** The old keys stay, since the topic's consumers may rely on them. */
+  /**
+   * Notes if the key is not the message's group. The old keys stay, since consumers may rely on
+   * them.
+   */
   private static void noteOrder(Conversion conversion) {
     if (conversion.readsGroups()
         && !conversion.old.isFlag(Keys.KAFKA_KEY)
@@ -184,7 +192,7 @@ public record Migration(
     }
   }
 
-  /** An export from a console or a managed service may have asterisks in their place. */
+  /** Asks for secrets that an export from a console or managed service has masked. */
   private static void askForMaskedSecrets(Conversion conversion) {
     for (String key : conversion.old.keys("(?!transforms\\.|confluent\\.|kafka\\.api\\.).*")) {
       String value = conversion.old.peek(key);
@@ -240,7 +248,7 @@ public record Migration(
       String name, boolean trial, Conversion conversion, Set<Difference> accepted) {
     List<String> obstacles = new ArrayList<>(conversion.questions);
     List<String> notes = new ArrayList<>();
-    // The differences depend on the answers, and nobody should accept half of one.
+    // Differences depend on the answers, so they are shown only when no question is open.
     if (obstacles.isEmpty()) {
       conversion.differences.forEach(
           (difference, how) -> {

@@ -3,7 +3,7 @@ package com.babelqueue.connect.cli.migration;
 import com.babelqueue.connect.config.WildcardPattern;
 import java.util.List;
 
-/** Nordstrom's SQS source and sink, from their source code. */
+/** Converts Nordstrom's SQS source and sink, based on their source code. */
 final class Nordstrom implements Vendor {
   @Override
   public String classes() {
@@ -20,7 +20,7 @@ final class Nordstrom implements Vendor {
     boolean attributes = conversion.flag("sqs.message.attributes.enabled", false);
     List<String> names = OldSettings.split(old.take("sqs.message.attributes.include.list"));
     String keyAttribute = old.take("sqs.message.attributes.partition.key");
-    // SQS reads these two as every attribute.
+    // To SQS, "All" and ".*" mean every attribute.
     boolean all =
         names.isEmpty() || (conversion.source && (names.contains("All") || names.contains(".*")));
     conversion.set("headers.exclude", attributes ? "mq_*" : "*");

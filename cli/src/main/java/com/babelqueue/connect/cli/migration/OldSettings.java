@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The old connector's settings with those of {@code --set} on top, and which of them are accounted
- * for. Used by one thread.
+ * The old connector's settings, overridden by {@code --set}. It tracks which of them the conversion
+ * has taken, that is, handled. Used by one thread.
  */
 final class OldSettings {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}:]*:[^}]*}");
@@ -21,7 +21,7 @@ final class OldSettings {
   private final Map<String, String> flags;
   private final Set<String> taken = new HashSet<>();
 
-  /** The user's spelling of each setting that a vendor asks for by another. */
+  /** Maps each alias to the setting's key as the user spelled it. */
   private final Map<String, String> spellings = new HashMap<>();
 
   OldSettings(Map<String, String> file, Map<String, String> flags) {
@@ -32,17 +32,17 @@ final class OldSettings {
         (key, value) -> values.compute(key, (same, old) -> value.isEmpty() ? null : value));
   }
 
-  /** Whether a config provider fills in a part of it, so that only the worker knows the value. */
+  /** Whether a value refers to a config provider, so that only the worker knows it. */
   static boolean hasPlaceholder(String value) {
     return PLACEHOLDER.matcher(value).find();
   }
 
-  /** The entries of a list setting. */
+  /** Returns the distinct entries of a list. */
   static List<String> split(String list) {
     return ConnectorSettings.entries(list).stream().distinct().toList();
   }
 
-  /** The value without accounting for it, stripped as Connect does; empty if there is none. */
+  /** Returns a value without taking it, stripped as Connect does; empty if there is none. */
   String peek(String key) {
     return values.getOrDefault(spelling(key), "").strip();
   }
@@ -57,7 +57,7 @@ final class OldSettings {
     return value.isEmpty() ? fallback : value;
   }
 
-  /** Takes all that match, also empty ones. */
+  /** Takes all matching settings, also empty ones. */
   Map<String, String> takeAll(String regex) {
     Map<String, String> found = new LinkedHashMap<>(values);
     found.keySet().removeIf(key -> !key.matches(regex));
@@ -67,16 +67,14 @@ final class OldSettings {
     return found;
   }
 
-  /**
-   * Accounts for settings without an effect on messages: regular expressions between whitespace.
-   */
+  /** Takes settings that have no effect on messages, given as whitespace-separated regexes. */
   void ignore(String patterns) {
     String any = patterns.strip().replaceAll("\\s+", "|");
     keys(any).stream().filter(key -> !isForNewConnector(key)).forEach(taken::add);
     spellings.keySet().stream().filter(key -> key.matches(any)).forEach(this::take);
   }
 
-  /** Accounts for a setting only if it has a value that changes nothing. */
+  /** Takes a setting only if its value matches, and so changes nothing. */
   void ignoreIf(String key, String regex) {
     if (peek(key).matches("(?i)" + regex)) {
       take(key);
@@ -87,7 +85,7 @@ final class OldSettings {
     return values.keySet().stream().filter(key -> key.matches(regex)).toList();
   }
 
-  /** Makes a setting known by another name, in place of any that had this name before. */
+  /** Gives a setting an alias. A setting that had this alias before counts as taken. */
   void alias(String name, String key) {
     String overridden = spellings.put(name, key);
     if (overridden != null && !overridden.equals(key)) {
@@ -95,7 +93,7 @@ final class OldSettings {
     }
   }
 
-  /** Corrects or adds a setting, unless {@code --set} has decided on it. */
+  /** Corrects or adds a setting, unless {@code --set} names it. */
   void put(String key, String value) {
     if (!isFlag(key)) {
       values.put(key, value);
@@ -111,12 +109,15 @@ final class OldSettings {
     return spellings.getOrDefault(key, key);
   }
 
-  /** Whether {@code --set} gives or removes it. */
+  /** Whether {@code --set} gives or removes a setting. */
   boolean isFlag(String key) {
     return flags.containsKey(key);
   }
 
-  /** What {@code --set} gives and no vendor takes is ours, unless it has the name of Camel's. */
+  /**
+   * Whether a setting is for the new connector unless a vendor takes it: it comes from {@code
+   * --set} and is not Camel's.
+   */
   private boolean isForNewConnector(String key) {
     return isFlag(key) && !key.startsWith("camel.");
   }
@@ -136,12 +137,12 @@ final class OldSettings {
     return flags.getOrDefault(key, "").strip();
   }
 
-  /** Whether only {@code --set} gives it. */
+  /** Whether a setting comes from {@code --set} and is not in the file. */
   boolean isAdded(String key) {
     return values.containsKey(key) && !file.containsKey(key);
   }
 
-  /** The file's settings that nothing has accounted for. */
+  /** Returns the old settings that nothing has taken. */
   List<String> unknown() {
     return values.keySet().stream()
         .filter(key -> !taken.contains(key) && !isForNewConnector(key) && !peek(key).isEmpty())
@@ -154,7 +155,8 @@ final class OldSettings {
   void applyFlagsTo(Map<String, String> ours) {
     flags.forEach(
         (key, value) -> {
-          // These are gone already. A setting of ours with the same name is the conversion's own.
+          // Removals of old settings are applied already. A new setting of the same name comes from
+          // the conversion, and stays.
           boolean onlyOld =
               key.equals("transforms") || (file.containsKey(key) && !taken.contains(key));
           if (value.isEmpty() && !onlyOld) {

@@ -5,7 +5,7 @@ import com.babelqueue.connect.config.TopicTemplate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What the conversions of RabbitMQ connectors share. Stateless. */
+/** The steps that RabbitMQ conversions share. Stateless. */
 final class RabbitMqConversion {
   private static final String NO_EFFECT =
       """
@@ -17,7 +17,7 @@ final class RabbitMqConversion {
 
   private RabbitMqConversion() {}
 
-  /** Carries the settings that jcustenborder's, Confluent's and IBM's connectors have in common. */
+  /** Copies the connection settings common to jcustenborder's, Confluent's and IBM's connectors. */
   static void connection(Conversion conversion) {
     OldSettings old = conversion.old;
     if (old.peek("rabbitmq.host").isEmpty()
@@ -29,7 +29,7 @@ final class RabbitMqConversion {
     address(conversion, old.take("rabbitmq.host", "localhost"), old.take("rabbitmq.port", "5672"));
     conversion.carry(
         "rabbitmq\\.(username|password|virtual\\.host|connection\\.timeout\\.ms|requested\\.heartbeat\\.seconds)");
-    // The client's "no limit" is our longest.
+    // The client's 0 means no timeout, so it becomes our maximum.
     conversion.ours.replace("rabbitmq.connection.timeout.ms", "0", "600000");
     old.ignore(NO_EFFECT);
     // Files often have the settings of the other direction, which these connectors do not read.
@@ -104,14 +104,14 @@ final class RabbitMqConversion {
     }
   }
 
-  /** For a sink whose messages had no delivery mode. */
+  /** Keeps messages transient, for an old sink that set no delivery mode. */
   static void notPersistent(Conversion conversion) {
     conversion.set("message.persistent", "false");
     conversion.note(
         "Messages are transient, as before. To have them survive a broker's restart, add --set message.persistent=true");
   }
 
-  /** For a connector whose TLS accepted any certificate. */
+  /** Enables verified TLS, for an old connector that accepted any certificate. */
   static void verifiedTls(Conversion conversion, String enabled) {
     conversion.set("rabbitmq.ssl.enabled", enabled);
     conversion.note(

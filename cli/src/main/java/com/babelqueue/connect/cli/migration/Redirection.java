@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public record Redirection(String queue, String topic) {
   static final Redirection NONE = new Redirection("", "");
 
-  /** A queue's URL or ARN. The group has its region and account. */
+  /** Matches a queue's URL or ARN. Group 1 has its region and account. */
   private static final Pattern SQS_ADDRESS =
       Pattern.compile("(https?://.*/|arn:.*:)(?:[\\w.-]|\\$\\{[^}]*})+/?");
 
@@ -34,7 +34,7 @@ public record Redirection(String queue, String topic) {
     return address.matches() && !queue.contains(":") ? address.group(1) + queue : queue;
   }
 
-  /** The last step of a conversion. */
+  /** Applies the overrides, as the last step of a conversion. */
   void applyTo(Conversion conversion) {
     if (hasQueue()) {
       setQueue(conversion);

@@ -29,7 +29,7 @@ record Shape(Kind kind, String content, String schemaName, boolean published, St
     return new Shape(Kind.OPTIONAL, "header:" + header, "", published, "");
   }
 
-  /** Takes one field a line. */
+  /** Describes a Struct whose fields are given one per line. */
   static Shape struct(String schemaName, String fields, String gap) {
     return new Shape(
         Kind.STRUCT, fields.replace('\n', ','), schemaName, !schemaName.isEmpty(), gap);

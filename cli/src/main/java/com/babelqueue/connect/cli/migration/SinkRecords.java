@@ -6,7 +6,7 @@ import com.babelqueue.connect.broker.rules.Keys;
 final class SinkRecords {
   private SinkRecords() {}
 
-  /** For an old sink that sent nothing but bytes. */
+  /** Converts an old sink that sent only bytes. */
   static void keepBytes(Conversion conversion) {
     Transforms transforms = new Transforms(conversion);
     if (conversion.get(Keys.TOPICS_REGEX).isEmpty()) {
@@ -38,7 +38,7 @@ final class SinkRecords {
     Converter.nameTheRest(conversion);
   }
 
-  /** For an old sink that took any value, and had Java make a body of it. */
+  /** Converts an old sink that took any value and sent Java's text for it. */
   static void keepText(Conversion conversion) {
     Converter converter = Converter.of(conversion, Converter.VALUE);
     boolean untouched = new Transforms(conversion).firstOnValue().isEmpty();
@@ -53,7 +53,7 @@ final class SinkRecords {
     keepBytes(conversion);
   }
 
-  /** The template for the record's key, where the old sink sent Java's text for it. */
+  /** Returns the template for the record's key, for an old sink that sent the key's Java text. */
   static String keyAsText(Conversion conversion) {
     if (Converter.of(conversion, Converter.KEY) != Converter.TEXT
         || new Transforms(conversion).firstOnKey().isPresent()) {

@@ -3,7 +3,7 @@ package com.babelqueue.connect.cli.migration;
 import com.babelqueue.connect.broker.rules.Keys;
 import java.util.Map;
 
-/** Makes a source hand the old keys and values to the old transforms and converters. Used once. */
+/** Makes a source give the old keys and values to the old transforms and converters. Used once. */
 final class SourceRecords {
   private static final String OTHER_SCHEMA =
       "Its schema may differ in name, documentation and which fields are optional. That changes the bytes, and a schema registry may refuse it.";
@@ -166,7 +166,10 @@ final class SourceRecords {
         body.equals(Shape.TEXT) ? deadLetterTopic() : "");
   }
 
-  /** The source's own; empty for the default. A transform does not know the queue. */
+  /**
+   * Returns the source's dead-letter topic; empty for the default, or if it depends on the queue,
+   * which a transform does not know.
+   */
   private String deadLetterTopic() {
     String flag = conversion.old.flagValue(Keys.DEAD_LETTER_TOPIC);
     String topic = flag.isEmpty() ? conversion.get(Keys.DEAD_LETTER_TOPIC) : flag;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.cli.migration;
 
-/** What the conversions of SQS connectors share. Stateless. */
+/** The steps that SQS conversions share. Stateless. */
 final class SqsConversion {
-  /** Unlike {@code id}, this is never the id that a message had on another broker. */
+  /** The key for SQS's message id. Unlike {@code id}, it is never an id from another broker. */
   static final String MESSAGE_ID = "header:sqs.message.id";
 
   static final String PROXY =
@@ -19,7 +19,7 @@ final class SqsConversion {
     if (conversion.source) {
       conversion.set("sqs.unwrap.sns", "false");
     } else {
-      // What SQS refuses never arrived, and the queue's consumers could not unpack it.
+      // The old sink never delivered what SQS refuses, so consumers could not unpack it.
       conversion.set("sqs.pack", "false");
     }
     conversion.note(
@@ -30,7 +30,7 @@ final class SqsConversion {
   }
 
   /**
-   * Carries the region, the endpoint and the credentials.
+   * Copies the region, the endpoint and the credentials.
    *
    * @param providers a regular expression for the vendor's classes that take a key or a role
    */

@@ -29,12 +29,12 @@ final class Transforms {
     return conversion.get("transforms." + alias + "." + option);
   }
 
-  /** The first that may read or change the key. */
+  /** Returns the first transform that may read or change the key. */
   Optional<String> firstOnKey() {
     return firstBut(KAFKAS + ".*\\$Value|.*\\.kafkaconnector\\..*\\$Value");
   }
 
-  /** The first that may read or change the value. */
+  /** Returns the first transform that may read or change the value. */
   Optional<String> firstOnValue() {
     return firstBut(KAFKAS + ".*\\$Key");
   }
@@ -47,7 +47,7 @@ final class Transforms {
         .findFirst();
   }
 
-  /** Whether it is of this type and applies to every record. */
+  /** Whether a transform is of this type and applies to every record. */
   boolean is(String alias, String type) {
     return ("." + get(alias, "type")).endsWith("." + type) && get(alias, "predicate").isEmpty();
   }
@@ -61,7 +61,7 @@ final class Transforms {
                 aliases().stream().anyMatch(alias -> key.startsWith("transforms." + alias + ".")));
   }
 
-  /** Removes those whose type {@code --set} has removed. */
+  /** Removes the transforms whose type {@code --set} has removed. */
   void removeUntyped() {
     for (String alias : OldSettings.split(conversion.get("transforms"))) {
       if (get(alias, "type").isEmpty() && conversion.old.isFlag("transforms." + alias + ".type")) {
@@ -121,7 +121,10 @@ final class Transforms {
     }
   }
 
-  /** Overrides the last transform that may choose a topic, as any but Kafka's and ours may. */
+  /**
+   * Routes to a topic after the last transform that may choose one: a router, or any third-party
+   * transform.
+   */
   void endAt(String topic) {
     List<String> all = aliases();
     for (int i = all.size() - 1; i >= 0; i--) {
@@ -139,7 +142,8 @@ final class Transforms {
   }
 
   /**
-   * Stops at each transform that names a class, field or header that only the old connector had.
+   * Asks the user to fix each transform that names a class, field or header that only the old
+   * connector had.
    */
   void refuseThoseNaming(String regex) {
     Pattern gone = Pattern.compile("(?<!\\w)(" + regex + ")(?!\\w)");

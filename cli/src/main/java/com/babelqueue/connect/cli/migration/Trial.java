@@ -5,13 +5,16 @@ import com.babelqueue.connect.config.TopicTemplate;
 import java.util.List;
 
 /**
- * Keeps a connector with a name, queue and topic of its own away from the old connector's queues,
- * dead letters and consumer group. Stateless.
+ * Isolates a trial connector from the old connector's queues, dead letters and consumer group.
+ * Stateless.
  */
 final class Trial {
   private Trial() {}
 
-  /** A sink can also try the real topic, in a consumer group of its own. */
+  /**
+   * Whether this is a trial: a new name, queue and topic. A sink may keep the topic if it has its
+   * own consumer group.
+   */
   static boolean isOne(String name, Conversion conversion) {
     return !name.isEmpty()
         && !name.equals(conversion.old.inFile("name"))
@@ -78,7 +81,7 @@ final class Trial {
         : destinationsOf(real, real.queueSetting());
   }
 
-  /** The names in the setting, and in the routers that stand in for a map. */
+  /** Returns the destinations in a setting, and in the routers that replace a map. */
   private static List<String> destinationsOf(Conversion real, String setting) {
     return real.ours.keySet().stream()
         .filter(
@@ -87,7 +90,7 @@ final class Trial {
         .toList();
   }
 
-  /** A name, a URL and an ARN can stand for one SQS queue. */
+  /** Returns a queue's bare name, since a name, a URL and an ARN can denote one SQS queue. */
   private static String shortName(Conversion conversion, String queue) {
     return conversion.broker() == Conversion.Broker.SQS
         ? queue.replaceFirst(".*[/:](?=.)", "").replace("/", "")

@@ -1,11 +1,11 @@
 package com.babelqueue.connect.cli.migration;
 
-/** All that is known about one project's connectors. Stateless. */
+/** Converts one project's connectors. Stateless. */
 interface Vendor {
   /** A regular expression for its values of {@code connector.class}. */
   String classes();
 
-  /** Takes each setting that it knows from the old ones, and describes the old records. */
+  /** Takes the old settings that this vendor knows, and describes the old records. */
   void convert(Conversion conversion);
 
   /** Whether its connectors run in the vendor's service, so that no worker's defaults apply. */

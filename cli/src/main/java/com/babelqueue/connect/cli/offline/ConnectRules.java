@@ -15,14 +15,17 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.storage.HeaderConverter;
 
-/** Judges the settings that belong to Connect and not to a connector's plugin. Stateless. */
+/** Validates the settings that belong to Connect and not to a connector's plugin. Stateless. */
 public final class ConnectRules {
   private static final List<String> CONVERTERS =
       List.of(Keys.KEY_CONVERTER, Keys.VALUE_CONVERTER, Keys.HEADER_CONVERTER);
 
   private ConnectRules() {}
 
-  /** What a worker finds only when it starts the connector, as far as that needs no plugin. */
+  /**
+   * Returns the problems that a worker finds only at the connector's start, as far as that needs no
+   * plugin.
+   */
   public static List<Finding> beyondValidation(ConnectorSettings posted) {
     StandIns standIns = new StandIns(posted);
     try (PluginPath none = new PluginPath("")) {
@@ -39,7 +42,7 @@ public final class ConnectRules {
     }
   }
 
-  /** What a worker's validation or start would find, apart from the transforms. */
+  /** Returns what a worker's validation or start would find, apart from the transforms. */
   static List<Finding> withoutWorker(
       PluginPath plugins, ConnectorSettings settings, boolean source, Set<String> madeUp) {
     List<Finding> found =
@@ -53,7 +56,7 @@ public final class ConnectRules {
     }
     for (String key : CONVERTERS) {
       String name = settings.text(key);
-      // The command line's jar lacks these, which are part of a worker.
+      // These converters are part of a worker, but not of the command line's jar.
       boolean ofWorker =
           name.matches(
               "(org\\.apache\\.kafka\\.connect\\.converters\\.)?(ByteArray|Boolean|Short|Integer|Long|Float|Double)(Converter)?");
@@ -94,7 +97,7 @@ public final class ConnectRules {
     ConfigDef def =
         new ConfigDef(
             made instanceof Converter one ? one.config() : ((HeaderConverter) made).config());
-    // The worker replaces it.
+    // The worker overrides this setting.
     def.configKeys().remove("converter.type");
     return def;
   }

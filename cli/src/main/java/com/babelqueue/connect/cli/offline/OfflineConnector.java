@@ -28,8 +28,8 @@ import org.apache.kafka.connect.source.SourceConnector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connector of a file with its plugin, validated as far as that needs no server. The code of
- * another project's connector is never run, since its validation may connect. For one thread.
+ * A file's connector with its plugin, validated as far as that needs no server. The code of another
+ * project's connector is never run, since its validation may connect. For one thread.
  */
 public final class OfflineConnector {
   private final PluginPath plugins;
@@ -39,7 +39,7 @@ public final class OfflineConnector {
   private final ConnectorSettings settings;
   private final TransformSteps transforms;
 
-  /** The plugin's validation and the transforms themselves find some of them twice. */
+  /** The findings; a set, since the plugin's validation and the transforms report some twice. */
   private final Set<Finding> findings = new LinkedHashSet<>();
 
   private final List<String> unchecked = new ArrayList<>();
@@ -89,7 +89,10 @@ public final class OfflineConnector {
     }
   }
 
-  /** Only a warning, since Confluent's RabbitMQSourceConnector differs from ours in one letter. */
+  /**
+   * Warns of a class name that resembles one of ours. It is no error, since Confluent's
+   * RabbitMQSourceConnector differs from ours in one letter.
+   */
   private static Optional<Finding> ifMisspelled(String name) {
     Set<String> ours =
         BrokerFacts.ALL.stream()
@@ -105,7 +108,7 @@ public final class OfflineConnector {
                     "Did you mean " + nearest + "?"));
   }
 
-  /** That includes a third party's broker on this project's runtimes. */
+  /** Whether a class is or extends one of this project's, as a third party's broker does. */
   private static boolean isOfThisProject(Class<?> type) {
     return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
         .anyMatch(one -> one.getName().startsWith("com.babelqueue."));
@@ -143,7 +146,10 @@ public final class OfflineConnector {
         key -> keys.containsKey(key) ? keys.get(key).documentation : "");
   }
 
-  /** The workers may have another project's plugin that this machine lacks. */
+  /**
+   * Reports a missing transform or predicate. A third party's is no error, since the workers may
+   * have it.
+   */
   private void addMissing(Finding step) {
     String name = settings.text(step.setting());
     if (name.isEmpty() || PluginPath.seemsOurs(name) || PluginPath.seemsKafkas(name)) {
@@ -172,8 +178,8 @@ public final class OfflineConnector {
   }
 
   /**
-   * The setting of a problem that is about an absolute path which this machine lacks, such as a
-   * keystore.
+   * Returns the setting behind a problem, if it names an absolute path that this machine lacks,
+   * such as a keystore.
    */
   private Optional<String> absentFileOf(Finding finding) {
     return standIns.settings().asMap().entrySet().stream()
@@ -196,12 +202,12 @@ public final class OfflineConnector {
     return source;
   }
 
-  /** Empty for another project's connector, and for one whose plugin is missing. */
+  /** Returns the connector's class; empty if it is another project's, or its plugin is missing. */
   public Optional<Class<?>> type() {
     return Optional.ofNullable(type);
   }
 
-  /** With made-up values for those of config providers. */
+  /** Returns the settings, with made-up values for config providers' placeholders. */
   public ConnectorSettings settings() {
     return settings;
   }
@@ -214,7 +220,7 @@ public final class OfflineConnector {
     return List.copyOf(findings);
   }
 
-  /** What was not checked, and why. */
+  /** Returns what was not checked, and why. */
   public List<String> unchecked() {
     return unchecked;
   }

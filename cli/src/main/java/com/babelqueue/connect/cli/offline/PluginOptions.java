@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Where the plugins are. */
+/** The {@code --plugin-path} option. */
 public final class PluginOptions {
   @Option(
       names = "--plugin-path",

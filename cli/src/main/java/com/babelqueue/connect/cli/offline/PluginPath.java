@@ -88,12 +88,12 @@ public final class PluginPath implements AutoCloseable {
 
   private static boolean beginsLike(String name, String prefix) {
     String lower = name.toLowerCase(Locale.ROOT);
-    // A slip may have dropped or added up to two characters.
+    // A typo may have dropped or added up to two characters.
     return IntStream.rangeClosed(prefix.length() - 2, Math.min(prefix.length() + 2, lower.length()))
         .anyMatch(end -> NearestName.isTypoOf(lower.substring(0, end), prefix));
   }
 
-  /** What to do about a class that is missing. */
+  /** Returns the remedy for a missing class. */
   public String remedy() {
     return hasArchives
         ? "Unpack the archives in " + path + "."
@@ -101,11 +101,11 @@ public final class PluginPath implements AutoCloseable {
   }
 
   /**
-   * Finds a class by its full name or by an alias that Connect takes. Of several versions it is the
-   * wanted one, else that of the preferred plugin, else the newest.
+   * Finds a class by its full name or by a Connect alias. Of several versions it picks the
+   * requested one, else the preferred plugin's, else the newest.
    *
    * @param version empty for any
-   * @param kinds what it may implement
+   * @param kinds the types of which it must implement one
    */
   public Optional<Class<?>> find(
       String name, String version, @Nullable ClassLoader preferred, Class<?>... kinds) {
@@ -154,7 +154,7 @@ public final class PluginPath implements AutoCloseable {
     return alias;
   }
 
-  /** As its jar's manifest has it. */
+  /** Returns the version in the manifest of a class's jar. */
   public static String versionOf(Class<?> type) {
     return Objects.requireNonNullElse(
         type.getPackage().getImplementationVersion(), "of unknown version");
@@ -168,9 +168,7 @@ public final class PluginPath implements AutoCloseable {
         .toArray();
   }
 
-  /**
-   * Runs a plugin's code with its class loader as the thread's, by which libraries find classes.
-   */
+  /** Runs a plugin's code with its context class loader, by which libraries find classes. */
   public static <T> T call(Class<?> plugin, Callable<T> code) {
     ClassLoader before = Thread.currentThread().getContextClassLoader();
     Thread.currentThread().setContextClassLoader(plugin.getClassLoader());
@@ -192,7 +190,7 @@ public final class PluginPath implements AutoCloseable {
       try {
         plugin.close();
       } catch (IOException e) {
-        // Its jars were only read.
+        // The jars were only read, so nothing is lost.
       }
     }
   }

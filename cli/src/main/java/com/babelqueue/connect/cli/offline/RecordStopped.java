@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A record gets no further: a transform has dropped it, or a transform or converter has failed. */
+/** Signals that a transform dropped a record, or that a transform or converter failed. */
 public final class RecordStopped extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -26,7 +26,7 @@ public final class RecordStopped extends Exception {
     }
   }
 
-  /** See {@link Preview}. The caller may change it. */
+  /** Returns the outcome, as {@link Preview} defines it. The caller may change it. */
   public Map<String, Object> outcome() {
     return outcome;
   }

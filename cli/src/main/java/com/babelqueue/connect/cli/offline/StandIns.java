@@ -12,16 +12,16 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Settings in which made-up values stand for the placeholders of config providers, so that no
- * secret is needed. Each such setting tries the forms of {@link #VALUES} until validation takes
- * one. If it takes none, but takes a mere word, the fault is in the text around the placeholder.
- * For one thread.
+ * Replaces config providers' placeholders with made-up values, so that no secret is needed. Each
+ * such setting tries the {@link #VALUES} until validation accepts one. If it accepts none, but
+ * accepts a plain word as the whole value, the fault is in the text around the placeholder. For one
+ * thread.
  */
 final class StandIns {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+:[^}]*}");
   private static final String WORD = "placeholder";
 
-  /** Nothing connects to them. */
+  /** The made-up values, in the order tried. Nothing connects to them. */
   private static final List<String> VALUES =
       List.of(
           WORD,
@@ -40,7 +40,7 @@ final class StandIns {
 
   private final Map<String, String> posted;
 
-  /** For each setting with a placeholder, the index of its current value. */
+  /** The index of the current value of each setting with a placeholder. */
   private final Map<String, Integer> tried = new TreeMap<>();
 
   private final Map<String, Finding> firstRefusals = new TreeMap<>();
@@ -109,7 +109,7 @@ final class StandIns {
   /** Whether a finding may be due to a made-up value. */
   boolean mayCause(Finding finding) {
     String setting = finding.setting();
-    // A transform that refuses its settings as a whole is blamed by its type.
+    // A transform that rejects its settings as a whole is reported on its type setting.
     String step =
         finding.cause().matches("(?s)(No plugin has|The class is not) .*")
             ? ""

@@ -87,7 +87,10 @@ public final class TransformSteps {
     }
   }
 
-  /** A worker accepts a transform whose predicate is not listed, and then cannot start its task. */
+  /**
+   * Reports a predicate that is empty or not listed. A worker accepts it, and then cannot start the
+   * task.
+   */
   public static Optional<Finding> unlistedPredicate(ConnectorSettings settings, String transform) {
     String key = Keys.TRANSFORMS + "." + transform + ".predicate";
     String predicate = settings.text(key);
@@ -104,7 +107,7 @@ public final class TransformSteps {
             Finding.problem(key, predicate + " is not listed in predicates", "Add it there."));
   }
 
-  /** Null if that fails, which is then one of the {@link #problems}. */
+  /** Creates and configures a step; on failure it returns null and adds to {@link #problems}. */
   private <T extends Configurable> @Nullable T make(String prefix, Class<T> kind) {
     String key = prefix + "type";
     Optional<Class<?>> type =
@@ -137,7 +140,7 @@ public final class TransformSteps {
     }
   }
 
-  /** Tells a made-up value that is refused from a wrong one beside it. */
+  /** Validates each key, to distinguish a rejected made-up value from a wrong real one. */
   private List<Finding> refusedKeys(Class<?> type, String prefix) {
     try {
       return PluginPath.call(
@@ -152,7 +155,7 @@ public final class TransformSteps {
                     : ((Transformation<?>) made).config());
           });
     } catch (RuntimeException e) {
-      // The failure to make it is reported.
+      // The caller reports the failure to create the step.
       return List.of();
     }
   }
@@ -167,7 +170,7 @@ public final class TransformSteps {
     return refusals;
   }
 
-  /** Why steps could not be made. Unless this is empty, the chain is incomplete. */
+  /** Returns why steps could not be created. Unless this is empty, the chain is incomplete. */
   public List<Finding> problems() {
     return Stream.concat(missing.stream(), refusals.stream()).toList();
   }

@@ -20,7 +20,9 @@ import org.apache.kafka.connect.source.SourceConnector;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.apache.kafka.connect.transforms.predicates.Predicate;
 
-/** Judges the settings whose effect depends on the version of a plugin or of Kafka. Stateless. */
+/**
+ * Validates the settings whose effect depends on the version of a plugin or of Kafka. Stateless.
+ */
 public final class VersionRules {
   private static final String PIN = "plugin.version";
   private static final String SYNTAX = "field.syntax.version";
@@ -35,7 +37,9 @@ public final class VersionRules {
 
   private VersionRules() {}
 
-  /** The pins of this project's plugins that no version on the path satisfies. */
+  /**
+   * Reports each {@code plugin.version} of this project's plugins that the path does not satisfy.
+   */
   public static List<Finding> unmetPins(PluginPath plugins, ConnectorSettings settings) {
     List<Finding> found = new ArrayList<>();
     List<String> prefixes = new ArrayList<>(List.of("connector."));
@@ -50,7 +54,7 @@ public final class VersionRules {
               ? plugins.find(
                   settings.text(Keys.CLASS), pin, null, SourceConnector.class, SinkConnector.class)
               : step(plugins, settings, prefix);
-      // Another project's manifest may differ from the version that its plugin tells a worker.
+      // Another project's manifest may differ from the version that its plugin reports to a worker.
       type.filter(one -> one.getName().startsWith("com.babelqueue."))
           .map(PluginPath::versionOf)
           .filter(version -> !allows(pin, version))
@@ -86,7 +90,7 @@ public final class VersionRules {
     return Arrays.compare(numbers(one), numbers(other));
   }
 
-  /** Padded, since 1.2 is 1.2.0. */
+  /** Returns a version's numbers, padded with zeros, since 1.2 is 1.2.0. */
   private static long[] numbers(String version) {
     return Arrays.copyOf(
         Pattern.compile("\\d{1,18}")
@@ -98,8 +102,8 @@ public final class VersionRules {
   }
 
   /**
-   * The settings of Kafka's transforms and predicates that a worker does not define. It accepts
-   * them, and runs without them.
+   * Reports the settings of Kafka's transforms and predicates that a worker does not define, and so
+   * silently ignores.
    *
    * @param validation the worker's response, which has its definitions for each step
    */

@@ -25,7 +25,9 @@ import org.apache.kafka.common.TopicPartition;
  * reads without a consumer group. For one thread.
  */
 final class LatestRecords {
-  /** How much farther back each search begins. Markers, parts and gaps take offsets too. */
+  /**
+   * The factor by which each search goes farther back. Markers, parts and gaps take offsets too.
+   */
   private static final int WIDENING = 8;
 
   private final KafkaSession kafka;
@@ -36,11 +38,11 @@ final class LatestRecords {
   private Window latest = new Window();
 
   /**
-   * @param bytes what it takes in a file; 0 if it is left out
+   * @param bytes the sample's size in a file; 0 if it is left out
    */
   private record Taken(long time, ObjectNode line, int bytes) {}
 
-  /** The last few that were added. */
+  /** The latest samples, within the limits on their number and size. */
   private final class Window {
     private final Deque<Taken> taken = new ArrayDeque<>();
     private long bytes;
@@ -78,7 +80,7 @@ final class LatestRecords {
   }
 
   /**
-   * @param letters whether to restore what its dead letters were made of
+   * @param letters whether the topic holds dead letters, whose original messages are restored
    */
   void read(String topic, boolean letters) throws BrokerException, InterruptedException {
     TopicRange range = kafka.range(topic);
@@ -143,7 +145,7 @@ final class LatestRecords {
     }
   }
 
-  /** Sources and sinks may share a dead-letter topic. */
+  /** Whether a dead letter is of another broker or direction, since they may share a topic. */
   private boolean isOfOtherSystem(String origin) {
     if (source && !settings.broker().isListed()) {
       return origin.startsWith("kafka:");
@@ -152,7 +154,7 @@ final class LatestRecords {
     return origin.contains(":") && !origin.startsWith(own + ":");
   }
 
-  /** Oldest first. */
+  /** Returns the samples, oldest first. */
   List<ObjectNode> lines() {
     if (latest.outOfSpace && latest.taken.size() < limit) {
       unknown.accept("Older records are left out, since samples may take 16 MiB in all.");

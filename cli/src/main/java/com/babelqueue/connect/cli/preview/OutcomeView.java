@@ -16,13 +16,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** An outcome as JSON, and that JSON as text, so that both always say the same. For one thread. */
+/** Renders an outcome as JSON, and that JSON as text, so that both always agree. For one thread. */
 final class OutcomeView {
   private static final int SHOWN_CHARACTERS = 2_000;
   private static final String INDENT = "  ";
   private static final Pattern CONTENT = Pattern.compile("(body|value)(_base64|_typed)?");
 
-  /** AnnotateDeadLetter reads the real clock. */
+  /** Matches AnnotateDeadLetter's timestamp, which comes from the real clock. */
   private static final Pattern FAILED_AT = Pattern.compile("(?<=\"failed_at\":)\\d{13}\\b");
 
   private final Terminal terminal;
@@ -33,7 +33,7 @@ final class OutcomeView {
     this.terminal = terminal;
   }
 
-  /** Adds the fields of an outcome or of a part of it. Only a message's content is not masked. */
+  /** Adds the fields of an outcome or of a part of it, masking all but a message's content. */
   ObjectNode json(ObjectNode object, Map<?, ?> fields) {
     fields.forEach(
         (name, value) ->
@@ -59,7 +59,9 @@ final class OutcomeView {
     }
   }
 
-  /** Replaces the times since this view was made, which no sample can have brought along. */
+  /**
+   * Fixes each {@code failed_at} later than this view's creation, which cannot come from a sample.
+   */
   private String withFixedTime(String content) {
     return FAILED_AT
         .matcher(content)
@@ -152,7 +154,7 @@ final class OutcomeView {
 
   private void printContent(String title, String text) {
     terminal.say(Style.PLAIN, INDENT, title);
-    // Indented, so that a body cannot pass for our own lines.
+    // Indented, so that a body cannot be mistaken for the command's own output.
     text.substring(0, Math.min(text.length(), SHOWN_CHARACTERS))
         .lines()
         .forEach(line -> terminal.content(INDENT + INDENT, line));

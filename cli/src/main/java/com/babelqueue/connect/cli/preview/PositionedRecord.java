@@ -8,8 +8,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a source's record an offset, without which WrapPayload would draw another id in each run.
- * All else is read from the plugin's record on demand, since that follows who reads it
+ * Gives a source's record an offset, without which WrapPayload would generate another id in each
+ * run. All else is read from the plugin's record on demand, since that record tracks its reads
  * (CONNECT-28). For one thread.
  */
 final class PositionedRecord extends SourceRecord {

@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What Kafka refuses of a source's converted records, as far as its settings tell. Immutable. */
+/** Predicts from a source's settings which converted records Kafka refuses. Immutable. */
 final class ProducerLimits {
   private static final String REQUEST = "producer.override.max.request.size";
 
-  /** What the producer counts for the headers of a batch and of its record. */
+  /** The bytes that the producer counts for the headers of a batch and of its record. */
   private static final int OVERHEAD = 61 + 21;
 
   private final ConnectorSettings settings;
@@ -28,7 +28,7 @@ final class ProducerLimits {
   ProducerLimits(ConnectorSettings settings) {
     this.settings = settings;
     this.topics = new SourceTopics(settings);
-    // Whoever raises max.record.bytes alone has raised the limit of the worker's producer.
+    // Raising only max.record.bytes implies that the worker's producer has a higher limit too.
     long usual =
         Math.max(
             Keys.DEFAULT_MAX_RECORD_BYTES,
@@ -37,7 +37,9 @@ final class ProducerLimits {
         settings.has(REQUEST) ? settings.number(REQUEST, 0).orElse(Long.MAX_VALUE) : usual;
   }
 
-  /** Why Kafka would not take a record. What a converter that is not run would write counts 0. */
+  /**
+   * Returns why Kafka would refuse a record. A part whose converter is not run counts as 0 bytes.
+   */
   Optional<String> refusal(
       String topic,
       @Nullable Object key,
@@ -74,7 +76,10 @@ final class ProducerLimits {
         : Optional.empty();
   }
 
-  /** Connect tolerates no failure in a transaction, and none to create a topic. */
+  /**
+   * Whether a refusal fails the task: Connect tolerates none in a transaction or in creating a
+   * topic.
+   */
   boolean isFatal(String topic) {
     return settings.isExactlyOnceSource() || (topics.areCreated() && !TopicTemplate.isLegal(topic));
   }
@@ -83,7 +88,7 @@ final class ProducerLimits {
     return written instanceof byte[] bytes ? (long) bytes.length + varint(bytes.length) : 1;
   }
 
-  /** Seven bits in each byte, with one for the sign. */
+  /** Returns a varint's size: seven bits in each byte, with one for the sign. */
   private static int varint(int number) {
     return (Integer.SIZE - Integer.numberOfLeadingZeros(number)) / 7 + 1;
   }

@@ -25,9 +25,9 @@ import org.apache.kafka.connect.storage.SimpleHeaderConverter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the key, the value or the headers of records. Only Kafka's own converters run, since any
- * other may ask a registry. In their place a source shows the typed data, and a sink reads JSON.
- * For one thread.
+ * Converts the key, the value or the headers of records. Only Kafka's own converters run, since
+ * others may contact a registry. In their place a source shows the typed data, and a sink reads
+ * JSON. For one thread.
  */
 final class RecordPart {
   private static final String JSON_CONVERTER = "org.apache.kafka.connect.json.JsonConverter";
@@ -101,9 +101,10 @@ final class RecordPart {
   }
 
   /**
-   * What Kafka gets: bytes, null, or the schema and payload as JSON where the converter is not run.
+   * Returns what Kafka gets: bytes, null, or the schema and payload as JSON if the converter is not
+   * run.
    *
-   * @param header its name; null for a key or a value
+   * @param header the header's name; null for a key or a value
    */
   @Nullable Object write(
       String topic, @Nullable String header, @Nullable Schema schema, @Nullable Object value)
@@ -125,7 +126,7 @@ final class RecordPart {
     }
   }
 
-  /** ByteArrayConverter is part of the worker's own jar, which the command line does not carry. */
+  /** Imitates ByteArrayConverter, which is in the worker's jar and not in the command line's. */
   private static byte @Nullable [] bytes(@Nullable Schema schema, @Nullable Object value) {
     if ((schema != null && schema.type() != Schema.Type.BYTES)
         || !(value == null || value instanceof byte[] || value instanceof ByteBuffer)) {
@@ -134,7 +135,7 @@ final class RecordPart {
     return PlainData.bytes(value);
   }
 
-  /** What a sink's transforms get; the inverse of {@link #write}. */
+  /** Returns what a sink's transforms get; the inverse of {@link #write}. */
   SchemaAndValue read(String topic, @Nullable String header, byte @Nullable [] bytes)
       throws RecordStopped {
     if (takesBytes) {
@@ -169,7 +170,10 @@ final class RecordPart {
     }
   }
 
-  /** Schema and payload of any data, for a record that no code of this project receives. */
+  /**
+   * Renders structured data as schema and payload, for a record that no code of this project
+   * receives.
+   */
   static @Nullable Object typed(@Nullable Schema schema, @Nullable Object value) {
     return value == null || value instanceof byte[] || value instanceof String
         ? value

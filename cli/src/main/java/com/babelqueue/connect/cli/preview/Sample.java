@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A message for a source, or a record for a sink.
  *
  * @param body null for none
- * @param queue or a sink's topic; null for the first that the connector names
+ * @param queue a source's queue or a sink's topic; null for the connector's first
  * @param headers values are text, bytes, numbers, booleans or null
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -25,10 +25,10 @@ record Sample(
     Position position) {
 
   /**
-   * Where it was read, and the coordinates of a sink's record.
+   * A sample's origin, and the coordinates of a sink's record.
    *
-   * @param from for the reader; null for a sample that was written by hand
-   * @param offset null for its place among the samples
+   * @param from the origin to display; null for a hand-written sample
+   * @param offset null to use the sample's index
    */
   record Position(@Nullable String from, int partition, @Nullable Long offset, long timestamp) {
     static final Position NONE = new Position(null, 0, null, Preview.TIME.toEpochMilli());
@@ -39,7 +39,7 @@ record Sample(
   }
 
   /**
-   * Returns this sample.
+   * Validates this sample and returns it.
    *
    * @throws IllegalArgumentException for a property that no message can have
    */
@@ -59,7 +59,7 @@ record Sample(
     return this;
   }
 
-  /** As a source's plugin takes it. */
+  /** Returns the map that a source's plugin takes. */
   Map<String, Object> asMap() {
     Map<String, Object> map = new HashMap<>(Map.of("headers", headers, "properties", properties));
     Preview.put(map, "body", body);

@@ -48,7 +48,7 @@ final class SampleFile {
           "timestamp",
           "from");
 
-  /** Keeps the digits of the numbers in a body that is written as JSON. */
+  /** The mapper, which keeps the digits of numbers in a JSON body. */
   static final ObjectMapper JSON =
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)

@@ -26,18 +26,18 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what Kafka holds as a line of a {@link SampleFile}. Stateless. */
+/** Converts a Kafka record to a line of a {@link SampleFile}. Stateless. */
 final class SampleLine {
   private SampleLine() {}
 
-  /** A line that says only where it was read. */
+  /** Returns a line that has only the record's position. */
   static ObjectNode at(TopicPartition partition, long offset) {
     return SampleFile.JSON
         .createObjectNode()
         .put("from", partition.topic() + " " + Tally.position(partition, offset));
   }
 
-  /** A record as a sink consumes it. */
+  /** Returns the line for a record as a sink consumes it. */
   static ObjectNode of(ConsumerRecord<byte[], byte[]> record) {
     ObjectNode line =
         at(new TopicPartition(record.topic(), record.partition()), record.offset())
@@ -51,7 +51,7 @@ final class SampleLine {
     return finish(line, lastOfEach(record.headers()), record.value());
   }
 
-  /** The record that a sink has dead-lettered. */
+  /** Returns the line for a record that a sink dead-lettered. */
   static ObjectNode forSink(StoredDeadLetter letter) {
     CarriedRecord record = letter.content();
     ObjectNode line = at(letter.partition(), letter.offset());
@@ -62,7 +62,10 @@ final class SampleLine {
     return finish(line, lastOfEach(letter.messageHeaders()), record.value());
   }
 
-  /** The message that a source has dead-lettered. The record's key was made by the source. */
+  /**
+   * Returns the line for a message that a source dead-lettered, ignoring the record's key, which
+   * the source made.
+   */
   static ObjectNode forSource(StoredDeadLetter letter, ConnectorSettings settings) {
     ObjectNode line = at(letter.partition(), letter.offset());
     if (!letter.diagnosis().origin().equals(Diagnosis.UNKNOWN)) {
@@ -103,7 +106,7 @@ final class SampleLine {
     }
   }
 
-  /** Of a repeated name the last one counts (KFK-5). */
+  /** Keeps the last header of each name (KFK-5). */
   private static List<NativeHeader> lastOfEach(Iterable<Header> headers) {
     Map<String, NativeHeader> last = new LinkedHashMap<>();
     for (Header header : headers) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 final class TopicSamples {
   private static final int DEFAULT_LIMIT = 5;
 
-  /** Empty for the connector's own topics. */
+  /** The topic; empty for the connector's own topics. */
   @Option(
       names = "--from-topic",
       order = 10,
@@ -57,7 +57,7 @@ final class TopicSamples {
     return topic != null;
   }
 
-  /** What is wrong with the options, if anything. */
+  /** Returns the usage error in these options, if any. */
   Optional<String> misuse() {
     if (topic == null && (limit != null || file != null)) {
       return Optional.of("--limit and --save-samples need --from-topic");
@@ -68,7 +68,7 @@ final class TopicSamples {
   }
 
   /**
-   * @param defaults has what a record leaves open
+   * @param defaults has the values that a record lacks
    */
   List<Sample> read(
       Context context,
@@ -134,7 +134,10 @@ final class TopicSamples {
         || sink.namedDeadLetterTopics(Set.copyOf(sink.list(Keys.TOPICS))).contains(topic);
   }
 
-  /** Such a file ends up in Git, so it gets no header that {@code dlq show} would hide. */
+  /**
+   * Saves samples with secret headers masked as in {@code dlq show}, since such files end up in
+   * Git.
+   */
   private static void save(Path file, List<ObjectNode> lines, Terminal terminal) {
     StringBuilder text = new StringBuilder();
     for (ObjectNode line : lines) {

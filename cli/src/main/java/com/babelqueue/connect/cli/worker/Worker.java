@@ -31,11 +31,11 @@ import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The REST API of a Connect worker. Every call ends within its time, or with one clear line. For
- * any thread.
+ * A client of a Connect worker's REST API. Every call ends within its timeout, or fails with a
+ * one-line error. For any thread.
  */
 public final class Worker {
-  /** Validation connects to the broker; a worker gives up on it after 90 s. */
+  /** The wait for a validation, which connects to the broker; a worker gives up after 90 s. */
   private static final Duration VALIDATION = Duration.ofSeconds(100);
 
   private static final int CONFLICT_RETRIES = 30;
@@ -48,7 +48,6 @@ public final class Worker {
   private final @Nullable String login;
   private final Duration timeout;
 
-  /** What the worker said. */
   public record Response(int status, JsonNode body) {
     public boolean isOk() {
       return status / 100 == 2;
@@ -73,7 +72,7 @@ public final class Worker {
           .toList();
     }
 
-    /** The worker's own words about a failure. */
+    /** Returns the worker's error message. */
     public String message() {
       return body.path("message").asText("HTTP status " + status);
     }
@@ -90,12 +89,12 @@ public final class Worker {
     return base;
   }
 
-  /** One segment of a path. */
+  /** URL-encodes a path segment. */
   static String segment(String name) {
     return URLEncoder.encode(name, UTF_8).replace("+", "%20");
   }
 
-  /** The path of a connector. */
+  /** Returns a connector's REST path. */
   public static String connector(String name) {
     return "/connectors/" + segment(name);
   }
@@ -112,7 +111,7 @@ public final class Worker {
   }
 
   /**
-   * Asks whether the worker's main thread hangs, as it does while Kafka is down; it then still
+   * Checks whether the worker's main thread hangs, as it does while Kafka is down; it then still
    * lists its connectors as running. Completes normally within the timeout, and with false on a
    * worker before Kafka 3.9, which has no such check.
    */
@@ -142,7 +141,7 @@ public final class Worker {
     return send(request("PUT", path, config), VALIDATION.plus(timeout));
   }
 
-  /** The type of each setting that a plugin declares; empty if the worker does not tell. */
+  /** Returns the type of each setting that a plugin declares; empty if the request fails. */
   public Map<String, String> settingTypes(String pluginClass) throws InterruptedException {
     Map<String, String> types = new HashMap<>();
     try {
@@ -158,7 +157,7 @@ public final class Worker {
   }
 
   /**
-   * Changes something, and tries again while the workers rebalance.
+   * Sends a modifying request, and retries while the workers rebalance.
    *
    * @param body written as JSON; null for none
    */
@@ -258,8 +257,8 @@ public final class Worker {
   }
 
   /**
-   * Another worker of this cluster, by its id. It gets the same scheme, so credentials travel no
-   * less protected.
+   * Returns a client for another worker of this cluster, by its id. It keeps the scheme, so
+   * credentials stay as well protected.
    */
   public Worker peer(String id, Duration limit) {
     int colon = id.lastIndexOf(':');

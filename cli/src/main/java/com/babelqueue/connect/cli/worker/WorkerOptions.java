@@ -23,7 +23,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where the worker is, and how to log in. */
+/** The options for the worker's address, authentication and TLS. */
 public final class WorkerOptions {
   private static final String TLS = "worker.";
 
@@ -113,7 +113,7 @@ public final class WorkerOptions {
     }
   }
 
-  /** The stores are read as the connectors read theirs. */
+  /** Builds the TLS context, reading the stores as the connectors do. */
   private SSLContext tls(Context context) {
     Setting<String> address = Setting.text(TLS + "url").low("The worker.");
     TlsSettings keys = new TlsSettings(TLS);
