@@ -40,10 +40,14 @@ final class FilterOptions {
       order = 4,
       paramLabel = "TIME",
       description =
-          "Only since then: an age (30m, 2h, 7d), 2026-01-31 or 2026-01-31T08:00; UTC by default.")
+          "Only since this time: an age (30m, 2h, 7d), 2026-01-31 or 2026-01-31T08:00; UTC by default.")
   @Nullable String since;
 
-  @Option(names = "--until", order = 5, paramLabel = "TIME", description = "Only before then.")
+  @Option(
+      names = "--until",
+      order = 5,
+      paramLabel = "TIME",
+      description = "Only before this time, written as for --since.")
   @Nullable String until;
 
   DeadLetterFilter filter(TopicCommand command) {

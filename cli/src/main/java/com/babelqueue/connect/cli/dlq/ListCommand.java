@@ -55,7 +55,7 @@ final class ListCommand extends TopicCommand {
       names = "--limit",
       order = 10,
       paramLabel = "N",
-      description = "How many to list one by one. Default: ${DEFAULT-VALUE}.")
+      description = "How many of the newest to list. Default: ${DEFAULT-VALUE}.")
   int limit = 5;
 
   @Option(names = "--all", order = 11, description = "Include those that were redriven.")

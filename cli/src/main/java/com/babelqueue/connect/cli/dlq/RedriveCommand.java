@@ -66,21 +66,21 @@ final class RedriveCommand extends TopicCommand {
       description = "Write the records.")
   boolean yes;
 
-  @Option(names = "--max", order = 10, paramLabel = "N", description = "Stop after so many.")
+  @Option(names = "--max", order = 10, paramLabel = "N", description = "Stop after N dead letters.")
   @Nullable Long max;
 
   @Option(
       names = "--to",
       order = 11,
       paramLabel = "TOPIC",
-      description = "Send all to this topic instead of their own.")
+      description = "Send to this topic instead of the original one.")
   String to = "";
 
   @Option(
       names = "--sink",
       order = 11,
       paramLabel = "NAME",
-      description = "Give all to this sink instead of the one that failed; '*' for every sink.")
+      description = "Redrive to this sink instead of the one that failed; '*' for every sink.")
   String sink = "";
 
   @Option(
@@ -109,7 +109,7 @@ final class RedriveCommand extends TopicCommand {
       names = "--timestamp",
       order = 15,
       paramLabel = "WHICH",
-      description = "That of a redriven envelope: created (default) or now.")
+      description = "A redriven envelope's timestamp: created (default) or now.")
   Timestamp timestamp = Timestamp.created;
 
   @Option(names = "--again", order = 16, description = "Include those that were redriven before.")
@@ -119,7 +119,8 @@ final class RedriveCommand extends TopicCommand {
       names = "--after-connector",
       order = 17,
       paramLabel = "NAME",
-      description = "Leave out what this redrive connector has handled without a ledger.")
+      description =
+          "Skip dead letters that this redrive connector handled without keeping a ledger.")
   List<String> earlierConnectors = new ArrayList<>();
 
   /** Whether to stop; set by the shutdown hook's thread. */

@@ -37,7 +37,7 @@ final class ShowCommand extends TopicCommand {
   @Parameters(
       index = "1",
       paramLabel = "PARTITION:OFFSET",
-      description = "As dlq list shows it; any of its parts will do.")
+      description = "The position that dlq list shows, or that of any part.")
   String position = "";
 
   @Option(

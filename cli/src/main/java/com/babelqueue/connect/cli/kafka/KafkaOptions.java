@@ -26,7 +26,9 @@ public final class KafkaOptions {
       order = 60,
       paramLabel = "HOST:PORT",
       description =
-          "Kafka. Default: that of --command-config, else $" + VARIABLE + ", else localhost:9092.")
+          "Kafka's address. Default: from --command-config, else $"
+              + VARIABLE
+              + ", else localhost:9092.")
   @Nullable String servers;
 
   @Option(

@@ -105,8 +105,7 @@ final class CamelOptions {
     OldSettings old = conversion.old;
     Matcher url = URL.matcher(old.take(side + "url"));
     if (!url.matches()) {
-      conversion.ask(
-          "%1$surl is no URL that can be read here. Add --set %1$surl=URL.".formatted(side));
+      conversion.ask("%1$surl cannot be parsed as a URL. Add --set %1$surl=URL.".formatted(side));
       return;
     }
     // With a URL, Camel ignores path and endpoint settings.

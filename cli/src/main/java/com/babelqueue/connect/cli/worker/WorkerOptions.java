@@ -48,7 +48,7 @@ public final class WorkerOptions {
       order = 52,
       paramLabel = "FILE",
       description =
-          "The authorities to trust: PEM, PKCS12 or JKS. Default: $BABELQUEUE_TRUSTSTORE. Password: $BABELQUEUE_TRUSTSTORE_PASSWORD.")
+          "CA certificates to trust: PEM, PKCS12 or JKS. Default: $BABELQUEUE_TRUSTSTORE. Password: $BABELQUEUE_TRUSTSTORE_PASSWORD.")
   @Nullable Path trustStore;
 
   @Option(
@@ -56,7 +56,7 @@ public final class WorkerOptions {
       order = 53,
       paramLabel = "FILE",
       description =
-          "A client key and certificate, likewise. Default: $BABELQUEUE_KEYSTORE. Password: $BABELQUEUE_KEYSTORE_PASSWORD.")
+          "Client key and certificate: PEM, PKCS12 or JKS. Default: $BABELQUEUE_KEYSTORE. Password: $BABELQUEUE_KEYSTORE_PASSWORD.")
   @Nullable Path keyStore;
 
   /** Whether the worker is the default one on this machine. */
