@@ -144,10 +144,10 @@ public final class Secrets {
   }
 
   private static String withoutSecret(MatchResult found) {
-    String all = found.group();
     if (found.group(1).startsWith("${")) {
-      return Matcher.quoteReplacement(all);
+      return "$0";
     }
+    String all = found.group();
     return Matcher.quoteReplacement(
         all.substring(0, found.start(1) - found.start())
             + MASK

@@ -46,7 +46,7 @@ public final class Table {
         cells.add(headings.get(i).startsWith(">") ? padding + text : text + padding);
       }
       terminal.print(terminal.styled(row.style(), String.join(GAP, cells).stripTrailing()));
-      row.remarks().forEach(remark -> terminal.say(Style.PLAIN, GAP, remark));
+      row.remarks().forEach(remark -> terminal.indented(GAP, remark));
     }
   }
 
@@ -82,7 +82,7 @@ public final class Table {
     for (Map.Entry<String, String> field : fields) {
       String label = terminal.safe(field.getKey());
       if (TextWidth.of(label) > width) {
-        terminal.say(Style.PLAIN, indent, label);
+        terminal.indented(indent, label);
         label = "";
       }
       int room = terminal.columns() - indent.length() - width - GAP.length();

@@ -159,7 +159,15 @@ public final class Terminal {
 
   /** Prints prose, wrapped at the terminal's width. */
   public void say(String text) {
-    say(Style.PLAIN, "", text);
+    indented("", text);
+  }
+
+  public void heading(String text) {
+    say(Style.BOLD, "", text);
+  }
+
+  public void indented(String indent, String text) {
+    say(Style.PLAIN, indent, text);
   }
 
   /** Prints styled prose, with each line indented. */

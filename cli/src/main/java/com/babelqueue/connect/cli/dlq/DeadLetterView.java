@@ -1,5 +1,7 @@
 package com.babelqueue.connect.cli.dlq;
 
+import static com.babelqueue.connect.cli.console.Payloads.put;
+import static com.babelqueue.connect.cli.console.Payloads.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.DeadLetterReason;
@@ -9,17 +11,14 @@ import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.cli.console.Table;
 import com.babelqueue.connect.cli.console.Terminal;
-import com.babelqueue.connect.cli.console.Terminal.Style;
 import com.babelqueue.connect.cli.console.Times;
 import com.babelqueue.connect.cli.kafka.Tally;
-import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.sink.reinject.deadletter.Diagnosis;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -42,13 +41,15 @@ final class DeadLetterView {
   private final Context context;
   private final Terminal terminal;
   private final StoredDeadLetter letter;
+  private final Diagnosis why;
   private final Optional<DeadLetterReason> known;
 
   DeadLetterView(Context context, StoredDeadLetter letter) {
     this.context = context;
     this.terminal = context.terminal();
     this.letter = letter;
-    this.known = DeadLetterReason.of(letter.diagnosis().reason());
+    this.why = letter.diagnosis();
+    this.known = DeadLetterReason.of(why.reason());
   }
 
   private String position() {
@@ -56,10 +57,7 @@ final class DeadLetterView {
   }
 
   void print(boolean redriven) {
-    Diagnosis why = letter.diagnosis();
-    terminal.say(
-        Style.BOLD,
-        "",
+    terminal.heading(
         letter.partition().topic() + " " + position() + (redriven ? ", redriven" : ", waiting"));
     List<Map.Entry<String, String>> fields = new ArrayList<>();
     BiConsumer<String, @Nullable String> field =
@@ -94,13 +92,13 @@ final class DeadLetterView {
   }
 
   private @Nullable String cause() {
-    return letter.diagnosis().reason().equals(Diagnosis.UNKNOWN)
+    return why.reason().equals(Diagnosis.UNKNOWN)
         ? "The record does not say why it is a dead letter."
         : known.map(DeadLetterReason::cause).orElse(null);
   }
 
   private @Nullable String remedy() {
-    return letter.diagnosis().reason().equals(Diagnosis.UNKNOWN)
+    return why.reason().equals(Diagnosis.UNKNOWN)
         ? "Set errors.deadletterqueue.context.headers.enable=true on the sink."
         : known.map(DeadLetterReason::remedy).orElse(null);
   }
@@ -116,12 +114,11 @@ final class DeadLetterView {
     }
     if (!fields.isEmpty()) {
       terminal.blank();
-      terminal.say(Style.BOLD, "", title);
+      terminal.heading(title);
       Table.fields(terminal, INDENT, fields.subList(0, Math.min(SHOWN_HEADERS, fields.size())));
     }
     if (fields.size() > SHOWN_HEADERS) {
-      terminal.say(
-          Style.PLAIN,
+      terminal.indented(
           INDENT,
           "and " + Terminal.number(fields.size() - SHOWN_HEADERS) + " more; --json has all");
     }
@@ -141,12 +138,6 @@ final class DeadLetterView {
         : hex;
   }
 
-  /** Decodes UTF-8; null for other bytes, and for those with a NUL, as in binary formats. */
-  private static @Nullable String text(byte[] bytes) {
-    String text = HeaderText.of(bytes);
-    return text == null || text.indexOf('\0') >= 0 ? null : text;
-  }
-
   /** Returns why the body is unavailable; null if it is whole, or the record has none. */
   private @Nullable String whyNoBody() {
     return switch (letter.state()) {
@@ -163,17 +154,13 @@ final class DeadLetterView {
   private void printBody() {
     byte[] body = letter.content().value();
     if (body == null) {
-      terminal.say(Style.BOLD, "", "No body");
-      terminal.say(
-          Style.PLAIN,
-          INDENT,
-          Objects.requireNonNullElse(whyNoBody(), "The record's value is null."));
+      terminal.heading("No body");
+      terminal.indented(
+          INDENT, Objects.requireNonNullElse(whyNoBody(), "The record's value is null."));
       return;
     }
     String text = text(body);
-    terminal.say(
-        Style.BOLD,
-        "",
+    terminal.heading(
         "Body (" + Terminal.count(body.length, "byte") + (text == null ? ", binary)" : ")"));
     boolean cut;
     if (text == null) {
@@ -223,7 +210,6 @@ final class DeadLetterView {
   }
 
   ObjectNode json(boolean redriven) {
-    Diagnosis why = letter.diagnosis();
     ObjectNode result =
         JsonNodeFactory.instance
             .objectNode()
@@ -258,15 +244,5 @@ final class DeadLetterView {
         .put("bytes", letter.bytes());
     put(result, "body", letter.content().value());
     return result;
-  }
-
-  /** Adds bytes to JSON: as text, or as Base64 with {@code _base64} appended to the name. */
-  private static void put(ObjectNode object, String name, byte @Nullable [] value) {
-    String text = value == null ? null : text(value);
-    if (value == null || text != null) {
-      object.put(name, text);
-    } else {
-      object.put(name + "_base64", Base64.getEncoder().encodeToString(value));
-    }
   }
 }

@@ -137,9 +137,7 @@ final class ListCommand extends TopicCommand {
   }
 
   private void print(DeadLetterCounts counts, boolean unmarked) {
-    terminal.say(
-        Style.BOLD,
-        "",
+    terminal.heading(
         topic
             + ": "
             + (unmarked
@@ -221,14 +219,15 @@ final class ListCommand extends TopicCommand {
             .put("not_matched", unmatched);
     ArrayNode groups = result.putArray("groups");
     for (Map.Entry<Group, Tally> group : counts.groups()) {
+      Tally tally = group.getValue();
       groups
           .addObject()
           .put("reason", group.getKey().reason())
           .put("origin", group.getKey().origin())
-          .put("count", group.getValue().count())
-          .put("oldest", Times.iso(group.getValue().oldest()))
-          .put("newest", Times.iso(group.getValue().newest()))
-          .put("example", group.getValue().example());
+          .put("count", tally.count())
+          .put("oldest", Times.iso(tally.oldest()))
+          .put("newest", Times.iso(tally.newest()))
+          .put("example", tally.example());
     }
     ObjectNode ages = result.putObject("ages");
     Stream.of(Age.values())

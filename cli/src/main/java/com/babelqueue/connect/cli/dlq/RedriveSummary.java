@@ -47,9 +47,7 @@ final class RedriveSummary {
       terminal.json(json(interrupted, missing), false);
       return;
     }
-    terminal.say(
-        Style.BOLD,
-        "",
+    terminal.heading(
         (redrive.isDryRun() ? "Dry run: would redrive " : "Redrove ")
             + Terminal.count(report.totalRedriven(), "dead letter")
             + " of "
@@ -66,7 +64,7 @@ final class RedriveSummary {
                         + target
                         + (missing.contains(target) ? ", which does not exist yet" : "")));
     if (!report.skipped().isEmpty()) {
-      terminal.say(Style.BOLD, "", "Left in the topic");
+      terminal.heading("Left in the topic");
     }
     report.skipped().forEach(this::printSkipped);
     warnings.forEach(warning -> terminal.say(Style.YELLOW, "", warning));
@@ -92,7 +90,7 @@ final class RedriveSummary {
         "  ",
         Terminal.number(count) + " " + why.description());
     if (remedy != null) {
-      terminal.say(Style.PLAIN, "    ", "For example " + example(why) + ". " + remedy);
+      terminal.indented("    ", "For example " + example(why) + ". " + remedy);
     }
   }
 

@@ -231,9 +231,8 @@ public final class KafkaSession implements AutoCloseable {
     String said =
         failure.getMessage().replaceFirst("^" + Pattern.quote(failure.setting() + ": "), "");
     String attempted = Objects.requireNonNullElse(failure.attempted(), said);
-    List<Throwable> causes = Causes.of(failure.getCause());
-    String root =
-        causes.isEmpty() ? said : String.valueOf(causes.get(causes.size() - 1).getMessage());
+    Throwable cause = failure.getCause();
+    String root = cause == null ? said : String.valueOf(Causes.last(cause).getMessage());
     if (Causes.find(failure, ConnectException.class).isPresent()) {
       return kafka + " did not respond: connection refused. Start it, or check --bootstrap-server.";
     }
@@ -248,7 +247,7 @@ public final class KafkaSession implements AutoCloseable {
       return "%s did not respond within %d s. Check --bootstrap-server, and TLS and SASL in --command-config."
           .formatted(kafka, timeout.toSeconds());
     }
-    if (failure.getCause() instanceof RejectedSettingsException rejected) {
+    if (cause instanceof RejectedSettingsException rejected) {
       // Kafka's parser of sasl.jaas.config quotes invalid words, which may be secrets.
       boolean sasl = String.valueOf(failure.setting()).contains(".sasl.");
       return "Kafka's client rejects --command-config: "

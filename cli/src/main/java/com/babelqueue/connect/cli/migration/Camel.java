@@ -61,8 +61,7 @@ final class Camel implements Vendor {
       return;
     }
     CamelHeaders.ofSink(conversion, headers);
-    new Transforms(conversion)
-        .refuseThoseNaming("Camel(Header|Property)\\.(Camel|rabbitmq\\.)\\w+");
+    conversion.transforms.refuseThoseNaming("Camel(Header|Property)\\.(Camel|rabbitmq\\.)\\w+");
     SinkRecords.keepText(conversion);
   }
 
@@ -80,7 +79,7 @@ final class Camel implements Vendor {
     }
     conversion.set("kafka.topic", String.join(",", OldSettings.split(topics)));
     conversion.shareQueues();
-    boolean sqs = conversion.broker() == Conversion.Broker.SQS;
+    boolean sqs = conversion.isSqs();
     // SQS returns only the requested attributes.
     String names =
         sqs
@@ -89,8 +88,8 @@ final class Camel implements Vendor {
     CamelHeaders.ofSource(conversion, mapsHeaders, names);
     Shape key = key(conversion, names);
     Shape value = sqs ? Shape.TEXT : Shape.BYTES;
-    Transforms transforms = new Transforms(conversion);
-    String onKey = transforms.firstOnKey().orElse("");
+    Transforms transforms = conversion.transforms;
+    String onKey = transforms.firstOnKey();
     if (transforms.is(onKey, "SQSKeySetterTransforms")) {
       transforms.remove(onKey);
       key = Shape.plain(SqsConversion.MESSAGE_ID);
@@ -98,14 +97,14 @@ final class Camel implements Vendor {
         conversion.differs(Difference.key, "It has the schema of a string, and had none.");
       }
     }
-    String onValue = transforms.firstOnValue().orElse("");
+    String onValue = transforms.firstOnValue();
     if (transforms.is(onValue, "CamelTypeConverterTransform$Value")
         && transforms.get(onValue, "target.type").equals("java.lang.String")) {
       transforms.remove(onValue);
       value = Shape.TEXT;
     } else if (conversion.type.contains("Spring")) {
       // Spring's message converter chooses the value's type by the content type.
-      Converter converter = Converter.of(conversion, Converter.VALUE);
+      Converter converter = Converter.ofValue(conversion);
       value = converter == Converter.TEXT ? Shape.TEXT : Shape.BYTES;
       if (!converter.isPlain()) {
         conversion.differs(
@@ -167,8 +166,8 @@ final class Camel implements Vendor {
       conversion.set("sqs.endpoint", protocol + "://" + host);
     }
     if (!conversion.flag("usedefaultcredentialsprovider", false)) {
-      conversion.set("sqs.access.key.id", old.take("accesskey"));
-      conversion.set("sqs.secret.access.key", old.take("secretkey"));
+      conversion.copy("accesskey", "sqs.access.key.id");
+      conversion.copy("secretkey", "sqs.secret.access.key");
       conversion.set(
           "sqs.session.token",
           conversion.flag("usesessioncredentials", false) ? old.take("sessiontoken") : "");
@@ -230,11 +229,11 @@ final class Camel implements Vendor {
     if (!host.isEmpty()) {
       RabbitMqConversion.address(conversion, host, port);
     }
-    conversion.set("rabbitmq.addresses", old.take("addresses"));
+    conversion.copy("addresses", "rabbitmq.addresses");
     conversion.askFor("rabbitmq.addresses", "HOST:PORT", "The file does not name the broker.");
-    conversion.set("rabbitmq.username", old.take("username"));
-    conversion.set("rabbitmq.password", old.take("password"));
-    conversion.set("rabbitmq.virtual.host", old.take("vhost"));
+    conversion.copy("username", "rabbitmq.username");
+    conversion.copy("password", "rabbitmq.password");
+    conversion.copy("vhost", "rabbitmq.virtual.host");
     if (conversion.choice("protocol", "amqp", "amqps").equals("amqps")
         || !old.take("sslprotocol").isEmpty()) {
       RabbitMqConversion.verifiedTls(conversion, "true");
@@ -284,7 +283,7 @@ final class Camel implements Vendor {
       conversion.set("servicebus.connection.string", conversion.required("connectionstring"));
     } else {
       conversion.old.take("connectionstring");
-      conversion.set("servicebus.namespace", conversion.old.take("fullyqualifiednamespace"));
+      conversion.copy("fullyqualifiednamespace", "servicebus.namespace");
       conversion.askFor(
           "servicebus.namespace",
           "HOST",
@@ -294,7 +293,7 @@ final class Camel implements Vendor {
     conversion.old.ignoreIf("consumeroperation", "receiveMessages");
     boolean topic = conversion.choice("servicebustype", "queue", "topic").equals("topic");
     if (!conversion.source) {
-      conversion.set(conversion.queueSetting(), entity);
+      conversion.setQueues(entity);
     } else if (topic) {
       conversion.set(
           "servicebus.queues", entity + "/subscriptions/" + conversion.queue("subscriptionname"));
@@ -302,7 +301,7 @@ final class Camel implements Vendor {
       conversion.unsupported(
           "subscriptionname",
           "it needs --set " + conversion.old.spelling("servicebustype") + "=topic");
-      conversion.set(conversion.queueSetting(), entity);
+      conversion.setQueues(entity);
     }
   }
 }

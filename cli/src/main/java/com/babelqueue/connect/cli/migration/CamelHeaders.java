@@ -76,7 +76,7 @@ final class CamelHeaders {
 
   /** Maps Camel's headers to message properties, and returns a note on those that are lost. */
   private static String keepProperties(Conversion conversion) {
-    if (conversion.broker() == Conversion.Broker.SQS) {
+    if (conversion.isSqs()) {
       return "Camel's own headers no longer set a delay. For one in seconds, add --set 'message.delay.ms=${header.CamelHeader.NAME}000'";
     }
     if (conversion.broker() == Conversion.Broker.SERVICE_BUS) {
@@ -105,7 +105,7 @@ final class CamelHeaders {
 
   /** Sets Spring's defaults: a content type for every message, and an encoding for text. */
   private static void keepSpringsContentType(Conversion conversion) {
-    boolean text = Converter.of(conversion, Converter.VALUE) != Converter.BYTES;
+    boolean text = Converter.ofValue(conversion) != Converter.BYTES;
     String type = text ? "text/plain" : "application/octet-stream";
     // RabbitMQ's own setting wins, but only where the record has the header.
     conversion.set("rabbitmq.property.content.type", conversion.get("message.content.type"));
@@ -130,10 +130,7 @@ final class CamelHeaders {
         conversion.old.mentions(EARLY)
             ? EARLY + "ROUTING_KEY"
             : header(conversion, isSpring(conversion) ? "RoutingOverrideKey" : "RoutingKey");
-    String setting =
-        conversion.get(conversion.queueSetting()).isEmpty()
-            ? "rabbitmq.routing.key"
-            : "rabbitmq.queue";
+    String setting = conversion.queues().isEmpty() ? "rabbitmq.routing.key" : "rabbitmq.queue";
     boolean kept = conversion.old.flagValue(setting).contains(variable(key));
     if (conversion.old.mentions("ExchangeOverrideName|EXCHANGE_OVERRIDE_NAME")) {
       conversion.differs(
@@ -150,7 +147,7 @@ final class CamelHeaders {
     // Any producer may write the header, but the conversion stops only if the file names it.
     if (!conversion.old.mentions(key)) {
       conversion.note(change + remedy);
-    } else if (new Transforms(conversion).anyNames(key)) {
+    } else if (conversion.transforms.anyNames(key)) {
       conversion.ask(change + remedy);
     } else {
       // The user has dropped the transform that wrote the header.

@@ -46,7 +46,7 @@ final class CamelOptions {
     if (!old.peek(side + "url").isEmpty()) {
       expandUrl(conversion, side, path);
     }
-    String own = "[\\w-]*" + conversion.broker().facts().prefix() + "[\\w-]*\\.";
+    String own = "[\\w-]*" + conversion.facts().prefix() + "[\\w-]*\\.";
     // Each prefix overrides those before it.
     for (String prefix :
         List.of(

@@ -101,7 +101,7 @@ final class Confluent implements Vendor {
         conversion,
         Shape.struct(
             "",
-            SQS_KEY.formatted(conversion.get(conversion.queueSetting())),
+            SQS_KEY.formatted(conversion.queues()),
             "It has the fields QueueUrl, MessageId and MessageGroupId, which were not checked against Confluent's records; compare it with one of yours."),
         Shape.struct("", SQS_VALUE, ""));
   }
@@ -125,7 +125,7 @@ final class Confluent implements Vendor {
         entity + (subscription.isEmpty() ? "" : "/subscriptions/" + subscription));
     conversion.shareQueues();
     conversion.note("Each property of a message is now a header of its record.");
-    new Transforms(conversion).refuseThoseNaming("messageProperties|lockToken|lockedUntilUtc");
+    conversion.transforms.refuseThoseNaming("messageProperties|lockToken|lockedUntilUtc");
     SourceRecords.keep(
         conversion,
         Shape.struct("", "MessageId:string=header.mq_id", ""),
@@ -205,7 +205,7 @@ final class Confluent implements Vendor {
             + ",rabbitmq.*=rabbitmq.*,*=rabbitmq.*'");
     conversion.note(
         "There is no header rabbitmq.delivery.tag, and none for a property that a message lacks. No setting adds them.");
-    new Transforms(conversion).refuseThoseNaming("rabbitmq\\.delivery\\.tag");
+    conversion.transforms.refuseThoseNaming("rabbitmq\\.delivery\\.tag");
     RabbitMqConversion.topics(
         conversion, map(conversion, "rabbitmq.queue.topic.map"), conversion.get("kafka.topic"));
     SourceRecords.keep(conversion, Shape.optionalKey("mq_id", false), Shape.BYTES);
@@ -274,11 +274,11 @@ final class Confluent implements Vendor {
                   : ""));
     }
     if (allMapped && Set.copyOf(queues.values()).size() == 1) {
-      conversion.set(conversion.queueSetting(), queues.values().iterator().next());
+      conversion.setQueues(queues.values().iterator().next());
       return;
     }
-    conversion.set(conversion.queueSetting(), "${topic}");
-    Transforms transforms = new Transforms(conversion);
+    conversion.setQueues("${topic}");
+    Transforms transforms = conversion.transforms;
     transforms.add(
         transforms.aliases().size(),
         "formerTopic",

@@ -56,7 +56,7 @@ final class ConfluentCloud implements Vendor {
     if (conversion.get(Converter.KEY).isEmpty()
         && (conversion.source
             || conversion.flag("rabbitmq.forward.kafka.key", false)
-            || new Transforms(conversion).firstOnKey().isPresent())) {
+            || !conversion.transforms.firstOnKey().isEmpty())) {
       conversion.ask(
           "The file does not say how the topic's keys are written. Look at one, and add --set key.converter=CLASS; for text such as Struct{...} that is "
               + Converter.TEXT_CLASS);
@@ -84,7 +84,7 @@ final class ConfluentCloud implements Vendor {
     conversion.ours.putIfAbsent(Converter.VALUE, Objects.requireNonNull(FORMATS.get(format)));
     for (String option :
         List.of("schemas.enable", "replace.null.with.default", "ignore.default.for.nullables")) {
-      conversion.set(Converter.VALUE + "." + option, conversion.old.take(option));
+      conversion.copy(option, Converter.VALUE + "." + option);
     }
     if (format.equals("json")) {
       conversion.ours.putIfAbsent(Converter.VALUE + ".schemas.enable", "false");

@@ -44,6 +44,7 @@ final class Conversion {
   final Set<String> questions = new LinkedHashSet<>();
   final Map<Difference, String> differences = new EnumMap<>(Difference.class);
   final Set<String> notes = new LinkedHashSet<>();
+  final Transforms transforms = new Transforms(this);
 
   Conversion(OldSettings old, Redirection redirection) {
     this.redirection = redirection;
@@ -59,19 +60,36 @@ final class Conversion {
         .orElseThrow();
   }
 
+  BrokerFacts facts() {
+    return broker().facts();
+  }
+
+  boolean isSqs() {
+    return broker() == Broker.SQS;
+  }
+
   /** Our setting that names the queues. */
   String queueSetting() {
-    return broker().facts().queueKey(source);
+    return facts().queueKey(source);
+  }
+
+  /** Returns the new connector's queues so far. */
+  String queues() {
+    return get(queueSetting());
+  }
+
+  void setQueues(String queues) {
+    set(queueSetting(), queues);
   }
 
   /** Whether a source reads FIFO queues or sessions, by the settings so far and {@code --set}. */
   boolean readsGroups() {
     Map<String, String> settings = new HashMap<>(ours);
-    String key = broker().facts().readsGroupsKey();
+    String key = facts().readsGroupsKey();
     if (!old.flagValue(key).isEmpty()) {
       settings.put(key, old.flagValue(key));
     }
-    return source && broker().facts().readsGroups(new ConnectorSettings(settings));
+    return source && facts().readsGroups(new ConnectorSettings(settings));
   }
 
   /** Returns a new setting; empty if it is not set. */
@@ -86,10 +104,19 @@ final class Conversion {
     }
   }
 
+  /** Removes the new settings that begin with a prefix. */
+  void removeAll(String prefix) {
+    ours.keySet().removeIf(key -> key.startsWith(prefix));
+  }
+
+  void copy(String oldKey, String newKey) {
+    set(newKey, old.take(oldKey));
+  }
+
   /** Copies matching old settings under the names that {@link ForeignSettings} gives them. */
   void carry(String regex) {
     for (String key : old.keys(regex)) {
-      ForeignSettings.ours(key, source).ifPresent(name -> set(name, old.take(key)));
+      ForeignSettings.ours(key, source).ifPresent(name -> copy(key, name));
     }
   }
 

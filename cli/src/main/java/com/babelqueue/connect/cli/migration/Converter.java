@@ -54,6 +54,10 @@ enum Converter {
     }
   }
 
+  static Converter ofValue(Conversion conversion) {
+    return of(conversion, VALUE);
+  }
+
   /** Classifies a setting's converter, and asks for it if the file does not name it. */
   static Converter of(Conversion conversion, String setting) {
     String type = conversion.get(setting);

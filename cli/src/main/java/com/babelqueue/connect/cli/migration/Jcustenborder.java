@@ -52,10 +52,7 @@ final class Jcustenborder implements Vendor {
           conversion.redirection.hasTopic()
               ? conversion.redirection.topic()
               : old.flagValue("kafka.topic");
-      String queues =
-          conversion.get(conversion.queueSetting())
-              + ","
-              + old.flagValue(conversion.queueSetting());
+      String queues = conversion.queues() + "," + old.flagValue(conversion.queueSetting());
       if (topic.isEmpty() && !topics.keySet().containsAll(OldSettings.split(queues))) {
         conversion.askFor("kafka.topic", "TOPIC", MAPPING + " lacks a queue of rabbitmq.queues.");
       }
@@ -103,8 +100,8 @@ final class Jcustenborder implements Vendor {
     } else if (!format.matches("com\\.github\\..*\\.MessageConverter")) {
       conversion.unsupported("message.converter", "the records of that class are unknown");
     }
-    Transforms transforms = new Transforms(conversion);
-    String first = transforms.firstOnKey().orElse("");
+    Transforms transforms = conversion.transforms;
+    String first = transforms.firstOnKey();
     if (transforms.is(first, "rabbitmq.ExtractHeader$Key")) {
       key = Shape.plain("header:" + conversion.required("transforms." + first + ".header.name"));
       transforms.remove(first);
@@ -132,9 +129,7 @@ final class Jcustenborder implements Vendor {
       headers.putAll(own);
       conversion.set(
           "headers.set",
-          headers.entrySet().stream()
-              .map(header -> header.getKey() + "=" + header.getValue())
-              .collect(Collectors.joining(",")));
+          headers.entrySet().stream().map(String::valueOf).collect(Collectors.joining(",")));
       conversion.set(
           "headers.types",
           Stream.of("JMSExpiration:int", "JMSPriority:int", "JMSTimestamp:long")

@@ -146,9 +146,9 @@ public record Migration(
         "com.babelqueue.connect."
             + direction.toLowerCase(Locale.ROOT)
             + "."
-            + conversion.broker().facts().prefix()
+            + conversion.facts().prefix()
             + "."
-            + conversion.broker().facts().name()
+            + conversion.facts().name()
             + direction
             + "Connector");
     conversion.set("message.format", "raw");
@@ -161,7 +161,7 @@ public record Migration(
     if (!vendor.isManaged()) {
       Converter.inherit(conversion, worker);
     }
-    new Transforms(conversion).removeUntyped();
+    conversion.transforms.removeUntyped();
     old.ignore(NO_EFFECT);
     old.take("name");
 
@@ -263,6 +263,6 @@ public record Migration(
     }
     notes.addAll(conversion.notes);
     return new Migration(
-        name, conversion.broker().facts().prefix(), trial, conversion.ours, obstacles, notes);
+        name, conversion.facts().prefix(), trial, conversion.ours, obstacles, notes);
   }
 }

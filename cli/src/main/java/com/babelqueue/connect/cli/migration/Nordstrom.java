@@ -66,7 +66,7 @@ final class Nordstrom implements Vendor {
       conversion.note(
           "Deduplication ids have another form, so SQS does not recognize a record that both connectors send.");
     }
-    if (Converter.of(conversion, Converter.VALUE) == Converter.BYTES) {
+    if (Converter.ofValue(conversion) == Converter.BYTES) {
       conversion.note(
           "The body is the record's value, where the old connector sent only an address such as [B@1b6d3586.");
     }

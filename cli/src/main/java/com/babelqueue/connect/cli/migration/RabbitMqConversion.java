@@ -48,7 +48,7 @@ final class RabbitMqConversion {
   /** Sets a source's queues: that of {@code --queue}, or else the old ones. */
   static void queues(Conversion conversion, String old) {
     String queues = conversion.redirection.hasQueue() ? conversion.redirection.queue() : old;
-    conversion.set(conversion.queueSetting(), String.join(",", OldSettings.split(queues)));
+    conversion.setQueues(String.join(",", OldSettings.split(queues)));
     if (queues.contains("*")) {
       conversion.askFor(
           "rabbitmq.management.url",
@@ -66,7 +66,7 @@ final class RabbitMqConversion {
     }
     Map<String, String> routes = new LinkedHashMap<>();
     topics.forEach((queue, topic) -> routes.put(TopicTemplate.legalized(queue), topic));
-    for (String queue : OldSettings.split(conversion.get(conversion.queueSetting()))) {
+    for (String queue : OldSettings.split(conversion.queues())) {
       String routed = routes.getOrDefault(TopicTemplate.legalized(queue), fallback);
       if (!routed.equals(topics.getOrDefault(queue, fallback))) {
         conversion.differs(
@@ -80,7 +80,7 @@ final class RabbitMqConversion {
     conversion.set(
         Keys.DEAD_LETTER_TOPIC,
         (fallback.isEmpty() ? topics.values().iterator().next() : fallback) + ".dlq");
-    new Transforms(conversion).route(0, UNROUTED, routes, fallback);
+    conversion.transforms.route(0, UNROUTED, routes, fallback);
   }
 
   /**
@@ -95,10 +95,10 @@ final class RabbitMqConversion {
       // Our sink takes a queue or an exchange, never both.
       conversion.old.take(routingKey);
     } else if (exchange.isEmpty() && conversion.old.flagValue("rabbitmq.exchange").isEmpty()) {
-      conversion.set(conversion.queueSetting(), conversion.required(routingKey));
+      conversion.setQueues(conversion.required(routingKey));
     } else {
       conversion.set("rabbitmq.exchange", exchange);
-      conversion.set("rabbitmq.routing.key", conversion.old.take(routingKey));
+      conversion.copy(routingKey, "rabbitmq.routing.key");
       conversion.note(
           "A message without a bound queue is retried. To let RabbitMQ drop it, add --set rabbitmq.unroutable=drop");
     }

@@ -42,7 +42,7 @@ public record Redirection(String queue, String topic) {
     if (hasTopic() && conversion.source) {
       conversion.set("kafka.topic", topic);
       conversion.ours.remove("kafka.topic.allowed");
-      new Transforms(conversion).endAt(topic);
+      conversion.transforms.endAt(topic);
     } else if (hasTopic()) {
       conversion.set("topics", topic);
     }
@@ -50,9 +50,7 @@ public record Redirection(String queue, String topic) {
 
   private void setQueue(Conversion conversion) {
     String setting = conversion.queueSetting();
-    conversion.set(
-        setting,
-        conversion.broker() == Conversion.Broker.SQS ? sqsQueue(conversion.get(setting)) : queue);
+    conversion.setQueues(conversion.isSqs() ? sqsQueue(conversion.queues()) : queue);
     conversion
         .ours
         .keySet()

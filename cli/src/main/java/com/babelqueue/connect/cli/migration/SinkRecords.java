@@ -8,22 +8,21 @@ final class SinkRecords {
 
   /** Converts an old sink that sent only bytes. */
   static void keepBytes(Conversion conversion) {
-    Transforms transforms = new Transforms(conversion);
+    Transforms transforms = conversion.transforms;
     if (conversion.get(Keys.TOPICS_REGEX).isEmpty()) {
       conversion.topic("topics");
     }
-    if (Converter.of(conversion, Converter.VALUE) == Converter.JSON
-        && transforms.firstOnValue().isEmpty()) {
+    if (Converter.ofValue(conversion) == Converter.JSON && transforms.firstOnValue().isEmpty()) {
       // JsonConverter would wrap integers beyond 64 bits and round long decimals.
-      conversion.ours.keySet().removeIf(key -> key.startsWith(Converter.VALUE));
+      conversion.removeAll(Converter.VALUE);
       conversion.set(Converter.VALUE, Converter.BYTES_CLASS);
       conversion.note("value.converter is now ByteArrayConverter, which sends the JSON unchanged.");
     }
-    if (transforms.firstOnKey().isPresent()) {
+    if (!transforms.firstOnKey().isEmpty()) {
       Converter.of(conversion, Converter.KEY);
     }
     if (!conversion.get(Converter.HEADER).matches("|.*(String|ByteArray)(Converter)?")) {
-      conversion.ours.keySet().removeIf(key -> key.startsWith(Converter.HEADER));
+      conversion.removeAll(Converter.HEADER);
       conversion.note(
           "header.converter is replaced: headers are sent as they are in Kafka, and not parsed as numbers or JSON."
               + typesHint(conversion));
@@ -40,8 +39,8 @@ final class SinkRecords {
 
   /** Converts an old sink that took any value and sent Java's text for it. */
   static void keepText(Conversion conversion) {
-    Converter converter = Converter.of(conversion, Converter.VALUE);
-    boolean untouched = new Transforms(conversion).firstOnValue().isEmpty();
+    Converter converter = Converter.ofValue(conversion);
+    boolean untouched = conversion.transforms.firstOnValue().isEmpty();
     if (!converter.isPlain() || !untouched) {
       conversion.differs(
           Difference.value,
@@ -56,7 +55,7 @@ final class SinkRecords {
   /** Returns the template for the record's key, for an old sink that sent the key's Java text. */
   static String keyAsText(Conversion conversion) {
     if (Converter.of(conversion, Converter.KEY) != Converter.TEXT
-        || new Transforms(conversion).firstOnKey().isPresent()) {
+        || !conversion.transforms.firstOnKey().isEmpty()) {
       conversion.differs(
           Difference.key,
           "A key of bytes is sent as text and one with fields as JSON, and not in Java's form, such as Struct{id=7}. A string or an integer stays the same.");
@@ -66,7 +65,7 @@ final class SinkRecords {
 
   /** The sentence that says how to send typed headers; the SQS sink has no such setting. */
   static String typesHint(Conversion conversion) {
-    return conversion.broker() == Conversion.Broker.SQS
+    return conversion.isSqs()
         ? " For a Number attribute, give the record the header mq_types; see docs/messages.md."
         : " For a number, add --set headers.types=NAME:long";
   }

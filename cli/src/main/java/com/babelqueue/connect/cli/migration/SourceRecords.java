@@ -16,7 +16,7 @@ final class SourceRecords {
 
   private SourceRecords(Conversion conversion) {
     this.conversion = conversion;
-    this.transforms = new Transforms(conversion);
+    this.transforms = conversion.transforms;
   }
 
   static void keep(Conversion conversion, Shape key, Shape value) {
@@ -41,7 +41,7 @@ final class SourceRecords {
   /** The simplest key that gives the old bytes. */
   private Shape key(Shape former) {
     Shape key = former;
-    String first = transforms.firstOnKey().orElse("");
+    String first = transforms.firstOnKey();
     if (key.isStruct() && transforms.is(first, "ExtractField$Key")) {
       String field = key.field(transforms.get(first, "field"));
       if (field.startsWith(FROM_HEADER)) {
@@ -84,8 +84,8 @@ final class SourceRecords {
 
   /** The simplest value that gives the old bytes. */
   private Shape value(Shape former) {
-    Converter converter = Converter.of(conversion, Converter.VALUE);
-    String first = transforms.firstOnValue().orElse("");
+    Converter converter = Converter.ofValue(conversion);
+    String first = transforms.firstOnValue();
     String field = former.field(transforms.get(first, "field"));
     boolean bodyOnly = transforms.is(first, "ExtractField$Value") && field.endsWith("=body");
     if (converter == Converter.WITH_SCHEMA
@@ -125,7 +125,7 @@ final class SourceRecords {
           Keys.KAFKA_KEY,
           key.isStruct() ? "id" : SHORT_KEYS.getOrDefault(key.content(), key.content()));
     }
-    Converter converter = Converter.of(conversion, Converter.VALUE);
+    Converter converter = Converter.ofValue(conversion);
     boolean bare = converter.isPlain() && transforms.firstOnValue().isEmpty();
     if (bare && converter == Converter.TEXT && value.equals(Shape.BYTES)) {
       conversion.note(

@@ -15,7 +15,7 @@ final class SqsConversion {
 
   static void queue(Conversion conversion, String old) {
     String queue = conversion.redirection.sqsQueue(old);
-    conversion.set(conversion.queueSetting(), queue);
+    conversion.setQueues(queue);
     if (conversion.source) {
       conversion.set("sqs.unwrap.sns", "false");
     } else {
@@ -55,7 +55,7 @@ final class SqsConversion {
 
   /** Whether a sink's queue is a FIFO queue. Asks if the file does not show it. */
   static boolean isFifo(Conversion conversion, String group) {
-    String queue = conversion.get(conversion.queueSetting());
+    String queue = conversion.queues();
     if (!queue.endsWith("}")) {
       return queue.endsWith(".fifo");
     }

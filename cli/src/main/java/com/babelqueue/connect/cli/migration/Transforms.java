@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,22 +28,23 @@ final class Transforms {
     return conversion.get("transforms." + alias + "." + option);
   }
 
-  /** Returns the first transform that may read or change the key. */
-  Optional<String> firstOnKey() {
+  /** Returns the first transform that may read or change the key; empty for none. */
+  String firstOnKey() {
     return firstBut(KAFKAS + ".*\\$Value|.*\\.kafkaconnector\\..*\\$Value");
   }
 
-  /** Returns the first transform that may read or change the value. */
-  Optional<String> firstOnValue() {
+  /** Returns the first transform that may read or change the value; empty for none. */
+  String firstOnValue() {
     return firstBut(KAFKAS + ".*\\$Key");
   }
 
-  private Optional<String> firstBut(String others) {
+  private String firstBut(String others) {
     String neither =
         "(" + KAFKAS + ")?(RegexRouter|TimestampRouter|Filter|InsertHeader|DropHeaders)";
     return aliases().stream()
         .filter(alias -> !get(alias, "type").matches(neither + "|" + others))
-        .findFirst();
+        .findFirst()
+        .orElse("");
   }
 
   /** Whether a transform is of this type and applies to every record. */
@@ -71,7 +71,7 @@ final class Transforms {
   }
 
   void remove(String alias) {
-    conversion.ours.keySet().removeIf(key -> key.startsWith("transforms." + alias + "."));
+    conversion.removeAll("transforms." + alias + ".");
     List<String> rest = aliases();
     conversion.ours.compute(
         "transforms", (key, all) -> rest.isEmpty() ? null : String.join(",", rest));
@@ -152,18 +152,18 @@ final class Transforms {
       String predicate = "predicates." + get(alias, "predicate") + ".";
       conversion.ours.forEach(
           (key, value) -> {
-            Optional<String> name =
-                gone.matcher(value)
-                    .results()
-                    .map(MatchResult::group)
-                    .filter(found -> !isCarried(found))
-                    .findFirst();
             if ((key.startsWith(own) || key.startsWith(predicate))
-                && !key.matches(".*\\.(regex|replacement|pattern|predicate|exclude|blacklist)")
-                && name.isPresent()) {
-              conversion.ask(
-                  "The transform %s needs %s, which only the old connector has. Change it in the file, or go without it: --set %stype="
-                      .formatted(alias, name.get(), own));
+                && !key.matches(".*\\.(regex|replacement|pattern|predicate|exclude|blacklist)")) {
+              gone.matcher(value)
+                  .results()
+                  .map(MatchResult::group)
+                  .filter(name -> !isCarried(name))
+                  .findFirst()
+                  .ifPresent(
+                      name ->
+                          conversion.ask(
+                              "The transform %s needs %s, which only the old connector has. Change it in the file, or go without it: --set %stype="
+                                  .formatted(alias, name, own)));
             }
           });
     }

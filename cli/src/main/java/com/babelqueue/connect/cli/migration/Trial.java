@@ -26,20 +26,18 @@ final class Trial {
    * @param real the same conversion without {@code --queue} and {@code --topic}
    */
   static void isolate(String name, Conversion trial, Conversion real) {
-    String queue = trial.get(trial.queueSetting());
+    String queue = trial.queues();
     if (queuesOf(real).stream()
         .map(old -> shortName(real, old))
         .anyMatch(shortName(trial, queue)::equalsIgnoreCase)) {
       trial.ask(
           "--queue names a queue of the old connector. For a trial, give --queue NAME with a new queue. Otherwise use --set in place of --queue and --topic.");
     }
-    if (real.get(real.queueSetting()).endsWith(".fifo") && !queue.endsWith(".fifo")) {
+    if (real.queues().endsWith(".fifo") && !queue.endsWith(".fifo")) {
       trial.note(
           "The old queue is a FIFO queue. To compare message groups too, use --queue trial.fifo");
     }
-    if (trial.broker() == Conversion.Broker.SQS
-        && !queue.contains(":")
-        && real.get(real.queueSetting()).contains("${")) {
+    if (trial.isSqs() && !queue.contains(":") && real.queues().contains("${")) {
       trial.note(
           "A config provider hides the old queue's region and account. If they are not the connector's defaults, give --queue the trial queue's URL.");
     }
@@ -77,7 +75,7 @@ final class Trial {
 
   private static List<String> queuesOf(Conversion real) {
     return real.source
-        ? OldSettings.split(real.get(real.queueSetting()))
+        ? OldSettings.split(real.queues())
         : destinationsOf(real, real.queueSetting());
   }
 
@@ -92,9 +90,7 @@ final class Trial {
 
   /** Returns a queue's bare name, since a name, a URL and an ARN can denote one SQS queue. */
   private static String shortName(Conversion conversion, String queue) {
-    return conversion.broker() == Conversion.Broker.SQS
-        ? queue.replaceFirst(".*[/:](?=.)", "").replace("/", "")
-        : queue;
+    return conversion.isSqs() ? queue.replaceFirst(".*[/:](?=.)", "").replace("/", "") : queue;
   }
 
   private static boolean hasOldGroup(Conversion sink) {

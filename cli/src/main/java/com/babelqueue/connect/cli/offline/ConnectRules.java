@@ -93,10 +93,10 @@ public final class ConnectRules {
   }
 
   private static ConfigDef defOf(Class<?> converter) {
-    Object made = PluginPath.call(converter, () -> converter.getConstructor().newInstance());
+    Object made = PluginPath.newInstance(converter);
     ConfigDef def =
         new ConfigDef(
-            made instanceof Converter one ? one.config() : ((HeaderConverter) made).config());
+            made instanceof Converter plain ? plain.config() : ((HeaderConverter) made).config());
     // The worker overrides this setting.
     def.configKeys().remove("converter.type");
     return def;

@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -63,7 +62,7 @@ public final class OfflineConnector {
       unchecked.add(
           name + " is another project's connector, so its own settings were not checked.");
       if (found.isEmpty()) {
-        ifMisspelled(name).ifPresent(findings::add);
+        warnIfMisspelled(name);
       }
     }
     this.source = found.map(SourceConnector.class::isAssignableFrom).orElse(connector.isSource());
@@ -93,25 +92,24 @@ public final class OfflineConnector {
    * Warns of a class name that resembles one of ours. It is no error, since Confluent's
    * RabbitMQSourceConnector differs from ours in one letter.
    */
-  private static Optional<Finding> ifMisspelled(String name) {
+  private void warnIfMisspelled(String name) {
     Set<String> ours =
         BrokerFacts.ALL.stream()
             .flatMap(row -> Stream.of(row.name() + "Source", row.name() + "Sink"))
             .map(alias -> name.contains("Conn") ? alias + "Connector" : alias)
             .collect(Collectors.toSet());
-    return Optional.ofNullable(Suggestion.of(name, ours))
-        .map(
-            nearest ->
-                Finding.warning(
-                    Keys.CLASS,
-                    "No plugin has the class " + name,
-                    "Did you mean " + nearest + "?"));
+    String nearest = Suggestion.of(name, ours);
+    if (nearest != null) {
+      findings.add(
+          Finding.warning(
+              Keys.CLASS, "No plugin has the class " + name, "Did you mean " + nearest + "?"));
+    }
   }
 
   /** Whether a class is or extends one of this project's, as a third party's broker does. */
-  private static boolean isOfThisProject(Class<?> type) {
-    return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
-        .anyMatch(one -> one.getName().startsWith("com.babelqueue."));
+  private static boolean isOfThisProject(@Nullable Class<?> type) {
+    return type != null
+        && (type.getName().startsWith("com.babelqueue.") || isOfThisProject(type.getSuperclass()));
   }
 
   private TransformSteps transformsOf(ConnectorSettings tried) {
@@ -131,13 +129,12 @@ public final class OfflineConnector {
 
   private static List<Finding> validateWith(
       Class<?> found, ConnectorSettings tried, ConnectorState connector) {
-    Connector plugin =
-        PluginPath.call(found, () -> (Connector) found.getConstructor().newInstance());
+    Connector plugin = (Connector) PluginPath.newInstance(found);
     Map<String, String> asked = new HashMap<>(tried.asMap());
     asked.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
     asked.remove(ConnectionKeys.VALIDATE_TIMEOUT.key());
-    Stream.of(CheckKey.UNKNOWN, CheckKey.WARNINGS)
-        .forEach(question -> asked.put(question.key(), "true"));
+    asked.put(CheckKey.UNKNOWN.key(), "true");
+    asked.put(CheckKey.WARNINGS.key(), "true");
     List<ConfigValue> result = PluginPath.call(found, () -> plugin.validate(asked).configValues());
     Map<String, ConfigDef.ConfigKey> keys = plugin.config().configKeys();
     return ValidationFindings.in(
@@ -162,10 +159,10 @@ public final class OfflineConnector {
   }
 
   private void add(Finding finding) {
-    Optional<String> file = absentFileOf(finding);
-    if (file.isPresent()) {
+    String file = absentFileOf(finding);
+    if (file != null) {
       unchecked.add(
-          file.get()
+          file
               + " names a file that only the workers may have, so it was not checked, and further checks may depend on it.");
     } else if (!standIns.mayCause(finding)) {
       findings.add(finding);
@@ -179,18 +176,21 @@ public final class OfflineConnector {
 
   /**
    * Returns the setting behind a problem, if it names an absolute path that this machine lacks,
-   * such as a keystore.
+   * such as a keystore; else null.
    */
-  private Optional<String> absentFileOf(Finding finding) {
-    return standIns.settings().asMap().entrySet().stream()
-        .filter(
-            one -> finding.isProblem() && one.getKey().matches(".*\\.(file|location|directory)"))
-        .filter(one -> one.getValue().startsWith("/") && !new File(one.getValue()).exists())
-        .filter(
-            one ->
-                finding.setting().equals(one.getKey()) || finding.cause().contains(one.getValue()))
-        .map(Map.Entry::getKey)
-        .findFirst();
+  private @Nullable String absentFileOf(Finding finding) {
+    for (var setting : standIns.settings().asMap().entrySet()) {
+      String key = setting.getKey();
+      String path = setting.getValue();
+      if (finding.isProblem()
+          && key.matches(".*\\.(file|location|directory)")
+          && path.startsWith("/")
+          && !new File(path).exists()
+          && (finding.setting().equals(key) || finding.cause().contains(path))) {
+        return key;
+      }
+    }
+    return null;
   }
 
   /** The class of the converter that a setting names. */

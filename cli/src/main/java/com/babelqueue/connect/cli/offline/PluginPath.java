@@ -116,7 +116,7 @@ public final class PluginPath implements AutoCloseable {
                     (Class<?> type) ->
                         !version.isEmpty() && VersionRules.allows(version, versionOf(type)))
                 .thenComparing(type -> type.getClassLoader().equals(preferred))
-                .thenComparing(PluginPath::numbersOf, Arrays::compare));
+                .thenComparing(type -> numbersIn(versionOf(type)), Arrays::compare));
   }
 
   private static Optional<Class<?>> in(ClassLoader loader, String name, Class<?> kind) {
@@ -160,12 +160,16 @@ public final class PluginPath implements AutoCloseable {
         type.getPackage().getImplementationVersion(), "of unknown version");
   }
 
-  private static long[] numbersOf(Class<?> type) {
+  static long[] numbersIn(String version) {
     return Pattern.compile("\\d{1,18}")
-        .matcher(versionOf(type))
+        .matcher(version)
         .results()
         .mapToLong(number -> Long.parseLong(number.group()))
         .toArray();
+  }
+
+  static Object newInstance(Class<?> type) {
+    return call(type, () -> type.getConstructor().newInstance());
   }
 
   /** Runs a plugin's code with its context class loader, by which libraries find classes. */

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,16 +79,17 @@ final class StandIns {
   }
 
   private boolean replaceRefused(List<Finding> found) {
-    Map<String, Finding> refused = new HashMap<>();
-    found.stream()
-        .filter(one -> one.isProblem() && !isAboutKey(one))
-        .filter(one -> tried.getOrDefault(one.setting(), LEFT_OUT) < LEFT_OUT)
-        .forEach(one -> refused.putIfAbsent(one.setting(), one));
-    refused.forEach(
-        (key, refusal) -> {
-          firstRefusals.putIfAbsent(key, refusal);
-          tried.merge(key, 1, Integer::sum);
-        });
+    Set<String> refused = new HashSet<>();
+    for (Finding finding : found) {
+      String key = finding.setting();
+      if (finding.isProblem()
+          && !isAboutKey(finding)
+          && tried.getOrDefault(key, LEFT_OUT) < LEFT_OUT
+          && refused.add(key)) {
+        firstRefusals.putIfAbsent(key, finding);
+        tried.merge(key, 1, Integer::sum);
+      }
+    }
     return !refused.isEmpty();
   }
 

@@ -144,16 +144,7 @@ public final class TransformSteps {
   private List<Finding> refusedKeys(Class<?> type, String prefix) {
     try {
       return PluginPath.call(
-          type,
-          () -> {
-            Object made = type.getConstructor().newInstance();
-            return KafkaDefinitions.refused(
-                settings,
-                prefix,
-                made instanceof Predicate<?> one
-                    ? one.config()
-                    : ((Transformation<?>) made).config());
-          });
+          type, () -> KafkaDefinitions.refused(settings, prefix, VersionRules.definitionOf(type)));
     } catch (RuntimeException e) {
       // The caller reports the failure to create the step.
       return List.of();

@@ -92,13 +92,7 @@ public final class VersionRules {
 
   /** Returns a version's numbers, padded with zeros, since 1.2 is 1.2.0. */
   private static long[] numbers(String version) {
-    return Arrays.copyOf(
-        Pattern.compile("\\d{1,18}")
-            .matcher(version)
-            .results()
-            .mapToLong(number -> Long.parseLong(number.group()))
-            .toArray(),
-        4);
+    return Arrays.copyOf(PluginPath.numbersIn(version), 4);
   }
 
   /**
@@ -176,8 +170,11 @@ public final class VersionRules {
         prefix.startsWith(Keys.TRANSFORMS) ? Transformation.class : Predicate.class);
   }
 
-  private static ConfigDef definitionOf(Class<?> type) {
-    Object made = PluginPath.call(type, () -> type.getConstructor().newInstance());
-    return made instanceof Predicate<?> one ? one.config() : ((Transformation<?>) made).config();
+  /** Returns the settings that a transform or predicate defines. */
+  static ConfigDef definitionOf(Class<?> type) {
+    Object made = PluginPath.newInstance(type);
+    return made instanceof Predicate<?> predicate
+        ? predicate.config()
+        : ((Transformation<?>) made).config();
   }
 }

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.preview;
 
 import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.cli.console.Payloads;
 import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.cli.console.Table;
 import com.babelqueue.connect.cli.console.Terminal;
@@ -10,7 +11,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Clock;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -43,8 +43,8 @@ final class OutcomeView {
 
   private void put(ObjectNode object, String name, @Nullable Object value, boolean masked) {
     String text = value instanceof byte[] || value instanceof String ? HeaderText.of(value) : null;
-    if (value instanceof byte[] bytes && (text == null || text.indexOf('\0') >= 0)) {
-      object.put(name + "_base64", Base64.getEncoder().encodeToString(bytes));
+    if (value instanceof byte[] bytes && Payloads.text(bytes) == null) {
+      Payloads.put(object, name, bytes);
     } else if (text != null) {
       object.put(name, masked ? terminal.secrets().mask(text) : withFixedTime(text));
     } else if (value instanceof JsonNode typed) {
@@ -147,19 +147,19 @@ final class OutcomeView {
 
   private void printSection(String title, List<Map.Entry<String, String>> fields) {
     if (!fields.isEmpty()) {
-      terminal.say(Style.PLAIN, INDENT, title);
+      terminal.indented(INDENT, title);
       Table.fields(terminal, INDENT + INDENT, fields);
     }
   }
 
   private void printContent(String title, String text) {
-    terminal.say(Style.PLAIN, INDENT, title);
+    terminal.indented(INDENT, title);
     // Indented, so that a body cannot be mistaken for the command's own output.
     text.substring(0, Math.min(text.length(), SHOWN_CHARACTERS))
         .lines()
         .forEach(line -> terminal.content(INDENT + INDENT, line));
     if (text.length() > SHOWN_CHARACTERS) {
-      terminal.say(Style.PLAIN, INDENT, "Only the beginning is shown. --json has all of it.");
+      terminal.indented(INDENT, "Only the beginning is shown. --json has all of it.");
     }
   }
 }

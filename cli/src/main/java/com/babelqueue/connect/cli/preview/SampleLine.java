@@ -10,6 +10,7 @@ import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.cli.console.Payloads;
 import com.babelqueue.connect.cli.kafka.Tally;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.sink.reinject.deadletter.Diagnosis;
@@ -47,7 +48,7 @@ final class SampleLine {
     if (record.timestamp() >= 0) {
       line.put("timestamp", record.timestamp());
     }
-    content(line, "key", record.key());
+    Payloads.put(line, "key", record.key());
     return finish(line, lastOfEach(record.headers()), record.value());
   }
 
@@ -58,7 +59,7 @@ final class SampleLine {
     if (letter.diagnosis().originTopic() != null) {
       line.put("topic", letter.diagnosis().originTopic());
     }
-    content(line, "key", record.key());
+    Payloads.put(line, "key", record.key());
     return finish(line, lastOfEach(letter.messageHeaders()), record.value());
   }
 
@@ -87,7 +88,7 @@ final class SampleLine {
       key = NativeHeader.valueOf(headers, MessageProperty.GROUP.header());
     }
     if (key != null) {
-      content(
+      Payloads.put(
           line, "key", key instanceof byte[] bytes ? bytes : ExactText.bytes(NativeText.of(key)));
     }
     return finish(line, headers, letter.content().value());
@@ -129,7 +130,7 @@ final class SampleLine {
         all.put(header.name(), NativeText.of(value));
       }
     }
-    content(line, "body", body);
+    Payloads.put(line, "body", body);
     return line;
   }
 
@@ -139,14 +140,5 @@ final class SampleLine {
         || value instanceof Double
         || (value instanceof Number number
             && Long.toString(number.longValue()).equals(NativeText.of(value)));
-  }
-
-  private static void content(ObjectNode line, String field, byte @Nullable [] bytes) {
-    String text = HeaderText.of(bytes);
-    if (bytes == null || (text != null && text.indexOf('\0') < 0)) {
-      line.put(field, text);
-    } else {
-      line.put(field + "_base64", Base64.getEncoder().encodeToString(bytes));
-    }
   }
 }

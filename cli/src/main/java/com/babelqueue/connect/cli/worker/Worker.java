@@ -101,7 +101,7 @@ public final class Worker {
 
   /** Makes sure that a worker is there, and returns the id of its Kafka cluster. */
   public String greet() throws InterruptedException {
-    Response response = send(request("/").GET(), timeout);
+    Response response = find("/");
     if (!response.isOk() || !response.body().has("version")) {
       throw new CommandFailure(
           "%s is no Kafka Connect worker (HTTP status %d). Check --worker."
