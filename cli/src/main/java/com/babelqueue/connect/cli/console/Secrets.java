@@ -54,7 +54,7 @@ public final class Secrets {
    * The settings that hold a header's value. It may be any word, so it is masked only in "Invalid
    * value" errors.
    */
-  private final Set<String> unquotable = new HashSet<>();
+  private final Set<String> headerValueKeys = new HashSet<>();
 
   /** The secrets, longest first, so that none is masked only in part. */
   private final Set<String> known =
@@ -95,7 +95,7 @@ public final class Secrets {
           }
           if (holdsHeaderValue(name, settings)) {
             // A predicate's errors name its settings without their prefix.
-            unquotable.addAll(List.of(name, name.replaceFirst("^predicates\\..*\\.", "")));
+            headerValueKeys.addAll(List.of(name, name.replaceFirst("^predicates\\..*\\.", "")));
           }
           USER.matcher(value).results().forEach(found -> names.add(found.group(1)));
           for (Pattern shape : List.of(USER_INFO, ASSIGNED)) {
@@ -118,7 +118,7 @@ public final class Secrets {
             .matcher(text)
             .replaceAll(
                 found ->
-                    unquotable.contains(found.group(2))
+                    headerValueKeys.contains(found.group(2))
                         ? "Invalid value " + MASK + " for configuration $2"
                         : "$0");
     for (String secret : known) {

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** Suggests a known name for a mistyped one, if any is similar. Stateless. */
 public final class Suggestion {
   /** The shortest word that is corrected; shorter ones resemble too many others. */
-  private static final int SHORTEST = 3;
+  private static final int MIN_TYPO_LENGTH = 3;
 
-  private static final int SHORTEST_ABBREVIATION = 4;
+  private static final int MIN_PREFIX_LENGTH = 4;
 
   private Suggestion() {}
 
@@ -23,11 +23,13 @@ public final class Suggestion {
     known.forEach(name -> byPlain.put(plain(name), name));
     String plain = plain(word);
     String nearest = NearestName.of(plain, byPlain.keySet());
-    if (nearest != null && plain.length() >= SHORTEST && NearestName.isTypoOf(plain, nearest)) {
+    if (nearest != null
+        && plain.length() >= MIN_TYPO_LENGTH
+        && NearestName.isTypoOf(plain, nearest)) {
       return byPlain.get(nearest);
     }
     List<String> longer = byPlain.keySet().stream().filter(name -> name.startsWith(plain)).toList();
-    return plain.length() >= SHORTEST_ABBREVIATION && longer.size() == 1
+    return plain.length() >= MIN_PREFIX_LENGTH && longer.size() == 1
         ? byPlain.get(longer.get(0))
         : null;
   }

@@ -85,8 +85,8 @@ public final class Table {
         terminal.indented(indent, label);
         label = "";
       }
-      int room = terminal.columns() - indent.length() - width - GAP.length();
-      for (String line : TextWidth.wrap(terminal.safe(field.getValue()), room)) {
+      int valueWidth = terminal.columns() - indent.length() - width - GAP.length();
+      for (String line : TextWidth.wrap(terminal.safe(field.getValue()), valueWidth)) {
         String padding = " ".repeat(width - TextWidth.of(label));
         terminal.print((indent + label + padding + GAP + line).stripTrailing());
         label = "";

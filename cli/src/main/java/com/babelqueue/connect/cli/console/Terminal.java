@@ -32,14 +32,14 @@ public final class Terminal {
   private static final int MIN_COLUMNS = 40;
 
   /** The chunk size for escaping: a character can become six, and PrintableText cuts at 2,000. */
-  private static final int ESCAPED_AT_ONCE = 150;
+  private static final int ESCAPE_CHUNK_SIZE = 150;
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final PrintStream out;
   private final PrintStream err;
   private final boolean interactive;
-  private final boolean steerable;
+  private final boolean supportsAnsi;
   private final boolean colour;
   private final int columns;
   private final Secrets secrets = new Secrets();
@@ -72,8 +72,8 @@ public final class Terminal {
     this.out = out;
     this.err = err;
     this.interactive = interactive;
-    this.steerable = interactive && !"dumb".equals(environment.get("TERM"));
-    this.colour = steerable && environment.getOrDefault("NO_COLOR", "").isEmpty();
+    this.supportsAnsi = interactive && !"dumb".equals(environment.get("TERM"));
+    this.colour = supportsAnsi && environment.getOrDefault("NO_COLOR", "").isEmpty();
     String width = environment.getOrDefault("COLUMNS", "");
     this.columns =
         width.matches("[1-9]\\d{0,3}")
@@ -96,9 +96,9 @@ public final class Terminal {
    */
   @SuppressWarnings("SystemConsoleNull")
   private static boolean outputIsTerminal() {
-    String said = System.getProperty("babelqueue.terminal");
-    if (said != null) {
-      return Boolean.parseBoolean(said);
+    String declared = System.getProperty("babelqueue.terminal");
+    if (declared != null) {
+      return Boolean.parseBoolean(declared);
     }
     try {
       String device = Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString();
@@ -136,7 +136,7 @@ public final class Terminal {
   public static String escaped(String text) {
     StringBuilder escaped = new StringBuilder();
     for (int from = 0; from < text.length(); ) {
-      int to = Math.min(text.length(), from + ESCAPED_AT_ONCE);
+      int to = Math.min(text.length(), from + ESCAPE_CHUNK_SIZE);
       to += to < text.length() && Character.isHighSurrogate(text.charAt(to - 1)) ? 1 : 0;
       escaped.append(PrintableText.of(text.substring(from, to)));
       from = to;
@@ -202,7 +202,7 @@ public final class Terminal {
 
   /** Shows a line that the next output replaces, on a terminal only. */
   public void progress(String text) {
-    if (steerable) {
+    if (supportsAnsi) {
       out.print("\r" + TextWidth.cut(safe(text), columns - 1) + "\u001b[K");
       out.flush();
       transientLine = true;
@@ -218,7 +218,7 @@ public final class Terminal {
 
   /** Clears the screen, on a terminal only. */
   public void clear() {
-    if (steerable) {
+    if (supportsAnsi) {
       out.print("\u001b[H\u001b[2J");
     }
   }

@@ -37,7 +37,7 @@ final class MessageSearch {
             letter.content().header(MessageProperty.ID.header()),
             letter.content().header(ContractHeaders.MESSAGE_ID),
             letter.diagnosis().messageId())
-        .filter(one -> one != null && !one.isBlank());
+        .filter(id -> id != null && !id.isBlank());
   }
 
   boolean matches(StoredDeadLetter letter) {

@@ -273,7 +273,7 @@ final class RedriveCommand extends TopicCommand {
       throws BrokerException, InterruptedException {
     long progressAt = System.nanoTime();
     int size = partition.size();
-    boolean told = false;
+    boolean announced = false;
     while (!partition.isFlushed() && !stopping) {
       try {
         PartitionRedrive.Progress progress = partition.flush(writeWait());
@@ -281,10 +281,10 @@ final class RedriveCommand extends TopicCommand {
           throw kafka.admin().timedOut("writing the dead letters of " + topic);
         }
         if (progress == PartitionRedrive.Progress.LOCKED) {
-          if (!told) {
+          if (!announced) {
             terminal.progress("Waiting for another redrive of " + topic + " ...");
           }
-          told = true;
+          announced = true;
           progressAt = System.nanoTime();
           Thread.sleep(PAUSE.toMillis());
         }

@@ -32,7 +32,7 @@ final class ShowCommand extends TopicCommand {
   private static final Pattern POSITION = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
 
   /** The factor by which each search for a first part goes farther back. */
-  private static final int WIDENING = 64;
+  private static final int LOOKBACK_FACTOR = 64;
 
   @Parameters(
       index = "1",
@@ -90,7 +90,7 @@ final class ShowCommand extends TopicCommand {
                   : "that partition has offsets " + start + " to " + (end - 1);
       throw new CommandFailure("Topic %s has no record %s: %s.".formatted(topic, position, holds));
     }
-    for (long back = 0; ; back = back * WIDENING + WIDENING) {
+    for (long back = 0; ; back = back * LOOKBACK_FACTOR + LOOKBACK_FACTOR) {
       long from = Math.max(start, offset - back);
       StoredDeadLetter letter = read(kafka, partition, from, offset, end);
       String part = String.valueOf(letter.content().header(DeadLetterHeaders.PART));

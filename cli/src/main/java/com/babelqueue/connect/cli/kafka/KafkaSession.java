@@ -41,7 +41,7 @@ public final class KafkaSession implements AutoCloseable {
 
   private final KafkaSettings settings;
   private final String address;
-  private final List<String> foreignKeys;
+  private final List<String> librdkafkaKeys;
   private final Duration timeout;
   private final Context context;
   private final Set<String> warned = new HashSet<>();
@@ -59,15 +59,15 @@ public final class KafkaSession implements AutoCloseable {
   }
 
   /**
-   * @param foreignKeys the keys of {@code --command-config} that only librdkafka knows
+   * @param librdkafkaKeys the keys of {@code --command-config} that only librdkafka knows
    */
   KafkaSession(
       KafkaSettings settings,
       String address,
-      List<String> foreignKeys,
+      List<String> librdkafkaKeys,
       Duration timeout,
       Context context) {
-    this.foreignKeys = foreignKeys;
+    this.librdkafkaKeys = librdkafkaKeys;
     this.settings = settings;
     this.address = address;
     this.timeout = timeout;
@@ -190,10 +190,10 @@ public final class KafkaSession implements AutoCloseable {
   /**
    * Reads a partition's records into a joiner of dead letters.
    *
-   * @param readOn gets each record's offset after the joiner, and returns whether to continue
+   * @param proceed gets each record's offset after the joiner, and returns whether to continue
    */
   public void read(
-      TopicPartition partition, long from, long to, DeadLetterJoiner joiner, LongPredicate readOn)
+      TopicPartition partition, long from, long to, DeadLetterJoiner joiner, LongPredicate proceed)
       throws BrokerException, InterruptedException {
     read(
         partition,
@@ -202,7 +202,7 @@ public final class KafkaSession implements AutoCloseable {
         records -> {
           for (ConsumerRecord<byte[], byte[]> record : records) {
             joiner.add(record.offset(), record.timestamp(), carried(record));
-            if (!readOn.test(record.offset())) {
+            if (!proceed.test(record.offset())) {
               return false;
             }
           }
@@ -223,16 +223,16 @@ public final class KafkaSession implements AutoCloseable {
 
   private String explainKafka(BrokerException failure) {
     // A librdkafka file works where the defaults happen to match, so only a failure mentions it.
-    if (!foreignKeys.isEmpty() && failure.getMessage().contains(KafkaSettings.CLIENT_PREFIX)) {
+    if (!librdkafkaKeys.isEmpty() && failure.getMessage().contains(KafkaSettings.CLIENT_PREFIX)) {
       return "--command-config is written for librdkafka (%s), but Kafka's Java client reads it. Use sasl.mechanism, sasl.jaas.config and ssl.truststore.location."
-          .formatted(String.join(", ", foreignKeys));
+          .formatted(String.join(", ", librdkafkaKeys));
     }
     String kafka = "Kafka at " + address;
-    String said =
+    String detail =
         failure.getMessage().replaceFirst("^" + Pattern.quote(failure.setting() + ": "), "");
-    String attempted = Objects.requireNonNullElse(failure.attempted(), said);
+    String attempted = Objects.requireNonNullElse(failure.attempted(), detail);
     Throwable cause = failure.getCause();
-    String root = cause == null ? said : String.valueOf(Causes.last(cause).getMessage());
+    String root = cause == null ? detail : String.valueOf(Causes.last(cause).getMessage());
     if (Causes.find(failure, ConnectException.class).isPresent()) {
       return kafka + " did not respond: connection refused. Start it, or check --bootstrap-server.";
     }
@@ -257,7 +257,7 @@ public final class KafkaSession implements AutoCloseable {
     boolean security = failure.getMessage().contains(KafkaSettings.CLIENT_PREFIX);
     return kafka
         + ": "
-        + said.replace(KafkaSettings.CLIENT_PREFIX, "").replaceFirst("\\.$", "")
+        + detail.replace(KafkaSettings.CLIENT_PREFIX, "").replaceFirst("\\.$", "")
         + (security ? ". Check --command-config." : ".");
   }
 

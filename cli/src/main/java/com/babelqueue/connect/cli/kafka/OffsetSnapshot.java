@@ -144,7 +144,7 @@ public final class OffsetSnapshot {
         return;
       }
     }
-    drained.computeIfAbsent(group, any -> new HashSet<>()).addAll(behind);
+    drained.computeIfAbsent(group, ignored -> new HashSet<>()).addAll(behind);
   }
 
   private boolean mayHaveRecords(KafkaSession kafka, TopicPartition partition, long from)
@@ -226,7 +226,7 @@ public final class OffsetSnapshot {
     List<ConsumerRecord<byte[], byte[]>> sample = new ArrayList<>();
     for (TopicPartition partition :
         partitions(topics)
-            .filter(one -> start(one) < end(one))
+            .filter(candidate -> start(candidate) < end(candidate))
             .sorted(Comparator.comparing(TopicPartition::partition))
             .limit(SAMPLED_PARTITIONS)
             .toList()) {

@@ -38,7 +38,7 @@ final class Camel implements Vendor {
           "rabbitmq.ROUTING_KEY|Camel(Spring)?RabbitmqRoutingKey", "header:rabbitmq.routing.key",
           "CamelAzureServiceBusSessionId", "property:group");
 
-  private static final String OWN_GROUP = "${topic}-${partition}-${offset}";
+  private static final String GROUP_PER_RECORD = "${topic}-${partition}-${offset}";
 
   @Override
   public String classes() {
@@ -201,11 +201,11 @@ final class Camel implements Vendor {
         switch (conversion.choice(
             "messagegroupidstrategy", "useconstant", "useexchangeid", "usepropertyvalue")) {
           case "useconstant" -> "CamelSingleMessageGroup";
-          case "useexchangeid" -> OWN_GROUP;
+          case "useexchangeid" -> GROUP_PER_RECORD;
           default -> "${header.CamelProperty.CamelAwsMessageGroupId}";
         };
     if (conversion.type.contains("fifo")) {
-      conversion.set("message.group", OWN_GROUP);
+      conversion.set("message.group", GROUP_PER_RECORD);
       if (headers) {
         conversion.set("sqs.message.group.id", "${header.CamelHeader.group}");
         CamelHeaders.noteGroup(conversion);

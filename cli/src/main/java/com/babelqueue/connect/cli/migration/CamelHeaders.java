@@ -147,7 +147,7 @@ final class CamelHeaders {
     // Any producer may write the header, but the conversion stops only if the file names it.
     if (!conversion.old.mentions(key)) {
       conversion.note(change + remedy);
-    } else if (conversion.transforms.anyNames(key)) {
+    } else if (conversion.transforms.mentions(key)) {
       conversion.ask(change + remedy);
     } else {
       // The user has dropped the transform that wrote the header.

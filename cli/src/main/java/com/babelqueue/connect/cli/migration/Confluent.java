@@ -282,7 +282,7 @@ final class Confluent implements Vendor {
     transforms.add(
         transforms.aliases().size(),
         "formerTopic",
-        Transforms.KAFKAS + "RegexRouter",
+        Transforms.KAFKA_PACKAGE + "RegexRouter",
         "regex",
         ".+",
         "replacement",

@@ -34,7 +34,7 @@ final class Conversion {
     }
   }
 
-  private static final int MOST_CONSUMERS = 100;
+  private static final int MAX_CONSUMERS = 100;
 
   final OldSettings old;
   final Redirection redirection;
@@ -190,7 +190,7 @@ final class Conversion {
     if (!tasks.equals("1") && !get(Keys.EXACTLY_ONCE).equalsIgnoreCase("required")) {
       set(
           Keys.CONSUMERS_PER_QUEUE,
-          tasks.matches("\\d{3,}") ? Integer.toString(MOST_CONSUMERS) : tasks);
+          tasks.matches("\\d{3,}") ? Integer.toString(MAX_CONSUMERS) : tasks);
     }
   }
 }

@@ -86,7 +86,7 @@ enum Converter {
   }
 
   /** Sets the converters that no key or value depends on, since our connectors need all three. */
-  static void nameTheRest(Conversion conversion) {
+  static void setRemaining(Conversion conversion) {
     if (!conversion.source && decodesTextNeedlessly(conversion)) {
       conversion.set(VALUE, BYTES_CLASS);
       conversion.note(

@@ -39,7 +39,7 @@ public record Migration(
           new Jcustenborder(),
           new Ibm());
 
-  private static final String CONNECTS_OWN =
+  private static final String CONNECT_SETTINGS =
       "tasks\\.max(\\.enforce)?|(key|value|header)\\.converter(\\..+)?|(transforms|predicates|config\\.providers)(\\..+)?"
           + "|(errors|topic\\.creation|(producer|consumer|admin)\\.override)\\..+|config\\.action\\.reload"
           + "|offsets\\.storage\\.topic|exactly\\.once\\.support|transaction\\.boundary(\\.interval\\.ms)?";
@@ -81,7 +81,7 @@ public record Migration(
     String former = conversion.old.inFile("name");
     String name = answers.name() == null ? conversion.old.peek("name") : answers.name().strip();
     boolean redirected = !redirection.equals(Redirection.NONE);
-    boolean trial = Trial.isOne(name, conversion);
+    boolean trial = Trial.isTrial(name, conversion);
     if (redirected && answers.name() == null && name.equals(former)) {
       conversion.ask(
           "With --queue or --topic the connector needs a name. For a trial, add --name trial."
@@ -153,7 +153,7 @@ public record Migration(
             + "Connector");
     conversion.set("message.format", "raw");
     conversion.ours.putAll(
-        old.takeAll(CONNECTS_OWN + (conversion.source ? "" : "|topics(\\.regex)?")));
+        old.takeAll(CONNECT_SETTINGS + (conversion.source ? "" : "|topics(\\.regex)?")));
     if (!conversion.source && redirection.hasTopic()) {
       conversion.ours.remove(Keys.TOPICS_REGEX);
       conversion.set("topics", redirection.topic());

@@ -69,9 +69,9 @@ final class OldSettings {
 
   /** Takes settings that have no effect on messages, given as whitespace-separated regexes. */
   void ignore(String patterns) {
-    String any = patterns.strip().replaceAll("\\s+", "|");
-    keys(any).stream().filter(key -> !isForNewConnector(key)).forEach(taken::add);
-    spellings.keySet().stream().filter(key -> key.matches(any)).forEach(this::take);
+    String regex = patterns.strip().replaceAll("\\s+", "|");
+    keys(regex).stream().filter(key -> !isForNewConnector(key)).forEach(taken::add);
+    spellings.keySet().stream().filter(key -> key.matches(regex)).forEach(this::take);
   }
 
   /** Takes a setting only if its value matches, and so changes nothing. */

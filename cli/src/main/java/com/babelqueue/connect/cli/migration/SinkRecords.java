@@ -34,7 +34,7 @@ final class SinkRecords {
               + Keys.ISOLATION
               + "=");
     }
-    Converter.nameTheRest(conversion);
+    Converter.setRemaining(conversion);
   }
 
   /** Converts an old sink that took any value and sent Java's text for it. */

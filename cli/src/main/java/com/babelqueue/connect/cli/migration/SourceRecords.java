@@ -22,7 +22,7 @@ final class SourceRecords {
   static void keep(Conversion conversion, Shape key, Shape value) {
     SourceRecords records = new SourceRecords(conversion);
     records.build(records.key(key), records.value(value));
-    Converter.nameTheRest(conversion);
+    Converter.setRemaining(conversion);
     if (conversion.get("headers.metadata").equals("true")) {
       records.noteAddedHeaders();
     }
@@ -107,7 +107,9 @@ final class SourceRecords {
       if (transforms.aliases().stream()
           .map(alias -> transforms.get(alias, "type"))
           .allMatch(
-              type -> type.startsWith(Transforms.KAFKAS) && !type.endsWith("ExtractField$Value"))) {
+              type ->
+                  type.startsWith(Transforms.KAFKA_PACKAGE)
+                      && !type.endsWith("ExtractField$Value"))) {
         conversion.ask(
             "value.converter would garble the Struct that the transforms leave. To write JSON, add --set value.converter="
                 + Converter.JSON_CLASS);
@@ -141,10 +143,11 @@ final class SourceRecords {
       return;
     }
     if (key.kind() == Shape.Kind.OPTIONAL) {
-      transforms.add(0, "formerKey", Transforms.KAFKAS + "ExtractField$Key", "field", "key");
+      transforms.add(0, "formerKey", Transforms.KAFKA_PACKAGE + "ExtractField$Key", "field", "key");
     }
     if (!value.isStruct()) {
-      transforms.add(0, "formerValue", Transforms.KAFKAS + "ExtractField$Value", "field", "body");
+      transforms.add(
+          0, "formerValue", Transforms.KAFKA_PACKAGE + "ExtractField$Value", "field", "body");
     }
     Shape body = !bare ? value : converter == Converter.TEXT ? Shape.TEXT : Shape.BYTES;
     // A body that is not UTF-8 becomes a dead letter, as it does without the transform.

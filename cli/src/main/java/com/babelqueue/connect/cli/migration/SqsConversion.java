@@ -9,7 +9,7 @@ final class SqsConversion {
       "a proxy is set by the worker's system properties http.proxyHost and http.proxyPort";
 
   private static final String PROVIDER = "sqs.credentials.provider.class";
-  private static final String PROVIDERS_OWN = "sqs\\.credentials\\.provider\\..+";
+  private static final String PROVIDER_OPTIONS = "sqs\\.credentials\\.provider\\..+";
 
   private SqsConversion() {}
 
@@ -40,10 +40,10 @@ final class SqsConversion {
     if (!old.isFlag(PROVIDER)
         && old.peek(PROVIDER).matches("|.*\\.Default(AWS)?CredentialsProvider(Chain)?")) {
       // The default chain takes no options.
-      old.ignore(PROVIDERS_OWN);
+      old.ignore(PROVIDER_OPTIONS);
       return;
     }
-    conversion.carry(PROVIDERS_OWN);
+    conversion.carry(PROVIDER_OPTIONS);
     if (old.peek(PROVIDER).matches(providers)) {
       old.take(PROVIDER);
     } else {

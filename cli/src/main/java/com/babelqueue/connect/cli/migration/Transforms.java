@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** The transforms of the new connector: the old one's, and those that a conversion adds. */
 final class Transforms {
-  static final String KAFKAS = "org.apache.kafka.connect.transforms.";
+  static final String KAFKA_PACKAGE = "org.apache.kafka.connect.transforms.";
 
   private final Conversion conversion;
 
@@ -30,17 +30,17 @@ final class Transforms {
 
   /** Returns the first transform that may read or change the key; empty for none. */
   String firstOnKey() {
-    return firstBut(KAFKAS + ".*\\$Value|.*\\.kafkaconnector\\..*\\$Value");
+    return firstExcept(KAFKA_PACKAGE + ".*\\$Value|.*\\.kafkaconnector\\..*\\$Value");
   }
 
   /** Returns the first transform that may read or change the value; empty for none. */
   String firstOnValue() {
-    return firstBut(KAFKAS + ".*\\$Key");
+    return firstExcept(KAFKA_PACKAGE + ".*\\$Key");
   }
 
-  private String firstBut(String others) {
+  private String firstExcept(String others) {
     String neither =
-        "(" + KAFKAS + ")?(RegexRouter|TimestampRouter|Filter|InsertHeader|DropHeaders)";
+        "(" + KAFKA_PACKAGE + ")?(RegexRouter|TimestampRouter|Filter|InsertHeader|DropHeaders)";
     return aliases().stream()
         .filter(alias -> !get(alias, "type").matches(neither + "|" + others))
         .findFirst()
@@ -53,7 +53,7 @@ final class Transforms {
   }
 
   /** Whether an option of a listed transform has this text. */
-  boolean anyNames(String text) {
+  boolean mentions(String text) {
     return conversion.ours.keySet().stream()
         .filter(key -> conversion.get(key).contains(text))
         .anyMatch(
@@ -112,7 +112,7 @@ final class Transforms {
       add(
           position + count,
           "formerRoute" + (count + 1),
-          KAFKAS + "RegexRouter",
+          KAFKA_PACKAGE + "RegexRouter",
           "regex",
           route.getKey(),
           "replacement",
@@ -130,8 +130,15 @@ final class Transforms {
     for (int i = all.size() - 1; i >= 0; i--) {
       String type = get(all.get(i), "type");
       if (type.contains("Rout")
-          || !(type.startsWith(KAFKAS) || type.startsWith("com.babelqueue."))) {
-        add(i + 1, "chosenTopic", KAFKAS + "RegexRouter", "regex", ".+", "replacement", topic);
+          || !(type.startsWith(KAFKA_PACKAGE) || type.startsWith("com.babelqueue."))) {
+        add(
+            i + 1,
+            "chosenTopic",
+            KAFKA_PACKAGE + "RegexRouter",
+            "regex",
+            ".+",
+            "replacement",
+            topic);
         conversion.note(
             "The transform chosenTopic sends every record to "
                 + topic

@@ -15,7 +15,7 @@ final class Trial {
    * Whether this is a trial: a new name, queue and topic. A sink may keep the topic if it has its
    * own consumer group.
    */
-  static boolean isOne(String name, Conversion conversion) {
+  static boolean isTrial(String name, Conversion conversion) {
     return !name.isEmpty()
         && !name.equals(conversion.old.inFile("name"))
         && conversion.redirection.hasQueue()

@@ -37,7 +37,7 @@ public final class ConnectRules {
                 return found;
               })
           .stream()
-          .filter(one -> !standIns.mayCause(one))
+          .filter(finding -> !standIns.mayCause(finding))
           .toList();
     }
   }
@@ -47,12 +47,15 @@ public final class ConnectRules {
       PluginPath plugins, ConnectorSettings settings, boolean source, Set<String> madeUp) {
     List<Finding> found =
         new ArrayList<>(KafkaDefinitions.refused(settings, "", KafkaDefinitions.ofConnect(source)));
-    if (!source && found.stream().noneMatch(one -> one.setting().equals(Keys.TOPICS_REGEX))) {
+    if (!source
+        && found.stream().noneMatch(finding -> finding.setting().equals(Keys.TOPICS_REGEX))) {
       subscription(settings, madeUp).ifPresent(found::add);
     }
-    for (Finding one : atStart(plugins, settings, source, madeUp)) {
+    for (Finding finding : atStart(plugins, settings, source, madeUp)) {
       // Files are often checked before a deployment fills in its variables.
-      found.add(one.warningIf(settings.text(one.setting()).matches("(?s).*(\\$[{(A-Z]|\\{\\{).*")));
+      found.add(
+          finding.warningIf(
+              settings.text(finding.setting()).matches("(?s).*(\\$[{(A-Z]|\\{\\{).*")));
     }
     for (String key : CONVERTERS) {
       String name = settings.text(key);
@@ -63,7 +66,7 @@ public final class ConnectRules {
       if (!name.isEmpty() && !ofWorker && converter(plugins, settings, key).isEmpty()) {
         found.add(
             Finding.problem(key, "No plugin has the class " + name, plugins.remedy())
-                .warningIf(!PluginPath.seemsKafkas(name)));
+                .warningIf(!PluginPath.resemblesKafkaClass(name)));
       }
     }
     return found;
@@ -82,7 +85,8 @@ public final class ConnectRules {
     // Some sources, such as MirrorMaker's, have a setting named topics too.
     boolean certain = source || settings.text(Keys.CLASS).contains("Sink");
     List<Finding> found = new ArrayList<>();
-    StartRules.of(settings, source, madeUp).forEach(one -> found.add(one.warningIf(!certain)));
+    StartRules.of(settings, source, madeUp)
+        .forEach(finding -> found.add(finding.warningIf(!certain)));
     for (String key : CONVERTERS) {
       converter(plugins, settings, key)
           .filter(type -> type.getName().startsWith("org.apache.kafka."))

@@ -55,7 +55,8 @@ public final class OfflineConnector {
             SourceConnector.class,
             SinkConnector.class);
     this.type = found.filter(OfflineConnector::isOfThisProject).orElse(null);
-    if (type == null && (connector.isOurs() || (found.isEmpty() && PluginPath.seemsOurs(name)))) {
+    if (type == null
+        && (connector.isOurs() || (found.isEmpty() && PluginPath.resemblesOurClass(name)))) {
       findings.add(
           Finding.problem(Keys.CLASS, "No plugin has the class " + name, plugins.remedy()));
     } else if (type == null) {
@@ -130,12 +131,13 @@ public final class OfflineConnector {
   private static List<Finding> validateWith(
       Class<?> found, ConnectorSettings tried, ConnectorState connector) {
     Connector plugin = (Connector) PluginPath.newInstance(found);
-    Map<String, String> asked = new HashMap<>(tried.asMap());
-    asked.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
-    asked.remove(ConnectionKeys.VALIDATE_TIMEOUT.key());
-    asked.put(CheckKey.UNKNOWN.key(), "true");
-    asked.put(CheckKey.WARNINGS.key(), "true");
-    List<ConfigValue> result = PluginPath.call(found, () -> plugin.validate(asked).configValues());
+    Map<String, String> request = new HashMap<>(tried.asMap());
+    request.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
+    request.remove(ConnectionKeys.VALIDATE_TIMEOUT.key());
+    request.put(CheckKey.UNKNOWN.key(), "true");
+    request.put(CheckKey.WARNINGS.key(), "true");
+    List<ConfigValue> result =
+        PluginPath.call(found, () -> plugin.validate(request).configValues());
     Map<String, ConfigDef.ConfigKey> keys = plugin.config().configKeys();
     return ValidationFindings.in(
         result,
@@ -149,7 +151,9 @@ public final class OfflineConnector {
    */
   private void addMissing(Finding step) {
     String name = settings.text(step.setting());
-    if (name.isEmpty() || PluginPath.seemsOurs(name) || PluginPath.seemsKafkas(name)) {
+    if (name.isEmpty()
+        || PluginPath.resemblesOurClass(name)
+        || PluginPath.resemblesKafkaClass(name)) {
       add(step);
     } else if (name.contains(".")) {
       unchecked.add(name + " is another project's plugin, so its settings were not checked.");

@@ -78,11 +78,11 @@ public final class PluginPath implements AutoCloseable {
   }
 
   /** Whether a class's name begins with this project's package, or a misspelling of it. */
-  static boolean seemsOurs(String name) {
+  static boolean resemblesOurClass(String name) {
     return name.matches("\\w+\\.babelqueue\\..*") || beginsLike(name, "com.babelqueue.");
   }
 
-  static boolean seemsKafkas(String name) {
+  static boolean resemblesKafkaClass(String name) {
     return beginsLike(name, "org.apache.kafka.");
   }
 

@@ -132,7 +132,7 @@ public final class TransformSteps {
           });
     } catch (RuntimeException e) {
       List<Finding> byKey =
-          madeUp.stream().anyMatch(one -> one.startsWith(prefix))
+          madeUp.stream().anyMatch(madeUpKey -> madeUpKey.startsWith(prefix))
               ? refusedKeys(type.get(), prefix)
               : List.of();
       refusals.addAll(byKey.isEmpty() ? List.of(KafkaDefinitions.refusal(key, e, "")) : byKey);

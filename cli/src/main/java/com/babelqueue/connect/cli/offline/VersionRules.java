@@ -55,7 +55,7 @@ public final class VersionRules {
                   settings.text(Keys.CLASS), pin, null, SourceConnector.class, SinkConnector.class)
               : step(plugins, settings, prefix);
       // Another project's manifest may differ from the version that its plugin reports to a worker.
-      type.filter(one -> one.getName().startsWith("com.babelqueue."))
+      type.filter(plugin -> plugin.getName().startsWith("com.babelqueue."))
           .map(PluginPath::versionOf)
           .filter(version -> !allows(pin, version))
           .ifPresent(
@@ -86,8 +86,8 @@ public final class VersionRules {
         && (to.isBlank() || compare(to, version) >= (range.group(4).equals("]") ? 0 : 1));
   }
 
-  private static int compare(String one, String other) {
-    return Arrays.compare(numbers(one), numbers(other));
+  private static int compare(String version, String other) {
+    return Arrays.compare(numbers(version), numbers(other));
   }
 
   /** Returns a version's numbers, padded with zeros, since 1.2 is 1.2.0. */
@@ -109,9 +109,9 @@ public final class VersionRules {
             .map(entry -> entry.at("/definition/name").asText())
             .collect(Collectors.toSet());
     List<Finding> found = new ArrayList<>();
-    try (PluginPath onlyKafkas = new PluginPath("")) {
+    try (PluginPath kafkaOnly = new PluginPath("")) {
       for (String prefix : steps(settings)) {
-        Optional<Class<?>> type = step(onlyKafkas, settings, prefix);
+        Optional<Class<?>> type = step(kafkaOnly, settings, prefix);
         // A worker that cannot load the class defines nothing but its type.
         if (type.isEmpty()
             || defined.stream()

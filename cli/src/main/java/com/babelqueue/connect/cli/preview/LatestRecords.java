@@ -28,7 +28,7 @@ final class LatestRecords {
   /**
    * The factor by which each search goes farther back. Markers, parts and gaps take offsets too.
    */
-  private static final int WIDENING = 8;
+  private static final int LOOKBACK_FACTOR = 8;
 
   private final KafkaSession kafka;
   private final ConnectorSettings settings;
@@ -56,9 +56,9 @@ final class LatestRecords {
               : new Taken(time, line, size));
     }
 
-    void add(Taken one) {
-      taken.add(one);
-      bytes += one.bytes();
+    void add(Taken sample) {
+      taken.add(sample);
+      bytes += sample.bytes();
       while (taken.size() > limit || bytes > SampleFile.MAX_BYTES) {
         outOfSpace |= taken.size() <= limit;
         bytes -= taken.remove().bytes();
@@ -90,7 +90,7 @@ final class LatestRecords {
       Window own = new Window();
       long from = end;
       while (from > start && own.taken.size() < limit && !own.outOfSpace) {
-        from = Math.max(start, end - Math.max(limit, (end - from) * WIDENING));
+        from = Math.max(start, end - Math.max(limit, (end - from) * LOOKBACK_FACTOR));
         own = letters ? letters(partition, from, end, from > start) : records(partition, from, end);
       }
       merge(own);
@@ -160,12 +160,12 @@ final class LatestRecords {
       unknown.accept("Older records are left out, since samples may take 16 MiB in all.");
     }
     List<ObjectNode> lines = new ArrayList<>();
-    for (Taken one : latest.taken) {
-      if (one.bytes() > 0) {
-        lines.add(one.line());
+    for (Taken sample : latest.taken) {
+      if (sample.bytes() > 0) {
+        lines.add(sample.line());
       } else {
         unknown.accept(
-            one.line().path("from").asText()
+            sample.line().path("from").asText()
                 + " is left out, since its body is incomplete or larger than 16 MiB.");
       }
     }

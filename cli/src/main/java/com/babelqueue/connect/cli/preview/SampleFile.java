@@ -132,10 +132,11 @@ final class SampleFile {
           "a sample has no other fields than " + String.join(", ", FIELDS));
     }
     Map<String, @Nullable Object> headers = new LinkedHashMap<>(defaults.headers());
-    members(line, "headers").forEach(one -> headers.put(one.getKey(), header(one.getValue())));
+    members(line, "headers")
+        .forEach(field -> headers.put(field.getKey(), header(field.getValue())));
     Map<String, String> properties = new LinkedHashMap<>(defaults.properties());
     members(line, "properties")
-        .forEach(one -> properties.put(one.getKey(), text(one.getValue(), "a property")));
+        .forEach(field -> properties.put(field.getKey(), text(field.getValue(), "a property")));
     JsonNode queue = line.has("queue") ? line.get("queue") : line.get("topic");
     return new Sample(
             content(line, "body"),

@@ -117,8 +117,10 @@ final class TopicSamples {
             connector.isSource(),
             Objects.requireNonNullElse(limit, DEFAULT_LIMIT),
             unknown);
-    for (String one : topics) {
-      latest.read(one, connector.isSource() || (!own.contains(one) && isOfLetters(connector, one)));
+    for (String name : topics) {
+      latest.read(
+          name,
+          connector.isSource() || (!own.contains(name) && isDeadLetterTopic(connector, name)));
     }
     List<ObjectNode> lines = latest.lines();
     if (lines.isEmpty()) {
@@ -129,7 +131,7 @@ final class TopicSamples {
     return lines;
   }
 
-  private static boolean isOfLetters(ConnectorState sink, String topic) {
+  private static boolean isDeadLetterTopic(ConnectorState sink, String topic) {
     return topic.endsWith(".dlq")
         || sink.namedDeadLetterTopics(Set.copyOf(sink.list(Keys.TOPICS))).contains(topic);
   }

@@ -45,7 +45,7 @@ public final class Worker {
 
   private final HttpClient http;
   private final String base;
-  private final @Nullable String login;
+  private final @Nullable String credentials;
   private final Duration timeout;
 
   public record Response(int status, JsonNode body) {
@@ -78,10 +78,10 @@ public final class Worker {
     }
   }
 
-  Worker(HttpClient http, String base, @Nullable String login, Duration timeout) {
+  Worker(HttpClient http, String base, @Nullable String credentials, Duration timeout) {
     this.http = http;
     this.base = base;
-    this.login = login;
+    this.credentials = credentials;
     this.timeout = timeout;
   }
 
@@ -200,10 +200,11 @@ public final class Worker {
   private HttpRequest.Builder request(String path) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(base + path)).header("Accept", "application/json");
-    return login == null
+    return credentials == null
         ? request
         : request.header(
-            "Authorization", "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
+            "Authorization",
+            "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
   }
 
   private Response send(HttpRequest.Builder request, Duration limit) throws InterruptedException {
@@ -225,7 +226,7 @@ public final class Worker {
     if (response.statusCode() == 401 || response.statusCode() == 403) {
       throw new CommandFailure(
           "The worker at %s denied access (HTTP status %d). %s --user and its password."
-              .formatted(base, response.statusCode(), login == null ? "Give" : "Check"));
+              .formatted(base, response.statusCode(), credentials == null ? "Give" : "Check"));
     }
     try {
       return new Response(response.statusCode(), JSON.readTree(response.body()));
@@ -272,7 +273,7 @@ public final class Worker {
               null,
               null,
               null);
-      return new Worker(http, address.toString(), login, limit);
+      return new Worker(http, address.toString(), credentials, limit);
     } catch (URISyntaxException | IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new CommandFailure("Its id is no address.", e);
     }

@@ -68,16 +68,16 @@ public final class WorkerOptions {
     String given = url != null ? url : context.variable("BABELQUEUE_WORKER");
     String address = Objects.requireNonNullElse(given, "http://localhost:8083");
     URI uri = parse(address.contains("://") ? address : "http://" + address);
-    String login = user != null ? user : uri.getUserInfo();
-    if (login != null && !login.contains(":")) {
+    String credentials = user != null ? user : uri.getUserInfo();
+    if (credentials != null && !credentials.contains(":")) {
       String password = context.variable("BABELQUEUE_WORKER_PASSWORD");
       if (password == null) {
         throw new CommandFailure("The user has no password. Set BABELQUEUE_WORKER_PASSWORD.");
       }
-      login += ":" + password;
+      credentials += ":" + password;
     }
-    if (login != null) {
-      context.terminal().secrets().add(login.substring(login.indexOf(':') + 1));
+    if (credentials != null) {
+      context.terminal().secrets().add(credentials.substring(credentials.indexOf(':') + 1));
     }
     String scheme = uri.getScheme().toLowerCase(Locale.ROOT);
     HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
@@ -90,7 +90,7 @@ public final class WorkerOptions {
     }
     String port = uri.getPort() < 0 ? "" : ":" + uri.getPort();
     String base = scheme + "://" + uri.getHost() + port + uri.getRawPath().replaceFirst("/+$", "");
-    return new Worker(http.build(), base, login, timeout);
+    return new Worker(http.build(), base, credentials, timeout);
   }
 
   private static URI parse(String address) {
