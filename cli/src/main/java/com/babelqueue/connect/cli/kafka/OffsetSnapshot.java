@@ -56,7 +56,7 @@ public final class OffsetSnapshot {
   private final Map<String, List<MemberDescription>> members = new HashMap<>();
   private final Map<String, BrokerException> deniedGroups = new TreeMap<>();
 
-  /** By group, the partitions in which only aborted records and markers are left. */
+  /** The partitions of each group in which only aborted records and markers are left. */
   private final Map<String, Set<TopicPartition>> drained = new HashMap<>();
 
   private int partitionsRead;
