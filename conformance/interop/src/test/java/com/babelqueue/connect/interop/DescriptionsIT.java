@@ -388,7 +388,6 @@ class DescriptionsIT {
       artemis.createQueue("invoices");
       artemis.send("invoices", messages(4));
       artemis.createTopic("prices");
-      artemis.createByUse();
 
       assertThat(site.describe(site.init("source", artemis, "invoices", "orders")))
           .contains(" invoices 4 waiting, no consumer\n");

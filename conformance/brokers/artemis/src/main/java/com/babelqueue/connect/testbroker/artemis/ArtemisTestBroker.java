@@ -179,7 +179,7 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
   }
 
   /** Gives all addresses the settings that {@code artemis create} writes. Done at the start. */
-  public void createByUse() throws JMSException {
+  private void createByUse() throws JMSException {
     configure(
         "#",
         Map.of(
