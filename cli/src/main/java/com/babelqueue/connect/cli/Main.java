@@ -49,7 +49,10 @@ import picocli.CommandLine.ScopeType;
       "Exit codes: 0 success, 1 a failure or a problem found, 2 wrong usage."
     })
 public final class Main {
-  /** The addresses have variables too, which their options weigh against other sources. */
+  /**
+   * The environment variable that gives each option its default. The address options read their own
+   * variables, since they have other sources too.
+   */
   private static final Map<String, String> VARIABLES =
       Map.of(
           "--user",
@@ -98,7 +101,7 @@ public final class Main {
             .setParameterExceptionHandler((e, given) -> usage(terminal, e))
             .setExecutionExceptionHandler((e, command, parsed) -> failure(terminal, e));
     terminal.secrets().addArguments(args);
-    // Java has decoded the arguments by the locale, and replaced the bytes that it does not have.
+    // Java has decoded the arguments in the locale's encoding, and replaced invalid bytes.
     String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
     if (!encoding.equals("UTF-8") && String.join("", args).contains("\ufffd")) {
       terminal.error(
@@ -150,7 +153,7 @@ public final class Main {
         .usageMessage()
         .description("Print a completion script for bash and zsh.")
         .footer("", "Example:", "  source <(babelqueue-connect completion)");
-    // Its own --help would clash with the inherited one.
+    // The command's own --help would clash with the inherited one.
     CommandSpec spec = completion.getCommandSpec();
     List.copyOf(spec.options()).forEach(spec::remove);
     return completion;
@@ -164,7 +167,7 @@ public final class Main {
       return CommandLine.ExitCode.USAGE;
     }
     if (e instanceof CommandLine.UnmatchedArgumentException unmatched) {
-      // What follows an unknown option may be its secret value.
+      // Only the name is printed, since an unknown option's value may be a secret.
       String first = unmatched.getUnmatched().stream().findFirst().orElse("");
       message = "Unknown argument " + first.replaceFirst("(?s)=.*", "");
       String nearest = Suggestion.of(first.replaceFirst("(?s)=.*", ""), names(command));

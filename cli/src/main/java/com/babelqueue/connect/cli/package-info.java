@@ -1,6 +1,6 @@
 /**
  * The command line {@code babelqueue-connect}. Start with {@link com.babelqueue.connect.cli.Main},
- * which lists the commands; each package below has those of one subject.
+ * which lists the commands; each subpackage covers one subject.
  */
 @NullMarked
 package com.babelqueue.connect.cli;

@@ -27,7 +27,9 @@ final class Acls {
   private static final String CONFIGS = "DescribeConfigs";
   private static final String QUEUE = "${queue}";
 
-  /** A config provider's or a deployment's variable. It has one value, which the file lacks. */
+  /**
+   * Matches a config provider's or a deployment's variable, whose single value is not in the file.
+   */
   private static final Pattern PLACEHOLDER =
       Pattern.compile("\\$\\{([^}]*:[^}]*|[A-Z][A-Z\\d_]*)}");
 
@@ -46,17 +48,17 @@ final class Acls {
     }
   }
 
-  /** The arguments of one call of {@code kafka-acls} each. */
+  /** Returns the arguments of each call of {@code kafka-acls}. */
   List<List<String>> grants() {
     return List.copyOf(grants);
   }
 
-  /** What cannot be told from the file. */
+  /** Returns remarks on the grants that the file alone does not determine. */
   List<String> notes() {
     return new ArrayList<>(notes);
   }
 
-  /** Arguments as a shell takes them. */
+  /** Joins arguments, quoted for a shell. */
   static String quoted(List<String> arguments) {
     return arguments.stream()
         .map(word -> word.matches("[\\w.:=@/-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
@@ -77,7 +79,7 @@ final class Acls {
         allow(user("admin.override.", "WORKER"), TOPIC, name, "Create", "Describe");
       }
       if (connector.hasOwnClients()) {
-        // The source asks whether this user could write, and what the topic takes.
+        // The source checks this user's permission to write, and the topic's settings.
         allow(ownUser(), TOPIC, name, "Write", CONFIGS);
         if (connector.createsTopics()) {
           allow(ownUser(), TOPIC, name, "Create");
@@ -94,7 +96,7 @@ final class Acls {
     }
   }
 
-  /** With a template in place of each name that is not certain. */
+  /** Returns the topics written for a queue, with a template for each uncertain name. */
   private List<String> topicsOf(String queue) {
     SourceTopics source = new SourceTopics(connector.view());
     Map<String, String> named = source.named(List.of(queue));
@@ -136,7 +138,10 @@ final class Acls {
     }
   }
 
-  /** What all matches of a regular expression begin with, and a wildcard unless that is all. */
+  /**
+   * Returns the prefix of all matches of a regular expression, followed by {@code *} unless it is
+   * the whole name.
+   */
   private static String nameOrPrefix(String regex) {
     if (PLACEHOLDER.matcher(regex).find()) {
       return regex;
@@ -216,13 +221,15 @@ final class Acls {
   }
 
   /**
-   * @param name may have a wildcard or a variable, before which it is a prefix
+   * Adds a grant, or a note if the resource is too uncertain.
+   *
+   * @param name a wildcard or variable in it makes the text before that a prefix
    */
   private void allow(String user, String kind, String name, String... operations) {
     String prefix = name.replaceFirst("(\\*|\\$\\{).*", "");
     String resource = kind.equals(GROUP) ? "group" : "topic";
     if (prefix.isEmpty() || PLACEHOLDER.matcher(name).find()) {
-      // A grant on every topic, or on those of every stage, is for a person to decide.
+      // The user must decide on a grant for all topics, or for those of all environments.
       notes.add(
           "Also grant %s to %s on the %ss that %s stands for."
               .formatted(

@@ -26,7 +26,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command {@code apply}. */
 @Command(
     name = "apply",
     description = "Check files, create or update their connectors, and wait for them.",
@@ -40,7 +39,7 @@ import picocli.CommandLine.Parameters;
       "  babelqueue-connect apply connectors/ --dry-run"
     })
 public final class ApplyCommand implements Callable<Integer> {
-  /** Of the consequences of one update that are printed as text. */
+  /** The limit on the consequences of one update that are printed as text. */
   private static final int MOST_WARNINGS = 20;
 
   private final Context context;
@@ -111,7 +110,7 @@ public final class ApplyCommand implements Callable<Integer> {
     }
   }
 
-  /** Waits only after the last change, since one connector may need another to get healthy. */
+  /** Applies all changes before it waits, since one connector may need another to get healthy. */
   private int apply(Inspection inspection, FileSet files) throws InterruptedException {
     Map<String, String> changes = new LinkedHashMap<>();
     Map<String, ObjectNode> plans = new HashMap<>();
@@ -133,9 +132,9 @@ public final class ApplyCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns what was done, or would be.
+   * Creates or updates a connector, and returns what was done; a dry run only prints the plan.
    *
-   * @param plan receives the JSON of what the connector would touch
+   * @param plan receives the JSON of the connector's description and the update's consequences
    */
   private String put(Worker worker, ConnectorFile.Entry entry, FileSet files, ObjectNode plan)
       throws InterruptedException {
@@ -181,7 +180,7 @@ public final class ApplyCommand implements Callable<Integer> {
     }
     description.filter(any -> !servers.json()).ifPresent(one -> print(one, files.isSingle()));
     if (before != null && changed.isEmpty()) {
-      // An update would restart the tasks for nothing.
+      // An update would restart the tasks needlessly.
       return "unchanged";
     }
     if (before != null) {
@@ -247,7 +246,10 @@ public final class ApplyCommand implements Callable<Integer> {
     }
   }
 
-  /** Connect makes new task settings only after a resume, when the old tasks already run again. */
+  /**
+   * Warns if the connector is paused. Connect generates new task settings only after a resume, when
+   * the old tasks already run again.
+   */
   private void warnIfPaused(Worker worker, String name) throws InterruptedException {
     String path = Worker.connector(name);
     if (ConnectorState.stateOf(worker.find(path + "/status").body().path("connector"))

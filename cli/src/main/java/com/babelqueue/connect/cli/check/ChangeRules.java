@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds what an update of a connector drops, or leaves behind in the broker. For one thread. */
 final class ChangeRules {
-  /** Only the broker knows which queues these settings select. */
+  /** The settings that select queues which only the broker can name. */
   private static final Set<String> ROUTES =
       Set.of(BrokerFacts.PULSAR.get(PATTERN_KEY), BrokerFacts.RABBITMQ.get(ROUTING_KEY));
 
@@ -49,7 +49,9 @@ final class ChangeRules {
   private final List<SettingChange> changes;
 
   /**
-   * @param command removes what is left; empty for none
+   * One effect of an update.
+   *
+   * @param command removes what is left behind; empty for none
    */
   record Consequence(String text, List<String> command) {}
 
@@ -67,7 +69,9 @@ final class ChangeRules {
   }
 
   /**
-   * @param worker describes the deployed source's queues; null to go by its settings
+   * Returns the effects of the update.
+   *
+   * @param worker describes the deployed source's queues; null to use only its settings
    */
   List<Consequence> consequences(@Nullable Worker worker, Topology topology)
       throws InterruptedException {
@@ -81,7 +85,7 @@ final class ChangeRules {
     return Stream.concat(lostQueues(), inBroker(queues, topology)).toList();
   }
 
-  /** The queues that the connector no longer uses, in case its name was given by mistake. */
+  /** Warns of queues that the connector no longer uses, in case its name was reused by mistake. */
   private Stream<Consequence> lostQueues() {
     String remedy =
         " no longer be "
@@ -104,12 +108,12 @@ final class ChangeRules {
     return lost.stream().map(subject -> new Consequence(subject + remedy, List.of()));
   }
 
-  /** The queues that take the place of those in an old setting, which may be another project's. */
+  /** Returns the queues that replace those of an old setting, which may be another project's. */
   private Stream<String> successors(String key) {
     if (before.isOurs()) {
       return after.list(key).stream();
     }
-    // Without an equivalent, nothing is known to be lost.
+    // If the setting has no equivalent, no queue is known to be lost.
     return ForeignSettings.ours(key, before.isSource())
         .map(after::list)
         .orElse(before.list(key))
@@ -135,7 +139,7 @@ final class ChangeRules {
                 queue.state != State.MISSING
                     && queue.state != State.CREATED
                     && !queue.name.matches("(?s).*(\\*|\\$\\{).*"))
-        // Without a description, the name may be the pattern itself.
+        // If the broker described nothing, the name may be the pattern itself.
         .filter(queue -> queue.state != null || before.setting(PATTERN_KEY).isEmpty())
         .filter(queue -> queue.ours().filter(own -> own.state == State.CREATED).isEmpty())
         .flatMap(
@@ -147,7 +151,10 @@ final class ChangeRules {
                         : ofAbandoned(queue).stream());
   }
 
-  /** Then it must stay, and only what the source has bound to it is left behind. */
+  /**
+   * Whether the queue has other consumers. It must then stay, and only the source's bindings are
+   * left behind.
+   */
   private boolean isUsedByOthers(QueueFacts queue) {
     return before.view().has(BINDINGS)
         && queue.competitors() > before.view().number(Keys.CONSUMERS_PER_QUEUE, 1).orElse(1);

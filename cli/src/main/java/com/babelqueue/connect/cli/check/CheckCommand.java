@@ -22,7 +22,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command {@code check}: the problems of a saved file, or the ACLs that it needs. */
+/**
+ * The command {@code check}, which prints the problems of connector files, or the ACLs they need.
+ */
 @Command(
     name = "check",
     description = "Check connector files with a worker and Kafka; print the problems.",

@@ -20,27 +20,27 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** Collects what is found about one file, and prints it. For one thread. */
+/** Collects and prints the findings of one file. For one thread. */
 final class CheckReport {
-  /** In the order in which they are printed. */
+  /** The kinds of finding, in printing order. */
   private static final List<String> KINDS = List.of("problem", "warning", "note");
 
   private final Terminal terminal;
   private final Path file;
 
-  /** Whether no other file is checked with it. Otherwise each finding names the file. */
+  /** Whether this is the only file checked. Otherwise each finding names the file. */
   private final boolean alone;
 
-  /** By the connector's name. The command and the worker find some of them twice. */
+  /** The findings by connector name; sets, since the command and the worker find some twice. */
   private final Map<String, Set<Finding>> findings = new LinkedHashMap<>();
 
   private final Map<String, Description> descriptions = new LinkedHashMap<>();
   private final Map<String, ProducerTip> tips = new LinkedHashMap<>();
 
-  /** What was not checked, and why. */
+  /** The checks that were skipped, each with its reason. */
   private final Set<String> unchecked = new LinkedHashSet<>();
 
-  /** What people should know, and what is no fault of a setting. */
+  /** The remarks that are no fault of a setting. */
   private final Set<String> remarks = new LinkedHashSet<>();
 
   CheckReport(Terminal terminal, Path file, boolean alone) {
@@ -49,7 +49,10 @@ final class CheckReport {
     this.file = file;
   }
 
-  /** Leaves out what an earlier problem says: a worker words a rule's finding as one message. */
+  /**
+   * Adds findings, except those that an earlier problem covers. A worker repeats a rule's finding
+   * as one message.
+   */
   void add(String connector, List<Finding> found) {
     Set<Finding> known = findings.computeIfAbsent(connector, name -> new LinkedHashSet<>());
     List<Finding> problems = known.stream().filter(Finding::isProblem).toList();
@@ -103,7 +106,7 @@ final class CheckReport {
                 .forEach(one -> action.accept(connector, one)));
   }
 
-  /** Beside other files, one line for each connector. */
+  /** Prints what each connector reads and writes; in one line each if there are several. */
   void printDescriptions() {
     if (!alone && descriptions.isEmpty()) {
       printVerdict();
@@ -122,7 +125,7 @@ final class CheckReport {
         });
   }
 
-  /** What was not checked or seen, and what else people should know. */
+  /** Returns the skipped checks, the facts that were not seen, and the other remarks. */
   Stream<String> remarks() {
     Stream<String> unseen =
         descriptions.values().stream()
@@ -135,7 +138,7 @@ final class CheckReport {
     KINDS.forEach(kind -> forEach(kind, this::print));
   }
 
-  /** For a command whose output is about something else. */
+  /** Prints the findings on standard error, for a command that has other output. */
   void noteWarnings() {
     KINDS.forEach(
         kind ->

@@ -28,12 +28,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a connector would read and write, for people and as JSON. Immutable. */
+/** The queues and topics that a connector would read and write, as text and JSON. Immutable. */
 record Description(ConnectorState connector, SurveyResult queues, SurveyResult topics) {
-  /** More queues than these are summed up. */
+  /** The number of queues above which a summary replaces the list. */
   private static final int MOST_ROWS = 10;
 
-  /** Of a queue's subscriptions, and of the queues that a sum names. */
+  /** The limit on the listed subscriptions of a queue, and on the queues in a summary. */
   private static final int MOST_NAMED = 5;
 
   private static final String EMPTY_LIST = "empty or missing";
@@ -59,7 +59,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
         .filter(any -> !queues.unseen().isEmpty());
   }
 
-  /** All of it in one line, without the connector's name. */
+  /** Returns the description in one line, without the connector's name. */
   String line() {
     boolean source = connector.isSource();
     return "reads %s, writes %s"
@@ -67,7 +67,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
         + routes().map(text -> "; " + text).orElse("");
   }
 
-  /** The file's routing key and bindings, which no validation can prove right. */
+  /** Returns the file's routing key and bindings, which no validation can verify. */
   private Optional<String> routes() {
     List<String> routes = new ArrayList<>();
     String key = connector.setting(ROUTING_KEY);
@@ -114,7 +114,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
       all.queues().forEach(queue -> addRows(queue, rows));
       return rows;
     }
-    // A mistake shows in what is missing, and in what would be emptied.
+    // Missing queues come first, then the fullest, since those reveal a mistake.
     List<QueueFacts> used =
         all.used()
             .sorted(
@@ -164,7 +164,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
                 : "");
   }
 
-  /** The sum of the known counts, which is no more than a minimum if one is unknown. */
+  /** Formats the sum of the known backlogs, which is a minimum if one is unknown. */
   private static Optional<String> waiting(List<QueueFacts> queues, long count) {
     List<QueueFacts> known = queues.stream().filter(queue -> waiting(queue) != null).toList();
     return known.stream()
@@ -176,7 +176,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
                     + (known.size() < count ? " in " + known.size() + " of them" : ""));
   }
 
-  /** A Kafka topic's count is of offsets, which include aborted and compacted records. */
+  /** Formats a backlog. A Kafka topic's counts offsets, including aborted and compacted records. */
   private static String waiting(long count, QueueFacts queue) {
     return (count > 0 && queue.partitions != null ? "up to " : "")
         + Terminal.number(count)
@@ -233,7 +233,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
     }
   }
 
-  /** What its subscriptions are called. */
+  /** Returns the word for the queue's subscriptions. */
   static String noun(QueueFacts queue) {
     return "stream".equals(queue.kind) ? "group" : "subscription";
   }
@@ -269,7 +269,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
     return facts.isEmpty() ? "" : ": " + facts;
   }
 
-  /** Where a new subscription starts. */
+  /** Describes where a new subscription starts. */
   static String start(Subscription one, QueueFacts queue) {
     if (!"first".equals(one.start)) {
       return "starts with the next message";

@@ -49,7 +49,7 @@ final class FileFindings {
   private final boolean alone;
   private final CheckReport report;
 
-  /** The queues of each of our connectors that the worker accepts, by its name. */
+  /** The queues of each BabelQueue connector that the worker accepts, by connector name. */
   private final Map<String, SurveyResult> surveys = new HashMap<>();
 
   private final List<ConnectorFile.Entry> entries = new ArrayList<>();
@@ -62,7 +62,7 @@ final class FileFindings {
   /**
    * Reads the file.
    *
-   * @param alone whether it is the only one; otherwise a malformed file is a problem in its report
+   * @param alone whether it is the only file; otherwise a malformed file is reported, not thrown
    */
   FileFindings(Terminal terminal, Path file, boolean alone) {
     this.terminal = terminal;
@@ -102,7 +102,7 @@ final class FileFindings {
     return report;
   }
 
-  /** Returns the connectors whose settings could be validated. */
+  /** Checks each connector's settings, and returns the connectors that could be validated. */
   private List<ConnectorState> checkSettings(Topology topology, Validator validator)
       throws InterruptedException {
     List<ConnectorState> readable = new ArrayList<>();
@@ -110,7 +110,7 @@ final class FileFindings {
       ConnectorState connector = entry.connector();
       List<Finding> mistakes = FileRules.in(entry);
       report.add(connector.name(), mistakes);
-      // What a worker says of a value with quotes or a comment would only mislead.
+      // A worker's errors about a value with quotes or a comment would only mislead.
       if (entry.form() != ConnectorFile.Form.PROPERTIES
           || mistakes.stream().noneMatch(one -> one.severity() == Finding.Severity.PROBLEM)) {
         terminal.progress("Validating " + connector.name() + " ...");
@@ -142,7 +142,10 @@ final class FileFindings {
         });
   }
 
-  /** A failure to validate one file does not end the check of others. */
+  /**
+   * Turns a failed validation into a problem, so that other files are still checked. Throws if
+   * there are none.
+   */
   private List<Finding> ownTrouble(RuntimeException failure) {
     if (alone) {
       throw failure;
@@ -155,8 +158,9 @@ final class FileFindings {
   }
 
   /**
-   * @param planned the connectors of all files that are checked together
-   * @param deployed those of the worker; null if it does not tell
+   * Checks the file with the worker and Kafka.
+   *
+   * @param deployed the worker's connectors; null if they could not be listed
    */
   void run(
       Inspection servers,
@@ -171,7 +175,7 @@ final class FileFindings {
       if (queues != null) {
         QueueRules rules = new QueueRules(connector, queues, topology);
         report.add(connector.name(), rules.all());
-        // Without the worker's list, the counted consumers may be its own tasks.
+        // Without the worker's connectors, the counted consumers may be this source's own tasks.
         report.add(connector.name(), deployed == null ? List.of() : rules.otherConsumers());
         report.add(new Description(connector, queues, TopicSurvey.named(connector, queues)));
       }
@@ -187,7 +191,7 @@ final class FileFindings {
     }
   }
 
-  /** Returns why that was not possible, if so. */
+  /** Checks the topics, or returns why that was not possible. */
   private Optional<String> checkKafka(
       Inspection servers,
       List<ConnectorState> connectors,
@@ -255,7 +259,7 @@ final class FileFindings {
       return List.of(missingPlugin(worker, type));
     }
     List<Finding> atStart = ConnectRules.beyondValidation(connector.view());
-    // A worker fails on an override of the wrong type.
+    // A worker's validation fails on an override of the wrong type.
     if (!response.isOk() && atStart.stream().anyMatch(Finding::isProblem)) {
       return atStart;
     }
@@ -297,7 +301,7 @@ final class FileFindings {
     return finding.setting().replaceFirst("^((transforms|predicates)\\.[^.]+)\\..*", "$1");
   }
 
-  /** Asks the worker for the queues of a source that is not checked itself. */
+  /** Asks the worker for the queues of a source, without reporting its findings. */
   static SurveyResult survey(Worker worker, ConnectorState source) throws InterruptedException {
     Map<String, String> config = new HashMap<>(source.config());
     Stream.of(CheckKey.WARNINGS, CheckKey.QUEUES)
@@ -305,12 +309,12 @@ final class FileFindings {
     try {
       return survey(worker.validate(source.setting(Keys.CLASS), config).values(), source);
     } catch (CommandFailure e) {
-      // It costs only the facts.
+      // Only the description is lost, so the command continues.
       return survey(List.of(), source);
     }
   }
 
-  /** Without a description in the validation's result, the queues are those of the settings. */
+  /** Reads the queues from a validation's result, or from the settings if it describes none. */
   static SurveyResult survey(List<ConfigValue> validation, ConnectorState connector) {
     BrokerFacts broker = connector.view().broker();
     return SurveyResult.in(

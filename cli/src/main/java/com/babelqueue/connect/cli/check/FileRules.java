@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds what a worker accepts, and reads otherwise than its writer meant. Stateless. */
+/**
+ * Finds the mistakes in a connector file that need no server to detect, such as values that a
+ * worker accepts but misreads. Stateless.
+ */
 final class FileRules {
 
   private FileRules() {}
@@ -51,7 +54,7 @@ final class FileRules {
 
   private static void checkSyntax(
       ConnectorState connector, String key, String value, List<Finding> problems) {
-    // A password, a selector or another connector's query may really be written so.
+    // A password, a selector or another connector's query may really contain quotes or a #.
     boolean possible =
         Secrets.isSecret(key)
             || key.matches(".*selector|transforms\\..*")
@@ -77,8 +80,8 @@ final class FileRules {
       ConnectorState connector, String key, String value, List<Finding> problems) {
     Optional<String> variable = MisreadValues.shellVariable(value);
     if (variable.isPresent()) {
-      // Files are often checked before a deployment fills them in.
-      // Without braces it may as well be a real password, also in a URI, which is not shown.
+      // Only a warning, since files are often checked before a deployment fills them in. A name
+      // without braces may be a real password, also in a URI, and is then hidden.
       boolean hidden =
           (Secrets.isSecret(key)
                   || Secrets.holdsHeaderValue(key, connector.config())

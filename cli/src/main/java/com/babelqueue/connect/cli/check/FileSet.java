@@ -31,10 +31,10 @@ final class FileSet {
   private final Terminal terminal;
   private final List<FileFindings> files = new ArrayList<>();
 
-  /** Whether one file was named, for which output and errors are those of earlier releases. */
+  /** Whether exactly one file was named. Output and errors are then those of earlier releases. */
   private final boolean single;
 
-  /** Has the worker's connectors too, once they are checked. */
+  /** The topology of the files' connectors, and after {@link #addDeployed} of the worker's too. */
   private Topology topology;
 
   /** Reads the files. */
@@ -97,7 +97,7 @@ final class FileSet {
         return false;
       }
     } catch (CommandFailure e) {
-      // Its check reports that.
+      // The file's check reports this failure.
     }
     return true;
   }
@@ -118,7 +118,7 @@ final class FileSet {
     return entries().stream().map(ConnectorFile.Entry::connector).toList();
   }
 
-  /** Adds the worker's connectors to the topology, and returns them; null if it does not tell. */
+  /** Adds the worker's connectors to the topology, and returns them; null if listing them fails. */
   @Nullable List<ConnectorState> addDeployed(Inspection servers) throws InterruptedException {
     List<ConnectorState> deployed;
     try {
@@ -167,7 +167,7 @@ final class FileSet {
     return files.stream().allMatch(file -> file.report().isValid());
   }
 
-  /** Prints the findings and the verdict last, so that nothing buries them. */
+  /** Prints the reports, with the findings and the verdict last, where they are seen. */
   void print(boolean json) {
     List<CheckReport> reports = files.stream().map(FileFindings::report).toList();
     if (json) {

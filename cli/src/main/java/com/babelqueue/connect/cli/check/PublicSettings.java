@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * The settings of a connector whose values are known to be no secret. A plugin or Kafka declares
- * them, and not as a password. They hold no header's constant, and no address with credentials.
- * Immutable.
+ * Decides which values of a connector are known to be no secret. A plugin or Kafka must declare the
+ * setting, and not as a password. It must hold no constant for a header, and no address with
+ * credentials. Immutable.
  */
 final class PublicSettings {
   /** Settings that hold a constant for a header, or that plugins often declare as mere strings. */
@@ -24,7 +24,7 @@ final class PublicSettings {
           "(?i)header(?!s\\.(include|exclude|format|metadata|rename|types)$)"
               + "|(literal|static\\.value|account\\.?key|key\\.?file|pass|pwd)$");
 
-  /** A login or a query in an address, a key in PEM or JSON, or a header as HTTP writes it. */
+  /** Matches credentials or a query in an address, a key in PEM or JSON, or an HTTP header. */
   private static final Pattern RISKY_VALUE =
       Pattern.compile(
           "(?is)\\S@|(//|jdbc:).*[?;#]|-----BEGIN|\\b(bearer|basic) "
@@ -32,7 +32,7 @@ final class PublicSettings {
 
   private final ConnectorSettings settings;
 
-  /** As {@link ConfigDef.Type} names them. */
+  /** The name of each setting's {@link ConfigDef.Type}. */
   private final Map<String, String> types = new HashMap<>();
 
   PublicSettings(Worker worker, ConnectorSettings settings) throws InterruptedException {
@@ -68,7 +68,7 @@ final class PublicSettings {
     }
   }
 
-  /** Also true for a setting that the connector does not have. */
+  /** Whether a setting's value may be printed; also true if it is not set. */
   boolean has(String key, Secrets secrets) {
     String value = settings.asMap().get(key);
     if (value == null) {
@@ -78,7 +78,7 @@ final class PublicSettings {
     if (type.equals("PASSWORD") || Secrets.isSecret(key) || !secrets.mask(value).equals(value)) {
       return false;
     }
-    // A transform of headers may call its constant anything.
+    // A header transform may give its constant's setting any name.
     boolean ofHeader =
         key.matches("transforms\\.[^.]+\\.(?!predicate$).*")
             && settings.text(key.replaceFirst("^([^.]+\\.[^.]+).*", "$1.type")).contains("Header");

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Where a connector's queue is, in a form that can be compared with another connector's. It holds
- * no credentials, and a config provider's placeholder equals only itself.
+ * The location of a connector's queue, in a form that can be compared with another connector's. It
+ * holds no credentials, and a config provider's placeholder equals only itself.
  *
  * @param servers the broker's nodes; on AWS the region
  * @param scope the virtual host, database or AWS account; empty if there is none, or it is unknown
@@ -76,7 +76,7 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
     try {
       return URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      // The worker's validation names this mistake.
+      // The worker's validation reports this mistake.
       return path;
     }
   }
@@ -101,7 +101,7 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
         && (scope.equals(other.scope) || scope.isEmpty() || other.scope.isEmpty());
   }
 
-  /** Without paths, and without the ports that may as well be left out. */
+  /** Returns an address's nodes, without paths and default ports. */
   private static Set<String> nodes(String address) {
     String location = location(address);
     if (location.contains("${")) {
@@ -114,7 +114,7 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
         .collect(Collectors.toSet());
   }
 
-  /** Without schemes, credentials and options. */
+  /** Removes schemes, credentials and options from an address. */
   private static String location(String address) {
     return address.replaceAll("failover:\\(?|[\\w+]+://([^?]*@)?|\\?[^,]*", "");
   }

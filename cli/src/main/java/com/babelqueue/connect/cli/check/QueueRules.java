@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 
 /** The warnings that follow from the description of a connector's queues. For one thread. */
 final class QueueRules {
-  /** Of one kind; the description has the others. */
+  /** The limit on warnings of one kind; the description shows the other queues. */
   private static final int MOST = 5;
 
-  /** Pulsar checks nothing against these. */
+  /** The schema types against which Pulsar validates nothing. */
   private static final Set<String> UNTYPED = Set.of("NONE", "BYTES", "STRING");
 
   private final ConnectorState connector;
@@ -97,7 +97,10 @@ final class QueueRules {
         .filter(any -> !others.isEmpty());
   }
 
-  /** An empty Redis list is missing too, so a name that a connector has already is no mistake. */
+  /**
+   * Warns of a missing queue that resembles an existing one. A name that a connector already uses
+   * is exempt, since an empty Redis list is missing too.
+   */
   private Optional<Finding> misspelt(QueueFacts queue) {
     return Optional.ofNullable(queue.similar)
         .filter(any -> !topology.isNamedElsewhere(connector, queue.name))
@@ -110,7 +113,8 @@ final class QueueRules {
   }
 
   /**
-   * As after a rename. A source that goes on with the old one for another topic is no such case.
+   * Warns of a new subscription beside one that a source has used, as after a rename. It does not
+   * warn if another source still uses the old one for another topic.
    */
   private Optional<Finding> newGroup(QueueFacts queue) {
     return queue
@@ -142,7 +146,7 @@ final class QueueRules {
   }
 
   private Optional<Finding> unsubscribed(QueueFacts queue) {
-    // The Artemis sink warns itself, since it also knows diverts.
+    // The Artemis sink has its own warning, since it also knows diverts.
     boolean discards =
         QueueFacts.TOPIC.equals(queue.kind)
             && List.of().equals(queue.subscriptions)

@@ -32,8 +32,8 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
   }
 
   /**
-   * Whether it gets what a sink sends there, also through a topic of Service Bus or an address of
-   * Artemis.
+   * Whether the source receives what a sink sends to a destination, also through a Service Bus
+   * topic or an Artemis address.
    */
   boolean receives(QueueAddress destination) {
     String parent =
@@ -46,7 +46,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
         && (matches(destination) || parent.equals(destination.name()));
   }
 
-  /** Whether a message goes to only one of the two. */
+  /** Whether each message goes to only one of the two sources. */
   boolean competesWith(SourceQueue other) {
     String selector = source.setting(SELECTOR_KEY);
     String otherSelector = other.source.setting(SELECTOR_KEY);
@@ -58,9 +58,10 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
   }
 
   /**
-   * For a source that shares its messages with another consumer, which may be its former self.
+   * Returns the remedy for a source that shares its messages with another consumer, which may be
+   * the same source under its old name.
    *
-   * @param stop what ends the sharing, without a full stop
+   * @param stop the action that ends the sharing, without a full stop
    */
   static String remedyForSharing(ConnectorState source, String stop) {
     BrokerFacts broker = source.view().broker();
@@ -70,7 +71,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
             .formatted(stop, broker.subscriptionKey());
   }
 
-  /** The Kafka topic for the messages of a queue that it reads. */
+  /** Returns the Kafka topic to which the source writes a queue's messages. */
   String topicFor(QueueAddress queue) {
     return source.setting(Keys.KAFKA_TOPIC).replace("${queue}", shortName(queue));
   }
@@ -80,7 +81,10 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
     return matchesName(queue) && !(wildcard && isSkipped(queue));
   }
 
-  /** Only the broker knows the other dead-letter queues. */
+  /**
+   * Whether the settings show that a wildcard skips a queue. Only the broker knows the other
+   * dead-letter queues.
+   */
   private boolean isSkipped(QueueAddress queue) {
     ConnectorSettings view = source.view();
     boolean rejects =
@@ -104,7 +108,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
     return excludes(source.view().text(template, "*.dlq").replaceAll("\\$\\{\\w+}", "*"), queue);
   }
 
-  /** An entry without an address or namespace applies to all of them. */
+  /** Whether an exclusion matches a queue. One without an address or namespace applies to all. */
   private boolean excludes(String entry, QueueAddress queue) {
     WildcardPattern excluded = new WildcardPattern(QueueAddress.of(source, entry).name());
     return excluded.matches(queue.name()) || excluded.matches(shortName(queue));
@@ -125,7 +129,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
     try {
       return queue.name().equals(address.name()) || queue.name().matches(address.name());
     } catch (PatternSyntaxException e) {
-      // The worker's validation names this mistake.
+      // The worker's validation reports this mistake.
       return false;
     }
   }

@@ -30,20 +30,22 @@ final class Topology {
   private final List<ConnectorState> sinks = new ArrayList<>();
   private final List<SourceQueue> queues = new ArrayList<>();
 
-  /** Also those of stopped sources, which need their subscriptions when they resume. */
+  /**
+   * The queues of all sources, including stopped ones, which need their subscriptions to resume.
+   */
   private final List<SourceQueue> neededQueues = new ArrayList<>();
 
   private final Set<Hop> hops = new LinkedHashSet<>();
 
-  /** Of any project. */
+  /** The worker's connectors, including those of other projects. */
   private final List<ConnectorState> deployed;
 
   private final List<ConnectorState> planned;
 
-  /** By source, the names of the matches that its broker was seen to skip. */
+  /** The wildcard matches that the broker reported as skipped, by source name. */
   private final Map<String, Set<String>> skipped = new HashMap<>();
 
-  /** The way from one Kafka topic through a queue to another. */
+  /** A path from one Kafka topic through a queue to another topic. */
   private record Hop(String from, String sink, String queue, String source, String to) {
     String text() {
       return " -> %s -> queue %s -> %s -> topic %s".formatted(sink, queue, source, to);
@@ -51,6 +53,8 @@ final class Topology {
   }
 
   /**
+   * Builds the topology.
+   *
    * @param planned each replaces the deployed connector of its name
    */
   Topology(Collection<ConnectorState> deployed, Collection<ConnectorState> planned) {
@@ -72,7 +76,7 @@ final class Topology {
     neededQueues.stream().filter(queue -> !queue.source().isStopped()).forEach(queues::add);
     queues.forEach(queue -> topics.add(queue.topicFor(queue.address())));
     sinks.forEach(sink -> addHops(sink, topics));
-    // A wildcard source makes topics that no setting names, and topics.regex may match them.
+    // A wildcard source writes topics that no setting names, and topics.regex may match them.
     hops.forEach(hop -> topics.add(hop.to()));
     sinks.forEach(sink -> addHops(sink, topics));
   }
@@ -99,7 +103,10 @@ final class Topology {
     }
   }
 
-  /** Warnings only, since a filter may end a loop, and a queue may be shared on purpose. */
+  /**
+   * Returns a connector's loops and competing sources. They are only warnings, since a filter may
+   * end a loop, and a queue may be shared on purpose.
+   */
   List<Finding> warnings(ConnectorState connector) {
     String name = connector.name();
     List<Finding> warnings = new ArrayList<>();
@@ -139,13 +146,13 @@ final class Topology {
         .anyMatch(other -> other.isOnBrokerOf(wanted) && other.name().equals(wanted.name()));
   }
 
-  /** Whether one of our sources gets what is sent there. */
+  /** Whether one of our sources receives what is sent to a destination. */
   boolean isReceived(QueueAddress destination) {
     return queues.stream().anyMatch(queue -> queue.receives(destination));
   }
 
   /**
-   * Whether a source may be meant to take the place of one that has read with this subscription.
+   * Whether a source may be meant to replace one that has used this subscription.
    *
    * @param ofSource whether the broker shows that there was such a source
    */
@@ -169,7 +176,10 @@ final class Topology {
                         || one.setting(Keys.KAFKA_TOPIC).equals(source.setting(Keys.KAFKA_TOPIC)));
   }
 
-  /** Whether any source goes on to read a queue as this deployed one does. */
+  /**
+   * Whether, after the update, any source reads a queue through the same subscription as {@code
+   * old}.
+   */
   boolean isStillRead(ConnectorState old, String queue) {
     SourceQueue was = new SourceQueue(old, "", QueueAddress.of(old, queue));
     BrokerFacts broker = old.view().broker();
@@ -192,7 +202,10 @@ final class Topology {
         .orElse(true);
   }
 
-  /** The sources whose wildcard seems to compete for a queue, which only their broker can deny. */
+  /**
+   * Returns the sources whose wildcard seems to compete for a queue. Only the broker knows whether
+   * it skips that queue.
+   */
   List<ConnectorState> competingWildcards() {
     return queues.stream()
         .filter(
@@ -221,7 +234,8 @@ final class Topology {
     if (!deployed.name().equals(planned.name())) {
       return deployed.isOurs() && SourceQueue.allOf(deployed).anyMatch(wanted::competesWith);
     }
-    // The update replaces it. Its address may be written in another way, and its queues be unknown.
+    // The update replaces this connector, whose address may be spelled differently and whose queues
+    // may be unknown.
     return !deployed.isOurs()
         || deployed.view().isUnknown(deployed.view().broker().queuesKey())
         || SourceQueue.allOf(deployed).anyMatch(old -> old.matches(wanted.address()));
@@ -255,7 +269,7 @@ final class Topology {
         .findFirst();
   }
 
-  /** The shortest way back to where this hop starts. */
+  /** Describes the shortest loop that starts with this hop. */
   private Optional<String> loopFrom(Hop first) {
     Map<String, String> ways =
         new HashMap<>(Map.of(first.to(), "topic " + first.from() + first.text()));

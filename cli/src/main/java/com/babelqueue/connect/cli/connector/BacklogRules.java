@@ -31,19 +31,19 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what one of our sinks will do with the records that its topics hold now, by what Kafka tells
- * of those topics and of the sink's consumer group. For one thread.
+ * Predicts what one of our sinks will do with the records that its topics hold now, from the state
+ * of those topics and of its consumer group. For one thread.
  */
 final class BacklogRules {
-  /** Older records are history to the queue's consumers; newer ones are a usual backlog. */
+  /** The age from which records count as history, and no longer as an ordinary backlog. */
   private static final Duration HISTORY = Duration.ofHours(1);
 
-  /** So many records can fill a queue, whatever their age. */
+  /** The number of records that can fill a queue, whatever their age. */
   private static final long FLOOD = 1_000;
 
   private static final int MOST_NAMED = 3;
 
-  /** Without it, an element of a Redis list has no headers. */
+  /** The setting without which an element of a Redis list has no headers. */
   private static final String REDIS_FRAME = BrokerFacts.REDIS.get(FRAME_KEY);
 
   private final KafkaSession kafka;
@@ -52,6 +52,8 @@ final class BacklogRules {
   private final OffsetSnapshot offsets;
 
   /**
+   * Reads the sink's offsets.
+   *
    * @param topics the existing topics that the sink reads
    */
   BacklogRules(KafkaSession kafka, ConnectorState sink, Set<String> topics)
@@ -63,7 +65,8 @@ final class BacklogRules {
   }
 
   /**
-   * What follows from the group's members and offsets. Nothing if this user may not see them.
+   * Returns the warnings about the consumer group's members and offsets; none if this user may not
+   * see them.
    *
    * @param running the connector of this name, if the worker has one that is not stopped
    * @param fed whether a source on the same workers writes all the topics
@@ -181,14 +184,14 @@ final class BacklogRules {
                 DeadLetterAge.remedy(sink.view())));
   }
 
-  /** What a compacted topic says with its keys and tombstones, and the queue would not get. */
+  /** Reports that the sink would not send the keys or tombstones of a compacted topic. */
   List<Finding> ofCompaction() throws BrokerException, InterruptedException {
     ConnectorSettings settings = sink.view();
     boolean skips = !settings.has(Keys.NULL_VALUES);
     boolean sendsKeys =
         settings.broker().equals(BrokerFacts.PULSAR)
             || settings.asMap().values().stream().anyMatch(value -> value.contains("${key"));
-    // Whoever has chosen not to send deletes keeps no copy of the topic.
+    // A user who chose not to send deletes is not keeping a copy of the topic.
     if (!skips && (sendsKeys || !settings.is(Keys.NULL_VALUES, "send"))) {
       return List.of();
     }
@@ -223,14 +226,14 @@ final class BacklogRules {
             "If the consumers need them, set " + String.join(" and ", remedies) + "."));
   }
 
-  /** Whether the latest records would get a group or session; see {@link GroupRules#ofSink}. */
+  /** Checks that the latest records would get a group or session; see {@link GroupRules#ofSink}. */
   List<Finding> ofMessageGroups(@Nullable String sessions, boolean fed)
       throws InterruptedException {
     GroupRules.Sample sample;
     try {
       sample = GroupRules.Sample.of(offsets.sample(kafka, topics));
     } catch (BrokerException e) {
-      // Read on a sink's topics is optional for check.
+      // check does not require the Read permission on a sink's topics.
       sample = GroupRules.Sample.of(List.of());
     }
     return fed && sample.size() == 0

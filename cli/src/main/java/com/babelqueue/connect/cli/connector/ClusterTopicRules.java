@@ -24,18 +24,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the {@link TopicRules} to what the command line's user sees. It also knows the other
- * connectors, and needs no {@code kafka.bootstrap.servers}. For one thread.
+ * Applies the {@link TopicRules} with the command line's own Kafka client. Unlike a plugin, it
+ * knows the other connectors, and needs no {@code kafka.bootstrap.servers}. For one thread.
  */
 public final class ClusterTopicRules {
-  /** Stands for a queue's wildcard in a topic's name, which must be legal to be derived. */
+  /** Replaces a queue's wildcard while topic names are derived, since they must be legal. */
   private static final String ANY = "ANY_TEXT";
 
   private final KafkaSession kafka;
   private final Set<String> existing;
   private final OffsetSnapshot topics;
 
-  /** Empty where this user may not read the brokers' settings. */
+  /**
+   * Whether the brokers create topics automatically; empty if this user may not read their
+   * settings.
+   */
   private final Optional<Boolean> brokersCreate;
 
   /** The topics that the first record of a source will create; {@code *} stands for any text. */
@@ -44,16 +47,18 @@ public final class ClusterTopicRules {
   /** The topics that our sources on the same workers write. */
   private final Set<String> fed = new HashSet<>();
 
-  /** Those of them that get FIFO groups or sessions. */
+  /** The topics that our sources write with FIFO groups or sessions. */
   private final Set<String> fedWithGroups = new HashSet<>();
 
-  /** Asks Kafka for findings that are no problems. */
+  /** A Kafka lookup that yields only warnings and notes. */
   private interface Observation {
     List<Finding> findings() throws BrokerException, InterruptedException;
   }
 
   /**
-   * @param topics has the {@link ConnectorState#namedTopics} of those that will be checked
+   * Collects the topics that our sources write.
+   *
+   * @param topics has the {@link ConnectorState#namedTopics} of the connectors to check
    * @param neighbours all connectors of the worker
    */
   public ClusterTopicRules(
@@ -92,7 +97,7 @@ public final class ClusterTopicRules {
         .forEach(topic -> coming.add(topic.replace(ANY, "*")));
   }
 
-  /** Named topics that are missing, or that look like a typing mistake. Asks Kafka nothing. */
+  /** Reports named topics that are missing or look misspelt. It sends Kafka no request. */
   public List<Finding> missing(ConnectorState connector)
       throws BrokerException, InterruptedException {
     Set<String> named = connector.namedTopics().keySet();
@@ -117,9 +122,10 @@ public final class ClusterTopicRules {
   }
 
   /**
-   * Also what the settings of the topics would refuse, and what would become of their records.
+   * Reports missing topics, what the topics' settings would refuse, and what would happen to their
+   * records.
    *
-   * @param deployed the connectors that the worker has now; null if it does not tell
+   * @param deployed the worker's connectors; null if they could not be listed
    */
   public List<Finding> all(ConnectorState connector, @Nullable List<ConnectorState> deployed)
       throws BrokerException, InterruptedException {
@@ -139,8 +145,7 @@ public final class ClusterTopicRules {
   }
 
   /**
-   * What would become of a sink's records, if its queue or a subscription of its topic has
-   * sessions.
+   * Checks a sink's latest records, if its queue or a subscription of its topic requires sessions.
    */
   public List<Finding> ofSessions(ConnectorState sink, SurveyResult queues)
       throws InterruptedException {
@@ -165,7 +170,7 @@ public final class ClusterTopicRules {
                 .ofMessageGroups(entity, isFed(sink, fedWithGroups)));
   }
 
-  /** What Kafka does not tell is left out, and keeps no problem from being reported. */
+  /** Runs an optional lookup. Its failure is ignored, so that problems are still reported. */
   private static List<Finding> observe(ConnectorState connector, Observation observation)
       throws InterruptedException {
     if (!connector.isOurs() || connector.isReinjector() || connector.mayUseAnotherCluster()) {
@@ -213,7 +218,7 @@ public final class ClusterTopicRules {
     return found;
   }
 
-  /** Those that a topic has, or will be created with; 0 if that is unknown. */
+  /** Returns the number of partitions that a topic has or will get; 0 if that is unknown. */
   private int partitions(ConnectorState source, String topic)
       throws BrokerException, InterruptedException {
     if (existing.contains(topic)) {
@@ -287,7 +292,7 @@ public final class ClusterTopicRules {
     others.removeAll(sink.namedTopics().keySet());
     Optional<String> typo = TopicRules.misspelt(topic, others);
     if (topics.isMissing(topic)) {
-      // Where the brokers create topics, the sink's consumer does.
+      // If the brokers create topics automatically, the sink's consumer triggers that.
       boolean works =
           sink.mayUseAnotherCluster() || (brokersCreate.orElse(false) && typo.isEmpty());
       return Optional.of(TopicRules.ofMissingInput(topic, others).warningIf(works));

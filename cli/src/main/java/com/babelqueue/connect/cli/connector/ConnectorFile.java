@@ -37,18 +37,18 @@ public final class ConnectorFile {
 
   private static final Pattern RESOURCE = Pattern.compile("(?m)^(apiVersion|kind): ");
 
-  /** JSON has no comments, so people write them as settings that nothing reads. */
+  /** Matches the keys that users write as comments, which JSON lacks. These may repeat. */
   private static final Pattern COMMENT =
       Pattern.compile("(?is)(\\P{Alpha}.*)?|.*comment.*|(note|description|doc|todo)s?\\d*");
 
-  /** What shows that a file which cannot be parsed is a connector's. */
+  /** Matches text that marks an unparsable file as a connector's. */
   private static final Pattern TRACES =
       Pattern.compile("connector\\.class|KafkaConnector\\b|(Source|Sink)Connector|tasks\\.max");
 
   private static final ObjectMapper JSON =
       JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
-  /** How a file is written. */
+  /** The format of a file. */
   public enum Form {
     JSON,
     /** JSON with {@code config}, but without the {@code name} that belongs beside it. */
@@ -80,8 +80,8 @@ public final class ConnectorFile {
   }
 
   /**
-   * Whether a file of a folder is a connector's, even a faulty one. Its neighbours, such as
-   * Strimzi's other resources or a saved preview, may well mention a connector.
+   * Whether a file in a folder is meant as a connector, even a malformed one. Other files, such as
+   * Strimzi's other resources or a saved preview, may also mention a connector.
    */
   public static boolean isMeantAsOne(TextFile saved) {
     try {
@@ -281,12 +281,12 @@ public final class ConnectorFile {
     return settings;
   }
 
-  /** A file's only connector, with a name. */
+  /** Returns a file's only connector, named after the file if it has no name. */
   public static Entry named(TextFile saved) {
     return single(saved, read(saved));
   }
 
-  /** A file's only connector. It has a name only if the file gives it one. */
+  /** Returns a file's only connector, which has a name only if the file gives one. */
   public static Entry only(TextFile saved) {
     return single(saved, parse(saved));
   }

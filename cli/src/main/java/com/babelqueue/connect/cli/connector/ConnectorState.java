@@ -33,14 +33,14 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   private static final Pattern EXCEPTION =
       Pattern.compile("^(?:Caused by: )?(?:[\\w$]+\\.)+([\\w$]+)(?:: (.*))?$");
 
-  /** What Connect wraps around a task's own failure. */
+  /** Matches the messages that Connect wraps around a task's own failure. */
   private static final Pattern WRAPPER =
       Pattern.compile(
           "Exiting Worker\\w+ due to .*|Tolerance exceeded in error handler.*"
               + "|Unrecoverable exception (from producer send callback|trying to send).*"
               + "|Failed to (start|construct|create) .*|([\\w$]+\\.)+[\\w$]+(Exception|Error)\\b.*");
 
-  /** A setting of a transform that removes records, or of Connect that drops failed ones. */
+  /** Matches a setting with which a transform filters records, or Connect drops failed ones. */
   private static final Pattern DROPPING =
       Pattern.compile("(?is)transforms\\..*=.*(filter|drop).*|errors\\.tolerance=\\s*all\\s*");
 
@@ -48,7 +48,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return new ConnectorState(name, status, new ConnectorSettings(settings(config)));
   }
 
-  /** One that no worker has yet; its class tells its type. */
+  /** Returns a connector that is not deployed. Its type is derived from its settings. */
   public static ConnectorState ofFile(Map<String, String> config) {
     ConnectorSettings view = new ConnectorSettings(config);
     String type = view.isSource() ? "source" : "sink";
@@ -84,12 +84,12 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return state().matches("PAUSED|STOPPED");
   }
 
-  /** Whether it should move messages, as far as the worker knows. */
+  /** Whether the connector has not failed, and is neither paused nor stopped. */
   public boolean isActive() {
     return !hasFailed() && !isPaused();
   }
 
-  /** Whether it has tasks, and all of them run. */
+  /** Whether the connector has tasks, and it and all of them are running. */
   public boolean isRunning() {
     return state().equals("RUNNING")
         && !tasks().isEmpty()
@@ -108,7 +108,9 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return status.path("tasks").valueStream().toList();
   }
 
-  /** FAILED as soon as one task has; the REST API calls such a connector RUNNING. */
+  /**
+   * Returns the state, which is FAILED if any task has failed. The REST API reports RUNNING then.
+   */
   public String state() {
     return tasks().stream().anyMatch(task -> stateOf(task).equals(FAILED))
         ? FAILED
@@ -119,9 +121,9 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return connectorOrTask.path("state").asText();
   }
 
-  /** The first message of a stack trace that says more than that the task stopped. */
+  /** Returns the first message of a stack trace that is not a mere wrapper. */
   public static String cause(String unmasked, Secrets secrets) {
-    // Masked first, since a secret may have several lines.
+    // The trace is masked before it is split, since a secret may have several lines.
     String trace = secrets.mask(unmasked);
     String last = trace.lines().findFirst().orElse("");
     for (String line : trace.lines().toList()) {
@@ -148,7 +150,10 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return view.text(view.broker().get(key));
   }
 
-  /** A redrive's offset stays at the first dead letter that it left, which is no lag. */
+  /**
+   * Whether the group's lag is meaningful. A redrive's offset stays at the first dead letter that
+   * it left in the topic.
+   */
   public boolean hasLag() {
     return type().equals("sink") && !isRedrive();
   }
@@ -186,7 +191,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return view.transforms().mayRoute();
   }
 
-  /** The settings that say where its broker is. */
+  /** Returns the settings that hold the broker's address. */
   public Map<String, String> brokerAddress() {
     Map<String, String> address = new HashMap<>(config());
     address.keySet().retainAll(view.broker().addressKeys());
@@ -204,7 +209,9 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
                 .anyMatch(key -> DROPPING.matcher(key + "=" + setting(key)).matches()));
   }
 
-  /** The topics that Connect's own clients use for certain, each with the key that names it. */
+  /**
+   * Returns the topics that Connect's own clients certainly use, each with the key that names it.
+   */
   public Map<String, String> namedTopics() {
     Map<String, String> topics = new TreeMap<>();
     if (!isSource()) {
@@ -227,7 +234,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return view.isOurs();
   }
 
-  /** Those of the existing topics that a sink reads. */
+  /** Returns the existing topics that a sink reads. */
   public Set<String> topicsRead(Set<String> existing) {
     Set<String> read = new TreeSet<>(list(Keys.TOPICS));
     if (view.has(Keys.TOPICS_REGEX)) {
@@ -236,7 +243,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
             .filter(Pattern.compile(setting(Keys.TOPICS_REGEX)).asMatchPredicate())
             .forEach(read::add);
       } catch (PatternSyntaxException e) {
-        // A placeholder, or a mistake that the worker's validation names.
+        // The value is a placeholder, or a mistake that the worker's validation reports.
         return Set.of();
       }
     }
@@ -251,7 +258,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   /**
-   * Those of the existing topics to which it writes dead letters.
+   * Returns the existing topics to which the connector writes dead letters.
    *
    * @param used the topics that the worker has seen it use, for {@link #hasDynamicTopics}
    */
@@ -267,9 +274,9 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   /**
-   * Whether {@link #deadLetterTopics} misses none.
+   * Whether {@link #deadLetterTopics} is complete.
    *
-   * @param tracked whether the worker has named the topics that it used
+   * @param tracked whether the worker has listed the topics that the connector used
    */
   public boolean knowsDeadLetterTopics(boolean tracked) {
     return !isSource()
@@ -303,7 +310,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return view.number(Keys.CONSUMERS_PER_QUEUE, 1).orElse(2) > 1;
   }
 
-  /** Its dead-letter topics that have a fixed name, whether or not Kafka shows them. */
+  /** Returns the dead-letter topics that have a fixed name, whether or not Kafka shows them. */
   public List<String> namedDeadLetterTopics(Set<String> existing) {
     return Stream.concat(
             Stream.of(setting(Keys.ERRORS_TOPIC)), deadLetterTemplates(existing).stream())

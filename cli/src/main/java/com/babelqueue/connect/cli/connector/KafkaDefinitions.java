@@ -33,12 +33,12 @@ public final class KafkaDefinitions {
 
   private KafkaDefinitions() {}
 
-  /** Those that a worker validates for every connector. */
+  /** Returns the settings that a worker validates for every source or sink. */
   public static ConfigDef ofConnect(boolean source) {
     return source ? SourceConnectorConfig.configDef() : SinkConnectorConfig.configDef();
   }
 
-  /** By the prefix of their overrides. */
+  /** Returns the settings of each Kafka client, by the prefix of its overrides. */
   public static Map<String, ConfigDef> ofClients() {
     Map<String, ConfigDef> clients = new LinkedHashMap<>();
     clients.put(PRODUCER, ProducerConfig.configDef());
@@ -47,7 +47,7 @@ public final class KafkaDefinitions {
     return clients;
   }
 
-  /** By the prefix of each group. */
+  /** Returns the settings of each topic creation group, by its prefix. */
   public static Map<String, ConfigDef> ofTopicCreation(ConnectorSettings settings) {
     Map<String, ConfigDef> groups = new LinkedHashMap<>();
     groups.put(TOPIC_CREATION + "default.", TopicCreationConfig.defaultGroupConfigDef());
@@ -58,14 +58,17 @@ public final class KafkaDefinitions {
     return groups;
   }
 
-  /** Those of a topic, which a group passes on to the brokers. */
+  /** Returns the settings of a topic, which a creation group passes to the brokers. */
   public static ConfigDef ofTopic() {
     ConfigDef topic = new ConfigDef();
     LogConfig.configKeys().values().forEach(topic::define);
     return topic;
   }
 
-  /** The values that a client's definition takes, and its constructor refuses. Resolves no host. */
+  /**
+   * Finds values that a client's definition accepts but its constructor refuses. It resolves no
+   * host.
+   */
   static List<Finding> refusedByClient(ConnectorSettings settings, String prefix) {
     List<Finding> found = new ArrayList<>();
     String servers = prefix + "bootstrap.servers";
@@ -89,7 +92,7 @@ public final class KafkaDefinitions {
   }
 
   /**
-   * The values below a prefix that a definition refuses. It leaves out unknown keys and classes,
+   * Finds the values below a prefix that a definition refuses. It ignores unknown keys and classes,
    * since the worker may be newer and has other plugins.
    */
   public static List<Finding> refused(ConnectorSettings settings, String prefix, ConfigDef def) {
@@ -111,7 +114,7 @@ public final class KafkaDefinitions {
     return found;
   }
 
-  /** What a worker refuses of a sink's topics and its dead-letter topic together. */
+  /** Finds what a worker refuses in the combination of a sink's topics and dead-letter topic. */
   public static Optional<Finding> refusedSubscription(Map<String, String> sink) {
     Map<String, ConfigValue> errors = new LinkedHashMap<>();
     SinkConnectorConfig.validate(sink, errors);
@@ -120,7 +123,10 @@ public final class KafkaDefinitions {
         .map(value -> Finding.problem(value.name(), value.errorMessages().get(0), ""));
   }
 
-  /** Only a warning for a list with an empty or repeated entry, which Kafka before 4.2 takes. */
+  /**
+   * Turns Kafka's exception into a problem. An empty or repeated list entry is only a warning,
+   * since Kafka before 4.2 accepts it.
+   */
   public static Finding refusal(String setting, RuntimeException failure, String remedy) {
     String message = String.valueOf(failure.getMessage());
     return Finding.problem(setting, message, remedy)

@@ -30,7 +30,7 @@ import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Reads YAML as kubectl does: with aliases and merge keys, and with its rules for unquoted values,
- * by which {@code no} is false and {@code 010} is 8. Used once.
+ * by which {@code no} is false and {@code 010} is 8. An instance converts one document.
  */
 final class KubernetesYaml {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -38,10 +38,10 @@ final class KubernetesYaml {
   private static final Pattern WITH_RADIX =
       Pattern.compile("([-+]?)0(?:[xX](\\p{XDigit}+)|[bB]([01]+)|[oO]?([0-7]+))");
 
-  /** So that aliases of aliases take no more memory than their text. */
+  /** The nodes converted so far, so that nested aliases take no more memory than their text. */
   private final IdentityHashMap<Node, JsonNode> converted = new IdentityHashMap<>();
 
-  /** A mapping has a key twice, which is this exception's problem. */
+  /** Reports a key that a mapping has twice. {@code getProblem()} returns the key. */
   static final class RepeatedKey extends MarkedYAMLException {
     private static final long serialVersionUID = 1L;
 
@@ -52,7 +52,7 @@ final class KubernetesYaml {
 
   private KubernetesYaml() {}
 
-  /** Throws SnakeYAML's exceptions, whose messages quote the text. */
+  /** Parses each document. It throws SnakeYAML's exceptions, whose messages quote the text. */
   static List<JsonNode> documents(String text) {
     Resolver resolver =
         new Resolver() {
@@ -81,7 +81,7 @@ final class KubernetesYaml {
           ? unquoted(scalar.getValue())
           : NODES.textNode(scalar.getValue());
     }
-    // An alias of a node within that node is null.
+    // An alias inside the node that it refers to becomes null.
     converted.put(node, NODES.nullNode());
     JsonNode result =
         node instanceof MappingNode mapping ? object(mapping) : array((SequenceNode) node);
@@ -98,7 +98,7 @@ final class KubernetesYaml {
     Set<String> written = new HashSet<>();
     for (NodeTuple entry : mapping.getValue()) {
       if (!(entry.getKeyNode() instanceof ScalarNode key)) {
-        // Such as a template's {{ name }}.
+        // The key is no scalar, as in a template's {{ name }}.
         throw new MarkedYAMLException(null, null, "", entry.getKeyNode().getStartMark()) {};
       }
       JsonNode value = convert(entry.getValueNode());

@@ -81,11 +81,11 @@ public record ProducerTip(Map<String, String> settings, String remark) {
   }
 
   /**
-   * The advice of {@code check --json}; empty unless other settings would make the connector
-   * faster.
+   * Returns the advice of {@code check --json}; empty unless other settings would make the
+   * connector faster.
    *
    * @param kafka null if the topics cannot be looked up
-   * @param findings takes what is wrong with the connector's own settings
+   * @param findings receives the faults of the connector's own settings
    */
   public static Optional<ProducerTip> ofFile(
       ConnectorState connector, @Nullable KafkaSession kafka, Consumer<Finding> findings)
@@ -113,7 +113,7 @@ public record ProducerTip(Map<String, String> settings, String remark) {
         new ProducerTip(tip.settings(), (tip.remark() + " " + requests.orElse("")).strip()));
   }
 
-  /** Ready to paste into a JSON file. */
+  /** Returns the settings as lines to paste into a JSON file. */
   public List<String> lines() {
     return settings.entrySet().stream()
         .map(one -> "    \"%s\": \"%s\",".formatted(one.getKey(), one.getValue()))

@@ -23,14 +23,14 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Finds the values of Connect's own settings that a worker's validation takes, and with which the
- * connector then cannot start. For one thread.
+ * Finds the values of Connect's own settings that pass a worker's validation, but keep the
+ * connector from starting. For one thread.
  */
 public final class StartRules {
   private static final String OFFSETS_TOPIC = "offsets.storage.topic";
   private static final String IDEMPOTENCE = "enable.idempotence";
 
-  /** Kafka declares these as mere lists. */
+  /** The settings that hold class names, but that Kafka declares as plain lists. */
   private static final Set<String> CLASS_LISTS =
       Set.of("partition.assignment.strategy", "interceptor.classes", "metric.reporters");
 
@@ -44,7 +44,7 @@ public final class StartRules {
   }
 
   /**
-   * Returns the problems, and warnings where the connector may start all the same.
+   * Returns the problems, and warnings where the connector may still start.
    *
    * @param settings without placeholders
    * @param madeUp the keys whose values stand for those of a config provider
@@ -150,7 +150,9 @@ public final class StartRules {
     }
   }
 
-  /** Takes whether the worker is sure to make each client. */
+  /**
+   * Checks the client overrides. Each flag says whether the worker certainly creates that client.
+   */
   private void checkClients(boolean producer, boolean consumer, boolean admin) {
     Map<String, Boolean> used =
         Map.of(
@@ -169,7 +171,7 @@ public final class StartRules {
         .forEach((prefix, def) -> checkClient(prefix, def, used.getOrDefault(prefix, false)));
   }
 
-  /** Checks what the client's definition leaves open. */
+  /** Checks what the client's definition does not validate. */
   private void checkClient(String prefix, ConfigDef def, boolean used) {
     List<Finding> own = new ArrayList<>(KafkaDefinitions.refusedByClient(settings, prefix));
     for (String name : settings.withPrefix(prefix).keySet()) {
@@ -187,7 +189,10 @@ public final class StartRules {
     own.forEach(one -> found.add(one.warningIf(!used)));
   }
 
-  /** Only a worker knows the classes of other projects, and it may have a newer Kafka. */
+  /**
+   * Whether a class lacks its package or is not among Kafka's. Only a worker knows the classes of
+   * other projects, and it may have a newer Kafka.
+   */
   private static Optional<Finding> missingClass(String key, String type) {
     boolean qualified = type.contains(".");
     boolean missing =
@@ -201,7 +206,10 @@ public final class StartRules {
         .filter(one -> missing);
   }
 
-  /** Only a warning if it takes the defaults to exceed it, since a worker may have others. */
+  /**
+   * Finds a delivery timeout below linger plus request timeout. It is only a warning if that sum
+   * depends on defaults, since a worker may have others.
+   */
   private Optional<Finding> shortDeliveryTimeout(ConfigDef producer) {
     long written = 0;
     long withDefaults = 0;
@@ -228,7 +236,9 @@ public final class StartRules {
     return madeUp.contains(key) ? OptionalLong.empty() : settings.number(key, fallback);
   }
 
-  /** Only these overrides contradict others whatever the worker's own settings are. */
+  /**
+   * Checks the only overrides that contradict each other whatever the worker's own settings are.
+   */
   private void checkContradictions(boolean producer, boolean consumer) {
     String idempotence = KafkaDefinitions.PRODUCER + IDEMPOTENCE;
     if (producer && (settings.isExactlyOnceSource() || settings.is(idempotence, "true"))) {
@@ -257,7 +267,10 @@ public final class StartRules {
     }
   }
 
-  /** Passes on only the keys that matter, since a client's config would run config providers. */
+  /**
+   * Lets a client's config class parse the matching keys. It gets no others, since it would run
+   * config providers.
+   */
   private void checkTogether(
       String blamed, String prefix, String keys, Consumer<Map<String, Object>> parser) {
     Map<String, Object> client = new HashMap<>(settings.withPrefix(prefix));

@@ -18,14 +18,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/**
- * Describes the Kafka topics that a connector reads or writes, in the form of its queues.
- * Stateless.
- */
+/** Describes a connector's Kafka topics in the same form as its queues. Stateless. */
 public final class TopicSurvey {
   private TopicSurvey() {}
 
-  /** As far as the settings tell, with a source's wildcards resolved. */
+  /** Describes the topics from the settings alone, with a source's wildcards resolved. */
   public static SurveyResult named(ConnectorState connector, SurveyResult queues) {
     return named(connector, queues, Set.of()).result();
   }
@@ -72,7 +69,7 @@ public final class TopicSurvey {
     return survey;
   }
 
-  /** The same with what Kafka tells this user. */
+  /** Describes the topics with the facts that Kafka shows this user. */
   public static SurveyResult inKafka(
       ConnectorState connector, SurveyResult queues, KafkaSession kafka, ClusterTopicRules rules)
       throws InterruptedException {
@@ -106,7 +103,7 @@ public final class TopicSurvey {
         }
       }
     } catch (BrokerException e) {
-      // It costs only the facts.
+      // Only the facts are lost, so the command continues.
     }
     return topics;
   }

@@ -26,7 +26,8 @@ public final class ValidationFindings {
   private ValidationFindings() {}
 
   /**
-   * Returns the errors as problems, and the answers to each {@link CheckKey} as warnings and notes.
+   * Returns the errors as problems, and the responses to each {@link CheckKey} as warnings and
+   * notes.
    *
    * @param docs gives the description of a setting
    */
@@ -38,7 +39,7 @@ public final class ValidationFindings {
       List<String> errors = CheckKey.isOne(key) ? List.of() : value.errorMessages();
       String doc = Objects.requireNonNullElse(docs.apply(key), "");
       for (String error : errors) {
-        // Our messages begin with their setting, for whoever sees them alone.
+        // Our messages begin with their setting, which the finding already names.
         String message = error.replaceFirst("^" + Pattern.quote(key + ": "), "");
         // Connect validates null in place of a value that it could not parse.
         if (!message.startsWith("Invalid value null") || errors.size() == 1) {
@@ -73,10 +74,10 @@ public final class ValidationFindings {
   }
 
   /**
-   * Words the result of a worker's {@link ClusterCheck}. It is a problem only where the tasks are
-   * sure to fail: the sink skips by offset, and its own override names the cluster that it reads.
-   * The REST API does not show a worker's {@code consumer.bootstrap.servers}, and other connectors
-   * may use two clusters on purpose.
+   * Turns the result of a worker's {@link ClusterCheck} into a finding. It is a problem only where
+   * the tasks are sure to fail: the sink skips by offset, and its own override names the cluster
+   * that it reads. The REST API does not show a worker's {@code consumer.bootstrap.servers}, and
+   * other connectors may use two clusters on purpose.
    *
    * @param result a validation's entry for each setting
    */
@@ -108,7 +109,7 @@ public final class ValidationFindings {
             .warningIf(!(skips && certain)));
   }
 
-  /** A source that refuses a queue recommends those that its broker has. */
+  /** Suggests a queue for a misspelt one. A source that refuses a queue recommends its broker's. */
   private static Optional<String> similarQueue(ConfigValue refused, ConnectorState connector) {
     Set<String> others =
         refused.recommendedValues().stream()
@@ -125,7 +126,7 @@ public final class ValidationFindings {
         .findFirst();
   }
 
-  /** For Connect's own messages, which say only what is wrong. */
+  /** Returns a remedy for Connect's own messages, which say only what is wrong; may be empty. */
   private static String remedy(Optional<String> provider, String message, String doc) {
     if (provider.isPresent()) {
       return "The value refers to the config provider %s. Check that the worker's config.providers has it, and that it has this entry."

@@ -1,6 +1,6 @@
 /**
- * One connector, from a file or a worker, and what both check and status find about it. Start with
- * {@link com.babelqueue.connect.cli.connector.ConnectorState}.
+ * A connector, from a file or a worker, and the rules that {@code check} and {@code status} share.
+ * Start with {@link com.babelqueue.connect.cli.connector.ConnectorState}.
  */
 @NullMarked
 package com.babelqueue.connect.cli.connector;

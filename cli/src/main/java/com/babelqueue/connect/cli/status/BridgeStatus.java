@@ -36,14 +36,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What the worker and Kafka say about the connectors at one moment. For one thread. */
+/** The state of the connectors at one moment, from the worker and Kafka. For one thread. */
 public final class BridgeStatus {
-  /** The least time between the two snapshots of Kafka. */
+  /** The minimum time between the two snapshots of Kafka. */
   private static final Duration WINDOW = Duration.ofSeconds(1);
 
   private final List<ConnectorState> connectors;
 
-  /** With those that are not shown. */
+  /** All of the worker's connectors, including those that are not shown. */
   private final Collection<ConnectorState> all;
 
   private final Map<String, Long> lags = new HashMap<>();
@@ -62,7 +62,10 @@ public final class BridgeStatus {
   private final Map<String, DeadLetterBacklog> backlogs = new TreeMap<>();
   private final Set<String> errors = new LinkedHashSet<>();
 
-  /** What Kafka alone says; without an entry where it was not asked, or did not respond. */
+  /**
+   * Each connector's flow by Kafka's offsets alone; absent if Kafka was not asked or did not
+   * respond.
+   */
   private final Map<String, Flow> movements = new HashMap<>();
 
   private final Map<String, List<Finding>> topicProblems = new HashMap<>();
@@ -79,7 +82,7 @@ public final class BridgeStatus {
   }
 
   /**
-   * Asks the worker.
+   * Lists the worker's connectors.
    *
    * @param name null for all connectors
    */
@@ -130,14 +133,17 @@ public final class BridgeStatus {
     }
   }
 
-  /** Notes that the worker fails its health check. Only after {@link #addKafka}. */
+  /** Records that the worker fails its health check. Call it after {@link #addKafka}. */
   void addStuckWorker() {
     workerStuck = true;
     errors.add(
         "The worker fails its health check, as it does while it cannot reach Kafka. Check Kafka, and see the worker's log.");
   }
 
-  /** Whether the worker confirms it; this command alone may have a wrong address. */
+  /**
+   * Whether both this command and the worker fail to reach Kafka. The command alone may have a
+   * wrong address.
+   */
   boolean isKafkaDown() {
     return kafkaUnreachable && workerStuck;
   }
@@ -226,7 +232,7 @@ public final class BridgeStatus {
     }
   }
 
-  /** Our brokers' sinks do from release 1.1.0 on. */
+  /** Returns the plugins that report stalls, as our brokers' sinks do since 1.1.0. */
   private static Set<String> pluginsThatReportStalls(Worker worker) throws InterruptedException {
     Set<String> reporting = new HashSet<>();
     Set<String> silent = new HashSet<>();
@@ -246,7 +252,7 @@ public final class BridgeStatus {
     return type.replaceFirst(".*\\.", "").replaceFirst("Connector$", "");
   }
 
-  /** Puts together what the worker, its validation and Kafka say of a connector. */
+  /** Decides a connector's flow from its validation, its tasks' reports and Kafka's offsets. */
   void judge(ConnectorState connector, Validations.Result finding, TaskReports.Said tasks) {
     reports.put(connector.name(), tasks);
     if (connector.isSource()) {
@@ -269,10 +275,12 @@ public final class BridgeStatus {
             problems));
   }
 
-  /** Notes whether Connect's producer limits a source with a backlog. Only after {@link #judge}. */
+  /**
+   * Adds a tip if Connect's producer limits a source with a backlog. Call it after {@link #judge}.
+   */
   void judgeProducer(ConnectorState source, TaskReports.Said tasks, @Nullable KafkaSession kafka)
       throws InterruptedException {
-    // Not every broker tells its backlog.
+    // An unknown backlog counts too, since not every broker reports one.
     if (tasks.reports().stream().anyMatch(one -> one.text().equals(TaskReport.LIMITED))
         && source.isActive()
         && flow(source).kind() != Flow.Kind.STALLED
@@ -286,7 +294,7 @@ public final class BridgeStatus {
     }
   }
 
-  /** Empty unless Connect's producer limits it. */
+  /** Returns the producer tip; empty unless Connect's producer limits the connector. */
   Optional<ProducerTip> tip(ConnectorState connector) {
     return Optional.ofNullable(tips.get(connector.name()));
   }
@@ -300,18 +308,21 @@ public final class BridgeStatus {
             : errors.iterator().next());
   }
 
-  /** The losses and skipped matches of all its tasks. Only after {@link #judge}. */
+  /** Returns the losses and skipped matches of all tasks. Call it after {@link #judge}. */
   TaskDetails details(ConnectorState connector) {
     return reports.getOrDefault(connector.name(), TaskReports.Said.NOTHING).details();
   }
 
-  /** Returns the progress of the task that decides for the connector, if its plugin reports any. */
+  /** Returns the progress of the task whose stage takes precedence, if the plugin reports any. */
   Optional<TaskProgress> progress(ConnectorState connector) {
     return reports.getOrDefault(connector.name(), TaskReports.Said.NOTHING).progress().stream()
         .min(Comparator.comparing(TaskProgress::stage));
   }
 
-  /** Whether messages may be waiting. A source with an unknown depth receives them at once. */
+  /**
+   * Whether messages may be waiting. False for a source of unknown depth, which receives them at
+   * once.
+   */
   boolean mayHaveBacklog(ConnectorState connector) {
     return connector.isSource()
         ? lags.getOrDefault(connector.name(), 0L) > 0
@@ -323,12 +334,15 @@ public final class BridgeStatus {
     return unread.contains(sink.name());
   }
 
-  /** Only after {@link #judge}. */
+  /** Returns a connector's flow. Call it after {@link #judge}. */
   Flow flow(ConnectorState connector) {
     return Objects.requireNonNull(flows.get(connector.name()));
   }
 
-  /** Empty where the worker does not track them. */
+  /**
+   * Returns the topics that a source with dynamic topics has used; empty if the worker does not
+   * track them.
+   */
   private Set<String> usedTopics(Worker worker, ConnectorState connector)
       throws InterruptedException {
     if (!connector.hasDynamicTopics()) {
@@ -351,7 +365,10 @@ public final class BridgeStatus {
     return connectors;
   }
 
-  /** Records behind the sink's committed offsets; null where that is unknown or has no meaning. */
+  /**
+   * Returns the records behind a sink's committed offsets, or the messages waiting for a source;
+   * null if that is unknown or meaningless.
+   */
   @Nullable Long lag(ConnectorState connector) {
     return lags.get(connector.name());
   }
@@ -360,7 +377,10 @@ public final class BridgeStatus {
     return !movements.isEmpty();
   }
 
-  /** Null where Kafka was not asked, or their topics are unknown. */
+  /**
+   * Returns a connector's dead-letter backlogs; null if Kafka was not asked, or the topics are
+   * unknown.
+   */
   @Nullable List<DeadLetterBacklog> deadLetters(ConnectorState connector) {
     Set<String> topics = deadLetterTopics.get(connector.name());
     return topics == null
@@ -398,7 +418,9 @@ public final class BridgeStatus {
         .forEach(one -> ages.merge(source.name(), one.age(), Math::max));
   }
 
-  /** How many seconds old a source's latest message was when it was received; null if unknown. */
+  /**
+   * Returns the age in seconds of a source's latest message when it was received; null if unknown.
+   */
   @Nullable Long age(ConnectorState source) {
     return ages.get(source.name());
   }

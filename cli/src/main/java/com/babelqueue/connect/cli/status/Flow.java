@@ -3,10 +3,10 @@ package com.babelqueue.connect.cli.status;
 import java.util.Locale;
 
 /**
- * Whether a connector's messages move.
+ * The verdict on whether a connector's messages flow.
  *
- * @param detail the cause and remedy of a stall, the reason for not knowing, or a warning; empty
- *     where there is nothing to add
+ * @param detail the cause and remedy of a stall, the reason why the flow is unknown, or a warning;
+ *     empty if there is nothing to add
  */
 record Flow(Kind kind, String detail) {
   enum Kind {
@@ -33,12 +33,12 @@ record Flow(Kind kind, String detail) {
     return new Flow(Kind.UNKNOWN, reason);
   }
 
-  /** The same with a warning about one of its tasks. */
+  /** Returns this flow with a warning about one task added. */
   Flow adding(String ofTask) {
     return new Flow(kind, detail.isEmpty() ? ofTask : detail + " Its " + ofTask);
   }
 
-  /** The detail with what it is about, for text. */
+  /** Returns the detail for text output, labelled as stalled, unknown or warning. */
   String remark() {
     return (kind == Kind.STALLED || kind == Kind.UNKNOWN ? kind.label() : "warning")
         + ": "

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The worker and Kafka, asked for the state of connectors once or repeatedly. For one thread. */
+/** Asks the worker and Kafka for the state of connectors, once or repeatedly. For one thread. */
 public final class Inspection implements AutoCloseable {
   private final Context context;
   private final Worker worker;
@@ -19,8 +19,10 @@ public final class Inspection implements AutoCloseable {
   private final Duration timeout;
 
   /**
-   * @param kafka closed with this; null if it is not to be asked
-   * @param reuse how long the result of a validation stands
+   * Takes over the connections.
+   *
+   * @param kafka closed with this object; null if Kafka is not to be asked
+   * @param reuse how long the result of a validation is reused
    */
   Inspection(
       Context context,
@@ -49,12 +51,12 @@ public final class Inspection implements AutoCloseable {
     return kafka;
   }
 
-  /** Adds what Kafka, the validations and the tasks say to the worker's status, and returns it. */
+  /** Adds Kafka's offsets, the validations and the tasks' reports to a status, and returns it. */
   BridgeStatus complete(BridgeStatus status) throws InterruptedException {
     List<ConnectorState> connectors = status.connectors();
     connectors.forEach(connector -> context.terminal().secrets().addSettings(connector.config()));
     CompletableFuture<Boolean> stuck = worker.failsHealthCheck();
-    // The worker tries the brokers while Kafka is asked.
+    // The worker connects to the brokers while this thread queries Kafka.
     List<ConnectorState> asked = connectors.stream().filter(Inspection::isAsked).toList();
     validations.start(asked);
     // A paused or failed task may have counted losses.
@@ -81,7 +83,10 @@ public final class Inspection implements AutoCloseable {
     return status;
   }
 
-  /** A paused source is asked for its lag, since its queues keep filling and expiring. */
+  /**
+   * Whether to validate a connector. A paused source is validated for its lag, since its queues
+   * keep filling and expiring.
+   */
   private static boolean isAsked(ConnectorState connector) {
     return connector.isOurs()
         && (connector.isActive() || (connector.isSource() && connector.isPaused()));

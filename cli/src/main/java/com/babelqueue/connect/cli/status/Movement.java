@@ -18,15 +18,17 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.TopicPartition;
 
-/** What two snapshots of Kafka, a moment apart, say about a running connector. */
+/** Derives a running connector's flow from two snapshots of Kafka, taken a moment apart. */
 record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
-  /** A task that still stalls has renewed its report by then. */
+  /** The time within which a task that still stalls renews its report. */
   private static final Duration FRESH = StallReport.INTERVAL.multipliedBy(2).plusSeconds(5);
 
-  /** How the client id of a sink task's consumer begins, unless it is overridden. */
+  /** The prefix of the client id of a sink task's consumer, unless it is overridden. */
   private static final String TASK_CLIENT = "connector-consumer-";
 
   /**
+   * Returns a source's flow.
+   *
    * @param topics those that the source writes, dead letters included
    */
   Flow ofSource(ConnectorState source, Set<String> topics) {
@@ -37,8 +39,8 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   }
 
   /**
-   * Only for a sink that has not moved. Without an override, its worker may set the isolation
-   * level.
+   * Removes aborted records from the lag of a sink whose offsets have not moved. This applies
+   * without an override too, since the worker may set the isolation level.
    */
   void discountAborted(KafkaSession kafka, ConnectorState sink, Set<String> topics)
       throws InterruptedException {
@@ -50,11 +52,13 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   }
 
   /**
+   * Returns a sink's flow.
+   *
    * @param reportsStalls whether the sink's release writes a {@link StallReport}
    */
   Flow ofSink(ConnectorState sink, Set<String> topics, boolean reportsStalls) {
     String group = sink.group();
-    // Before the offsets, which another consumer moves too.
+    // This is checked before the offsets, which another consumer would move too.
     Optional<Flow> shared = shared(sink, topics);
     if (shared.isPresent()) {
       return shared.get();
@@ -97,7 +101,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
                     && !after.hasOffsets(sink.group(), partition.topic()));
   }
 
-  /** For a sink that has read all that is committed. */
+  /** Returns the flow of a sink that has read all committed records. */
   private Flow caughtUp(ConnectorState sink, Set<String> topics) {
     if (Stream.of(Keys.TOPICS, Keys.TOPICS_REGEX).anyMatch(sink.view()::isUnknown)) {
       return Flow.unknown("its topics come from a config provider, which only the worker reads.");
@@ -113,7 +117,10 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
     return sink.isOurs() ? Flow.IDLE : foreign();
   }
 
-  /** Kafka gives a partition to one member of a group, so the sink misses what others read. */
+  /**
+   * Detects other consumers in the sink's group. Kafka gives a partition to one member, so the sink
+   * misses what they read.
+   */
   private Optional<Flow> shared(ConnectorState sink, Set<String> topics) {
     List<MemberDescription> members = after.members(sink.group());
     List<String> tasks =
@@ -121,7 +128,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
             .map(MemberDescription::clientId)
             .filter(id -> id.matches(Pattern.quote(TASK_CLIENT + sink.name()) + "-\\d+"))
             .toList();
-    // With a client.id of their own, tasks cannot be told from other consumers.
+    // Tasks with an overridden client.id cannot be distinguished from other consumers.
     if (tasks.isEmpty()) {
       return Optional.empty();
     }

@@ -4,12 +4,12 @@ import com.babelqueue.connect.cli.connector.ConnectorState;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Adds what to do to a cause that a task or a validation has reported. Stateless. */
+/** Adds a remedy to a cause that a task or a validation has reported. Stateless. */
 final class Remedy {
   /** The setting that a task's failure names. */
   private static final Pattern BLAMED = Pattern.compile("(?:^|: )([a-z]+\\.[a-z0-9.]+): ");
 
-  /** How the brokers say that they know the user, and deny it something. */
+  /** Matches the brokers' errors for an authenticated user who lacks a permission. */
   private static final Pattern DENIED =
       Pattern.compile(
           "NOPERM|access to .* refused for user|AccessDenied|does not have permission"
@@ -17,24 +17,26 @@ final class Remedy {
 
   private static final Pattern EXPIRED = Pattern.compile("CertificateExpired|NotAfter: ");
 
-  /** How Kafka's client names a missing ACL. */
+  /** Matches the Kafka client's exceptions for a missing ACL. */
   private static final Pattern MISSING_ACL =
       Pattern.compile("(Topic|Group|TransactionalId)AuthorizationException");
 
   private Remedy() {}
 
-  /** For a cause that may name the setting at fault. */
+  /** Appends a remedy, for the setting that the cause names, if any. */
   static String after(String cause) {
     Matcher blamed = BLAMED.matcher(cause);
     return after(cause, blamed.find() ? blamed.group(1) : "");
   }
 
   /**
+   * Appends a remedy.
+   *
    * @param setting the key at fault; empty without one
    */
   static String after(String cause, String setting) {
     String message = cause.replaceFirst("\\.$", "");
-    // Our messages put their own remedy behind a semicolon; an outage has none.
+    // Our messages have their own remedy after a semicolon, except those of an outage.
     if (message.contains("; ")) {
       return message + ".";
     }
@@ -52,7 +54,7 @@ final class Remedy {
     return message + ". Check " + server + (setting.isEmpty() ? "." : ", and " + setting + ".");
   }
 
-  /** For a connector that has failed; its cause is printed before this. */
+  /** Returns the remedy for a failed connector, which is printed after the cause. */
   static String ofFailure(ConnectorState connector) {
     boolean lacksAcl = connector.trace().filter(MISSING_ACL.asPredicate()).isPresent();
     return (lacksAcl

@@ -11,7 +11,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** The command {@code restart}. */
 @Command(
     name = "restart",
     description = "Restart a connector and its tasks; wait until it is healthy.",

@@ -6,16 +6,16 @@ import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Secrets;
 
 /**
- * The health of one connector after {@code apply} or {@code restart}, judged poll by poll. Tasks
- * that run prove nothing, so it also waits for the outcome of the first message. For one thread.
+ * The health of one connector after {@code apply} or {@code restart}, judged at each poll. Running
+ * tasks prove nothing, so it also waits for the outcome of the first message. For one thread.
  */
 final class Rollout {
   /** The healthy polls in a row that end the wait. The first may still show the earlier tasks. */
   private static final int HEALTHY_POLLS = 2;
 
   /**
-   * The same number if messages may wait, but no task has one. That need not change: they may be
-   * delayed, or belong to another consumer.
+   * The healthy polls in a row that end the wait if messages may be waiting, but no task has
+   * received one. None may ever arrive: they may be delayed, or belong to another consumer.
    */
   private static final int BACKLOG_POLLS = 5;
 

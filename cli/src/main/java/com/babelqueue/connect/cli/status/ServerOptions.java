@@ -19,14 +19,14 @@ public final class ServerOptions {
   }
 
   /**
-   * Makes sure that the worker is there.
+   * Connects to the worker, and fails if it does not respond.
    *
-   * @param reuse how long the result of a validation stands
+   * @param reuse how long the result of a validation is reused
    */
   public Inspection open(Context context, Duration reuse) throws InterruptedException {
     Worker client = worker.client(context, common.timeout());
     String cluster = client.greet();
-    // The Kafka on this machine is a fair guess only for the worker on this machine.
+    // Kafka's default address, on this machine, is assumed only with the default worker.
     boolean asksKafka = kafka.isGiven(context) || worker.isDefault(context);
     return new Inspection(
         context,

@@ -27,7 +27,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command {@code status}. */
 @Command(
     name = "status",
     description = "Show whether messages flow, why not, lag and dead letters.",
@@ -41,7 +40,7 @@ import picocli.CommandLine.Parameters;
       "  babelqueue-connect status --worker connect:8083 --bootstrap-server kafka:9092"
     })
 public final class StatusCommand implements Callable<Integer> {
-  /** How often a watch has the worker log in to the brokers. */
+  /** How long {@code --watch} reuses a validation, for which the worker connects to the broker. */
   private static final Duration REUSE = Duration.ofSeconds(30);
 
   private final Context context;
@@ -80,7 +79,7 @@ public final class StatusCommand implements Callable<Integer> {
         try {
           healthy = show(inspection);
         } catch (CommandFailure e) {
-          // A restart of the worker is one of the things that people watch.
+          // The watch continues, since users also watch a worker restart.
           terminal.clear();
           terminal.error(String.valueOf(e.getMessage()));
         }
@@ -149,7 +148,7 @@ public final class StatusCommand implements Callable<Integer> {
           lag == null ? "-" : Terminal.number(lag),
           backlogs == null ? uncounted : Terminal.number(dead),
           flow.kind().label());
-      // A failure has its cause below, and what concerns all connectors is said once.
+      // A failure's cause is printed below, and an error common to all connectors only once.
       if (!flow.detail().isEmpty()
           && !connector.hasFailed()
           && !flow.equals(status.withoutKafka())) {
@@ -168,7 +167,7 @@ public final class StatusCommand implements Callable<Integer> {
     table.print();
   }
 
-  /** What only {@code status NAME} shows. */
+  /** Adds the remarks that only {@code status NAME} shows. */
   private static void remarkOnOne(Table table, @Nullable Long age, DetailsView details) {
     if (age != null) {
       table.remark("its latest message had waited " + age + " s");
@@ -177,7 +176,7 @@ public final class StatusCommand implements Callable<Integer> {
     findings(details.connector()).forEach(found -> table.remark("warning: " + found.line()));
   }
 
-  /** What {@code check} would find in its settings alone. */
+  /** Returns the problems and warnings that {@code check} would find in the settings alone. */
   private static List<Finding> findings(ConnectorState connector) {
     return SettingRules.of(connector.view(), false).stream()
         .filter(found -> connector.isOurs() && found.severity() != Finding.Severity.NOTE)
@@ -204,7 +203,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  /** With the cause of a failure before its remedy. */
+  /** Returns the flow's detail, preceded by the cause of a failure. */
   private String detail(ConnectorState connector, Flow flow) {
     Secrets secrets = terminal.secrets();
     String cause =

@@ -31,15 +31,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Asks each task for its {@link TaskReport}, at whichever worker has it. For one look, by one
- * thread.
+ * Requests each task's {@link TaskReport} from the worker that runs it. An instance serves one
+ * poll, on one thread.
  */
 final class TaskReports implements AutoCloseable {
   private static final int PARALLEL = 4;
   private static final String PLUGIN_VERSION = "connector.plugin.version";
 
   /**
-   * What a connector's tasks say.
+   * The responses of a connector's tasks.
    *
    * @param details of all tasks together, also of failed ones
    * @param silent the workers of running tasks that could not be asked
@@ -67,7 +67,9 @@ final class TaskReports implements AutoCloseable {
   private final ExecutorService threads = CallPool.of(PARALLEL, "task-reports");
   private final Map<String, Future<Said>> asked = new HashMap<>();
 
-  /** By id, so that a dead worker is waited for once. Shared by the pool's threads. */
+  /**
+   * The other workers by id, so that a dead one is waited for once. Shared by the pool's threads.
+   */
   private final Map<String, FutureTask<Worker>> peers = new ConcurrentHashMap<>();
 
   TaskReports(Worker given, List<ConnectorState> connectors, Duration timeout) {
@@ -93,7 +95,7 @@ final class TaskReports implements AutoCloseable {
     Map<Integer, TaskReport> reports = new TreeMap<>();
     Map<Integer, TaskDetails> details = new TreeMap<>();
     List<TaskProgress> progress = new ArrayList<>();
-    // First the given one, whose id may be no address from here.
+    // The given worker is asked first, since its id may not be reachable from here.
     if (!ask(given, connector, reports, details, progress)) {
       return Said.NOTHING;
     }
@@ -123,7 +125,7 @@ final class TaskReports implements AutoCloseable {
     return new Said(List.copyOf(reports.values()), sum, silent, false, progress);
   }
 
-  /** False if the worker's plugin is older than these reports. */
+  /** Adds one worker's reports, and returns false if its plugin is too old to give any. */
   private static boolean ask(
       Worker worker,
       ConnectorState connector,
@@ -152,7 +154,8 @@ final class TaskReports implements AutoCloseable {
     Optional<List<String>> lines =
         CheckKey.REPORTS.answerIn(worker.validate(type, question).values());
     Map<Integer, TaskDetails> own = TaskDetails.parse(lines.orElse(List.of()));
-    // A worker may still have a failed task that now runs at another, whose details replace them.
+    // A worker may still know a failed task that now runs elsewhere; the running task's details
+    // replace these.
     own.forEach(details::putIfAbsent);
     for (String line : lines.orElse(List.of())) {
       TaskProgress.parse(line).ifPresent(progress::add);

@@ -36,22 +36,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Has the worker validate the settings of running connectors. It connects to their brokers as their
- * tasks do, with their secrets and from their network, and takes no message. A source whose task
- * stalls on that worker says so instead. For one thread.
+ * tasks do, with their secrets and from their network, and takes no message. An older plugin
+ * instead reports a source task that stalls on that worker. For one thread.
  */
 final class Validations implements AutoCloseable {
-  /** Each has a client of its own in the worker's heap. */
+  /** The limit on parallel validations, each of which has a client in the worker's heap. */
   private static final int PARALLEL = 12;
 
-  /** With more at once, a timeout may be due to a busy worker. */
+  /** The number of parallel validations above which a timeout may be due to a busy worker. */
   private static final int FEW = 6;
 
-  /** What the worker may need beside the time for the broker. */
+  /** The time allowed for the worker, in addition to the broker's timeout. */
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
   private static final long MAX_TIMEOUT_MS = 60_000;
 
-  /** How releases up to 1.2.0, which give no {@link ConnectionCheck.Code}, word a timeout. */
+  /**
+   * Matches a timeout's message in releases up to 1.2.0, which give no {@link
+   * ConnectionCheck.Code}.
+   */
   private static final Pattern RELEASED_TIMEOUT =
       Pattern.compile("(did not (answer|respond)|no (answer|response)) within");
 
@@ -61,7 +64,9 @@ final class Validations implements AutoCloseable {
   private final Duration reuse;
   private final Clock clock;
 
-  /** Discards what a broker's first validation starts after the command has ended. */
+  /**
+   * The pool. It discards the validations that a broker's first one submits after {@link #close}.
+   */
   private final ExecutorService threads =
       new ThreadPoolExecutor(
           PARALLEL,
@@ -72,17 +77,20 @@ final class Validations implements AutoCloseable {
           work -> LogContext.thread(work, "validation"),
           new ThreadPoolExecutor.DiscardPolicy());
 
-  /** How many requests the pool's threads have with the worker. */
+  /** The number of requests that the pool's threads have in flight. */
   private final AtomicInteger running = new AtomicInteger();
 
-  /** When those were last more than a few, as {@link System#nanoTime}. Written by those threads. */
+  /**
+   * The {@link System#nanoTime} at which more than {@link #FEW} requests were last in flight.
+   * Written by the pool's threads.
+   */
   private volatile long crowdedAt = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
 
-  /** By the connector's settings. */
+  /** The recent validations, by the connector's settings. */
   private final Map<Map<String, String>, Attempt> attempts = new HashMap<>();
 
   /**
-   * What a validation found.
+   * The result of a validation.
    *
    * @param flow stalled, unknown, or idle if nothing is wrong
    * @param setting the key at fault; empty without one
@@ -107,28 +115,30 @@ final class Validations implements AutoCloseable {
       return setting.equals(CheckKey.TASKS.key()) && flow.detail().contains("waiting for Kafka");
     }
 
-    /** Whether messages can flow until one needs this, such as a dead-letter topic. */
+    /** Whether the fault affects only some messages, as a missing dead-letter topic does. */
     boolean isOfSidePath() {
       return setting.matches("(kafka|dead\\.letter|retry|poison|producer|transforms)\\..*");
     }
   }
 
   /**
+   * A validation that has been started.
+   *
    * @param deadline a value of {@link System#nanoTime}
    */
   private record Attempt(Future<Result> finding, Instant started, long deadline) {}
 
   /**
-   * The connectors with one address. One tries it before the others do, since a broker that hangs
-   * would hold all threads until the time is up. Shared by the pool's threads.
+   * The validations of the connectors with one broker address. One runs before the others, since a
+   * broker that hangs would block all threads until the deadline. Shared by the pool's threads.
    */
   private final class Broker {
-    /** Complete before a thread of the pool sees it. */
+    /** The validations, all added before a thread of the pool sees the list. */
     final List<Runnable> validations = new ArrayList<>();
 
     volatile boolean tried;
 
-    /** The connector for which it did not respond; null while it does. */
+    /** The connector whose validation timed out; null if none has. */
     volatile @Nullable String silentFor;
 
     void validateAll() {
@@ -141,9 +151,11 @@ final class Validations implements AutoCloseable {
   }
 
   /**
+   * Creates the pool.
+   *
    * @param cluster the id of the worker's Kafka cluster
    * @param timeout how long a broker may take
-   * @param reuse how long a result stands, so that a watch does not log in at each refresh
+   * @param reuse how long a result is reused, so that a watch does not connect at each refresh
    */
   Validations(Worker worker, String cluster, Duration timeout, Duration reuse, Clock clock) {
     this.worker = worker;
@@ -153,7 +165,7 @@ final class Validations implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Starts those that are due, and does not wait. */
+  /** Starts a validation for each connector without a recent one, and does not wait. */
   void start(List<ConnectorState> connectors) {
     Instant now = clock.instant();
     attempts.values().removeIf(attempt -> !attempt.started().plus(reuse).isAfter(now));
@@ -161,7 +173,7 @@ final class Validations implements AutoCloseable {
     Map<Map<String, String>, Broker> brokers = new LinkedHashMap<>();
     for (ConnectorState connector : connectors) {
       if (!attempts.containsKey(connector.config())) {
-        // A few are all tried at once, so that each gets a finding of its own.
+        // If there are few connectors, all are validated at once, so that each gets its own result.
         Broker broker =
             brokers.computeIfAbsent(
                 connectors.size() > FEW ? connector.brokerAddress() : connector.config(),
@@ -174,7 +186,9 @@ final class Validations implements AutoCloseable {
     brokers.values().forEach(broker -> threads.execute(broker::validateAll));
   }
 
-  /** Waits for one that was started; all of them together take the timeout and a margin. */
+  /**
+   * Waits for a connector's validation. All waits together take at most the timeout and a margin.
+   */
   Result of(ConnectorState connector) throws InterruptedException {
     Attempt attempt = attempts.get(connector.config());
     if (attempt == null) {
@@ -255,7 +269,10 @@ final class Validations implements AutoCloseable {
         : stalled;
   }
 
-  /** Whoever has turned the check off or given it longer may know that the broker is slow. */
+  /**
+   * Returns the time that a connector normally allows its broker. A user who disabled the check or
+   * raised its timeout may know that the broker is slow.
+   */
   private static long usualTimeoutMs(ConnectorState connector) {
     long usual = ConnectionKeys.DEFAULT_VALIDATE_TIMEOUT_MS;
     return connector.view().is(ConnectionKeys.VALIDATE_CONNECTION.key(), "false")
@@ -263,7 +280,7 @@ final class Validations implements AutoCloseable {
         : connector.view().number(ConnectionKeys.VALIDATE_TIMEOUT.key(), usual).orElse(usual);
   }
 
-  /** Returns the entry of each setting. */
+  /** Runs a validation, and returns the entry of each setting. */
   private List<ConfigValue> ask(ConnectorState connector, Map<String, String> config)
       throws InterruptedException {
     Worker.Response response;

@@ -6,7 +6,7 @@ import com.babelqueue.connect.cli.connector.ConnectorState;
 import java.util.List;
 import java.util.Optional;
 
-/** Weighs the evidence on one connector. Stateless. */
+/** Decides a connector's flow from all the evidence. Stateless. */
 final class Verdict {
   private static final String REASSIGNMENT =
       " If its worker has stopped, Connect assigns the task again after scheduled.rebalance.max.delay.ms, five minutes by default, even if that worker returns sooner.";
@@ -14,9 +14,12 @@ final class Verdict {
   private Verdict() {}
 
   /**
-   * @param finding of the worker's validation
-   * @param movement what Kafka's offsets say
-   * @param topics what is wrong with its topics or their cluster
+   * Returns a connector's flow.
+   *
+   * @param finding the result of the worker's validation
+   * @param waiting whether messages are known to wait
+   * @param movement the flow by Kafka's offsets alone
+   * @param topics the faults of its topics or their cluster
    */
   static Flow of(
       ConnectorState connector,
@@ -66,7 +69,7 @@ final class Verdict {
     return switch (report.code()) {
       case NO_CONNECTION -> stalled && !connector.isSource() ? seen : Flow.stalled(detail);
       case DROPPING, UNREADABLE_QUEUE -> Flow.stalled(detail);
-      // A missing topic is the more exact cause, but the task may wait for another.
+      // A missing topic is the more exact cause, but the task may be waiting for another topic.
       case AWAITS_KAFKA ->
           stalled
               ? Flow.stalled(seen.detail() + " Its " + detail)
@@ -74,7 +77,7 @@ final class Verdict {
                   ? Flow.unknown(detail + " It may only be waiting for the end of a transaction.")
                   : Flow.stalled(detail);
       case BLOCKED, DELIVERS_NOTHING -> stalled ? seen : Flow.stalled(detail);
-      // Of the tasks that share a queue, some may only stand by.
+      // If tasks share a queue, some may be on standby.
       case NOT_RECEIVING ->
           stalled || (connector.sharesQueues() && seen.kind() == Flow.Kind.FLOWING)
               ? seen
@@ -88,7 +91,7 @@ final class Verdict {
     };
   }
 
-  /** What the validation and Kafka show. */
+  /** Returns the flow by the validation and Kafka, without the tasks' reports. */
   private static Flow fromOutside(
       ConnectorState connector,
       Validations.Result finding,
@@ -101,7 +104,7 @@ final class Verdict {
     if (awaitsKafka && missing.isPresent()) {
       return Flow.stalled(missing.get().line());
     }
-    // Others may write to a source's topic, so movement there does not outweigh its broker.
+    // Others may write to a source's topic, so new records there do not outweigh a broker's error.
     if (refused && !finding.isOfSidePath()) {
       return validated;
     }
@@ -113,7 +116,7 @@ final class Verdict {
       return new Flow(flows ? Flow.Kind.FLOWING : Flow.Kind.STALLED, missing.get().line());
     }
     if (refused) {
-      // An idle sink has no lag. Whether a silent source holds a dead letter, nobody can see.
+      // An idle sink has no lag, but an idle source may be stuck on a dead letter.
       boolean works = flows || (!connector.isSource() && movement.kind() == Flow.Kind.IDLE);
       return works ? new Flow(movement.kind(), validated.detail()) : validated;
     }
