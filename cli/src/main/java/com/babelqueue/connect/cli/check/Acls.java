@@ -40,7 +40,7 @@ final class Acls {
   Acls(ConnectorState connector) {
     this.connector = connector;
     if (!connector.isOurs()) {
-      notes.add("Only the needs of BabelQueue's connectors are known.");
+      notes.add("ACLs are listed only for BabelQueue's connectors.");
     } else if (connector.isSource()) {
       ofSource();
     } else {

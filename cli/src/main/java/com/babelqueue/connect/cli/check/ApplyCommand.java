@@ -48,7 +48,8 @@ public final class ApplyCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "FILE",
-      description = "JSON as it is posted, its config object alone, or .properties.")
+      description =
+          "A connector file: the REST API's JSON, only its config object, or .properties.")
   Path file = Path.of("");
 
   @Parameters(
@@ -60,13 +61,13 @@ public final class ApplyCommand implements Callable<Integer> {
   @Option(
       names = "--no-check",
       order = 1,
-      description = "Leave the checking to the worker, which finds less.")
+      description = "Skip the check. The worker still validates, but finds less.")
   boolean unchecked;
 
   @Option(
       names = "--dry-run",
       order = 2,
-      description = "Only say what would be created or changed.")
+      description = "Only print what would be created or changed.")
   boolean dryRun;
 
   @Mixin HealthWait health = new HealthWait();

@@ -176,7 +176,7 @@ final class ChangeRules {
               .orElse("waiting messages");
       return Stream.of(
           new Consequence(
-              "For the new selector Artemis makes the subscription %s of %s again, and drops its %s. To keep them, stop the producers and drain it first."
+              "For the new selector Artemis recreates the subscription %s of %s, and drops its %s. To keep them, stop the producers and drain it first."
                   .formatted(subscription, queue.name, count),
               List.of()));
     }

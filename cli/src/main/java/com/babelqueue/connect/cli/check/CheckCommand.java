@@ -44,7 +44,7 @@ public final class CheckCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "FILE",
       description =
-          "JSON as it is posted, its config object alone, .properties, or Strimzi's YAML.")
+          "A connector file: the REST API's JSON, only its config object, .properties, or Strimzi's YAML.")
   Path file = Path.of("");
 
   @Parameters(
@@ -56,7 +56,7 @@ public final class CheckCommand implements Callable<Integer> {
   @Option(
       names = "--acls",
       order = 1,
-      description = "Only print the ACLs that it needs, as arguments of kafka-acls.")
+      description = "Only print the ACLs that the connectors need, as arguments of kafka-acls.")
   boolean acls;
 
   @Option(

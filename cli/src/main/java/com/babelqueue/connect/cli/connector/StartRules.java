@@ -226,7 +226,7 @@ public final class StartRules {
         : Optional.of(
             Finding.problem(
                     KafkaDefinitions.PRODUCER + "delivery.timeout.ms",
-                    "No producer starts with less than its linger.ms plus request.timeout.ms",
+                    "The producer cannot start with a delivery.timeout.ms below linger.ms plus request.timeout.ms",
                     "Set at least " + withDefaults + ", or lower those.")
                 .warningIf(timeout >= written));
   }

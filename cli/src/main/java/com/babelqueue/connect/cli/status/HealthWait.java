@@ -24,7 +24,7 @@ public final class HealthWait {
       order = 5,
       paramLabel = "TIME",
       converter = Times.Span.class,
-      description = "How long to wait in all for healthy connectors. Default: 90s.")
+      description = "The total time to wait for healthy connectors. Default: 90s.")
   Duration limit = Duration.ofSeconds(90);
 
   /**

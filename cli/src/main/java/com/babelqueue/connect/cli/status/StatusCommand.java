@@ -49,7 +49,7 @@ public final class StatusCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "NAME",
-      description = "One connector, with each of its tasks.")
+      description = "Show only this connector, with each of its tasks.")
   @Nullable String name;
 
   @Option(names = "--watch", order = 1, description = "Refresh until Ctrl-C.")
