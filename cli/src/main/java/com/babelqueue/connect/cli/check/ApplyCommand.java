@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ApplyCommand implements Callable<Integer> {
   /** The limit on the consequences of one update that are printed as text. */
-  private static final int MOST_WARNINGS = 20;
+  private static final int MAX_WARNINGS = 20;
 
   private final Context context;
   private final Terminal terminal;
@@ -81,10 +81,11 @@ public final class ApplyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     FileSet files = new FileSet(terminal, file, more);
-    for (FileFindings one : files.files()) {
-      if (one.entries().stream().anyMatch(entry -> entry.form() == ConnectorFile.Form.RESOURCE)) {
+    for (FileFindings checked : files.files()) {
+      if (checked.entries().stream()
+          .anyMatch(entry -> entry.form() == ConnectorFile.Form.RESOURCE)) {
         throw new CommandFailure(
-            one.path()
+            checked.path()
                 + " is for Strimzi, whose operator undoes changes to the worker. Use kubectl apply.");
       }
     }
@@ -99,7 +100,7 @@ public final class ApplyCommand implements Callable<Integer> {
         terminal.note("Nothing was applied.");
         return 1;
       }
-      files.files().forEach(one -> one.report().noteWarnings());
+      files.files().forEach(checked -> checked.report().noteWarnings());
       ObjectNode result = JsonNodeFactory.instance.objectNode().put("valid", true);
       terminal.collectJson(files.isSingle() ? null : result.putArray("connectors"));
       int exit = apply(inspection, files);
@@ -157,18 +158,20 @@ public final class ApplyCommand implements Callable<Integer> {
         before == null ? null : new ChangeRules(before, entry.connector(), changed);
     Optional<Description> description =
         files.description(name).filter(any -> update == null || update.changesQueues());
-    description.ifPresent(one -> plan.set("description", one.json()));
+    description.ifPresent(described -> plan.set("description", described.json()));
     List<Consequence> consequences =
         update == null
             ? List.of()
             : update.consequences(unchecked ? null : worker, files.topology());
     ArrayNode listed = plan.putArray("consequences");
     consequences.forEach(
-        one ->
+        consequence ->
             listed
                 .addObject()
-                .put("message", terminal.secrets().mask(one.text()))
-                .put("command", one.command().isEmpty() ? null : Acls.quoted(one.command())));
+                .put("message", terminal.secrets().mask(consequence.text()))
+                .put(
+                    "command",
+                    consequence.command().isEmpty() ? null : Acls.quoted(consequence.command())));
     if (dryRun) {
       printPlan(
           name,
@@ -179,7 +182,9 @@ public final class ApplyCommand implements Callable<Integer> {
       changed.forEach(
           change -> terminal.note((files.isSingle() ? "" : name + ": ") + change.line()));
     }
-    description.filter(any -> !servers.json()).ifPresent(one -> print(one, files.isSingle()));
+    description
+        .filter(any -> !servers.json())
+        .ifPresent(described -> print(described, files.isSingle()));
     if (before != null && changed.isEmpty()) {
       // An update would restart the tasks needlessly.
       return "unchanged";
@@ -213,14 +218,14 @@ public final class ApplyCommand implements Callable<Integer> {
   }
 
   private void warn(List<Consequence> consequences) {
-    for (Consequence one : consequences.stream().limit(MOST_WARNINGS).toList()) {
-      terminal.note("warning: " + one.text());
-      if (!one.command().isEmpty()) {
-        terminal.note(List.of("  " + Acls.quoted(one.command())));
+    for (Consequence consequence : consequences.stream().limit(MAX_WARNINGS).toList()) {
+      terminal.note("warning: " + consequence.text());
+      if (!consequence.command().isEmpty()) {
+        terminal.note(List.of("  " + Acls.quoted(consequence.command())));
       }
     }
-    if (consequences.size() > MOST_WARNINGS) {
-      terminal.note("warning: --json has " + (consequences.size() - MOST_WARNINGS) + " more.");
+    if (consequences.size() > MAX_WARNINGS) {
+      terminal.note("warning: --json has " + (consequences.size() - MAX_WARNINGS) + " more.");
     }
   }
 
@@ -234,16 +239,16 @@ public final class ApplyCommand implements Callable<Integer> {
               .put("dry_run", true);
       ArrayNode settings = result.putArray("settings");
       changed.forEach(
-          one ->
+          setting ->
               settings
                   .addObject()
-                  .put("setting", one.key())
-                  .put("from", one.from())
-                  .put("to", one.to()));
+                  .put("setting", setting.key())
+                  .put("from", setting.from())
+                  .put("to", setting.to()));
       terminal.json(result.setAll(plan), false);
     } else {
       terminal.say(name + ": would be " + (change.equals("unchanged") ? "left unchanged" : change));
-      changed.forEach(one -> terminal.say(Terminal.Style.PLAIN, "  ", one.line()));
+      changed.forEach(setting -> terminal.say(Terminal.Style.PLAIN, "  ", setting.line()));
     }
   }
 

@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
 /** Finds what an update of a connector drops, or leaves behind in the broker. For one thread. */
 final class ChangeRules {
   /** The settings that select queues which only the broker can name. */
-  private static final Set<String> ROUTES =
+  private static final Set<String> BROKER_RESOLVED_KEYS =
       Set.of(BrokerFacts.PULSAR.get(PATTERN_KEY), BrokerFacts.RABBITMQ.get(ROUTING_KEY));
 
   /** The settings that decide which queues, subscriptions and topics are used. */
-  private static final Pattern CHOOSING =
+  private static final Pattern SELECTING_KEYS =
       Pattern.compile(
           "\\w+\\.(queues?|queue\\.(type|bindings)|topics?|topics\\.pattern|entity|exchange|routing\\.(key|type)"
               + "|subscription(\\.name)?|selector|stream\\.group|virtual\\.host|database)|queues\\.(ex|in)clude.*|topics(\\.regex)?");
@@ -65,7 +65,8 @@ final class ChangeRules {
   boolean changesQueues() {
     return changes.stream()
         .map(SettingChange::key)
-        .anyMatch(key -> CHOOSING.matcher(key).matches() || broker.addressKeys().contains(key));
+        .anyMatch(
+            key -> SELECTING_KEYS.matcher(key).matches() || broker.addressKeys().contains(key));
   }
 
   /**
@@ -101,7 +102,9 @@ final class ChangeRules {
                 queue ->
                     successors(key).noneMatch(kept -> new WildcardPattern(kept).matches(queue)))
             .forEach(queue -> lost.add(queue + " will"));
-      } else if (ROUTES.contains(key) && before.isOurs() && !before.setting(key).isEmpty()) {
+      } else if (BROKER_RESOLVED_KEYS.contains(key)
+          && before.isOurs()
+          && !before.setting(key).isEmpty()) {
         lost.add("The queues of the old " + key + " may");
       }
     }
@@ -128,7 +131,7 @@ final class ChangeRules {
         && changesQueues()
         && !after.view().isUnknown(broker.queuesKey())
         && Stream.of(before, after)
-            .noneMatch(one -> one.view().isUnknown(broker.subscriptionKey()));
+            .noneMatch(connector -> connector.view().isUnknown(broker.subscriptionKey()));
   }
 
   private Stream<Consequence> inBroker(SurveyResult queues, Topology topology) {

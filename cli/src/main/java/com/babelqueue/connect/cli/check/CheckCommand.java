@@ -104,7 +104,7 @@ public final class CheckCommand implements Callable<Integer> {
       ObjectNode result = JsonNodeFactory.instance.objectNode().put("file", file.toString());
       if (!files.isSingle()) {
         ArrayNode names = result.putArray("files");
-        files.files().forEach(one -> names.add(one.path().toString()));
+        files.files().forEach(checked -> names.add(checked.path().toString()));
       }
       ArrayNode list = result.putArray("acls");
       for (List<String> grant : grants) {

@@ -57,7 +57,7 @@ final class CheckReport {
     Set<Finding> known = findings.computeIfAbsent(connector, name -> new LinkedHashSet<>());
     List<Finding> problems = known.stream().filter(Finding::isProblem).toList();
     found.stream()
-        .filter(one -> problems.stream().noneMatch(old -> covers(old, one)))
+        .filter(finding -> problems.stream().noneMatch(old -> covers(old, finding)))
         .forEach(known::add);
   }
 
@@ -91,7 +91,7 @@ final class CheckReport {
   }
 
   long count(String kind) {
-    return all().filter(one -> one.kind().equals(kind)).count();
+    return all().filter(finding -> finding.kind().equals(kind)).count();
   }
 
   private Stream<Finding> all() {
@@ -102,8 +102,8 @@ final class CheckReport {
     findings.forEach(
         (connector, found) ->
             found.stream()
-                .filter(one -> one.kind().equals(kind))
-                .forEach(one -> action.accept(connector, one)));
+                .filter(finding -> finding.kind().equals(kind))
+                .forEach(finding -> action.accept(connector, finding)));
   }
 
   /** Prints what each connector reads and writes; in one line each if there are several. */
@@ -116,11 +116,11 @@ final class CheckReport {
         (connector, found) -> {
           Optional<Description> description = description(connector);
           if (alone && findings.size() == 1) {
-            description.ifPresent(one -> one.print(terminal));
+            description.ifPresent(described -> described.print(terminal));
           } else if (!alone || !descriptions.isEmpty()) {
             printVerdict(
                 List.copyOf(found),
-                "; " + connector + description.map(one -> " " + one.line()).orElse(""));
+                "; " + connector + description.map(described -> " " + described.line()).orElse(""));
           }
         });
   }
@@ -130,7 +130,7 @@ final class CheckReport {
     Stream<String> unseen =
         descriptions.values().stream()
             .filter(any -> !alone || findings.size() > 1)
-            .flatMap(one -> one.unseen().stream());
+            .flatMap(description -> description.unseen().stream());
     return Stream.of(unchecked.stream(), unseen, remarks.stream()).flatMap(lines -> lines);
   }
 
@@ -144,24 +144,27 @@ final class CheckReport {
         kind ->
             forEach(
                 kind,
-                (connector, one) ->
-                    terminal.note(kind + ": " + place() + one.setting() + ": " + one.line())));
+                (connector, finding) ->
+                    terminal.note(
+                        kind + ": " + filePrefix() + finding.setting() + ": " + finding.line())));
   }
 
-  private void print(String connector, Finding one) {
-    String kind = one.isProblem() ? "" : " (" + one.kind() + ")";
+  private void print(String connector, Finding finding) {
+    String kind = finding.isProblem() ? "" : " (" + finding.kind() + ")";
     terminal.say(
         Style.BOLD,
         "",
-        place() + (findings.size() > 1 ? connector + ": " : "") + one.setting() + kind);
+        filePrefix() + (findings.size() > 1 ? connector + ": " : "") + finding.setting() + kind);
     for (String line :
-        one.hasSentenceAsRemedy() ? List.of(one.cause(), one.remedy()) : List.of(one.line())) {
+        finding.hasSentenceAsRemedy()
+            ? List.of(finding.cause(), finding.remedy())
+            : List.of(finding.line())) {
       terminal.say(Style.PLAIN, "  ", line.replaceAll("\\s*\\R\\s*", " "));
     }
     terminal.blank();
   }
 
-  private String place() {
+  private String filePrefix() {
     return alone ? "" : file + ": ";
   }
 
@@ -172,7 +175,7 @@ final class CheckReport {
   private void printVerdict(List<Finding> found, String rest) {
     List<String> counts = new ArrayList<>();
     for (String kind : List.of("problem", "warning")) {
-      long count = found.stream().filter(one -> one.kind().equals(kind)).count();
+      long count = found.stream().filter(finding -> finding.kind().equals(kind)).count();
       if (count > 0) {
         counts.add(Terminal.count(count, kind));
       }
@@ -195,7 +198,8 @@ final class CheckReport {
       ArrayNode list = result.putArray(kind + "s");
       forEach(
           kind,
-          (connector, one) -> list.add(FindingJson.of(one, secrets).put("connector", connector)));
+          (connector, finding) ->
+              list.add(FindingJson.of(finding, secrets).put("connector", connector)));
     }
     ArrayNode skipped = result.putArray("unchecked");
     unchecked.forEach(reason -> skipped.add(secrets.mask(reason)));

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 /** The queues and topics that a connector would read and write, as text and JSON. Immutable. */
 record Description(ConnectorState connector, SurveyResult queues, SurveyResult topics) {
   /** The number of queues above which a summary replaces the list. */
-  private static final int MOST_ROWS = 10;
+  private static final int MAX_ROWS = 10;
 
   /** The limit on the listed subscriptions of a queue, and on the queues in a summary. */
-  private static final int MOST_NAMED = 5;
+  private static final int MAX_NAMED = 5;
 
   private static final String EMPTY_LIST = "empty or missing";
 
@@ -94,10 +94,10 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
     inFlight(used).ifPresent(facts::add);
     long missing =
         used.stream()
-            .filter(one -> one.state == State.MISSING || one.state == State.CREATED)
+            .filter(queue -> queue.state == State.MISSING || queue.state == State.CREATED)
             .count();
     if (missing > 0) {
-      boolean lists = used.stream().anyMatch(one -> "list".equals(one.kind));
+      boolean lists = used.stream().anyMatch(queue -> "list".equals(queue.kind));
       facts.add(
           (missing == used.size() ? "" : missing + " ") + (lists ? EMPTY_LIST : "not there yet"));
     }
@@ -110,7 +110,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
 
   private static List<Map.Entry<String, String>> rows(SurveyResult all) {
     List<Map.Entry<String, String>> rows = new ArrayList<>();
-    if (all.queueCount() + all.skippedCount() <= MOST_ROWS) {
+    if (all.queueCount() + all.skippedCount() <= MAX_ROWS) {
       all.queues().forEach(queue -> addRows(queue, rows));
       return rows;
     }
@@ -119,10 +119,10 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
         all.used()
             .sorted(
                 Comparator.<QueueFacts, Boolean>comparing(
-                        one -> one.state == null || one.state == State.EXISTS)
-                    .thenComparing(one -> -Objects.requireNonNullElse(waiting(one), 0L)))
+                        queue -> queue.state == null || queue.state == State.EXISTS)
+                    .thenComparing(queue -> -Objects.requireNonNullElse(waiting(queue), 0L)))
             .toList();
-    List<QueueFacts> shown = used.stream().limit(MOST_NAMED).toList();
+    List<QueueFacts> shown = used.stream().limit(MAX_NAMED).toList();
     shown.forEach(queue -> addRows(queue, rows));
     if (all.queueCount() > shown.size()) {
       rows.add(
@@ -134,11 +134,12 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
     }
     Map<String, List<QueueFacts>> skipped =
         all.queues().stream()
-            .filter(one -> one.state == State.SKIPPED)
+            .filter(queue -> queue.state == State.SKIPPED)
             .collect(
                 Collectors.groupingBy(
-                    one ->
-                        Objects.requireNonNullElse(one.skipReason, SkipReason.OTHER).explanation(),
+                    queue ->
+                        Objects.requireNonNullElse(queue.skipReason, SkipReason.OTHER)
+                            .explanation(),
                     TreeMap::new,
                     Collectors.toList()));
     long unlisted = all.skippedCount() - (all.queues().size() - used.size());
@@ -147,15 +148,15 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
             rows.add(
                 Map.entry(
                     Terminal.number(some.size()) + " skipped",
-                    names(some, some.size(), MOST_NAMED) + ": " + why)));
+                    names(some, some.size(), MAX_NAMED) + ": " + why)));
     if (unlisted > 0) {
       rows.add(Map.entry(Terminal.number(unlisted) + " more skipped", ""));
     }
     return rows;
   }
 
-  private static String names(List<QueueFacts> queues, long count, int most) {
-    List<String> names = queues.stream().limit(most).map(one -> one.name).toList();
+  private static String names(List<QueueFacts> queues, long count, int limit) {
+    List<String> names = queues.stream().limit(limit).map(queue -> queue.name).toList();
     return names.isEmpty()
         ? "nothing"
         : String.join(", ", names)
@@ -218,15 +219,20 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
         Map.entry(queue.name, facts.isEmpty() && queue.state == State.EXISTS ? "exists" : facts));
     queue
         .knownSubscriptions()
-        .limit(MOST_NAMED)
+        .limit(MAX_NAMED)
         .forEach(
-            one ->
+            subscription ->
                 rows.add(
                     Map.entry(
-                        "", (one.ours ? "its " : "") + noun + " " + one.name + facts(one, queue))));
+                        "",
+                        (subscription.ours ? "its " : "")
+                            + noun
+                            + " "
+                            + subscription.name
+                            + facts(subscription, queue))));
     long more =
         queue.knownSubscriptions().count()
-            - MOST_NAMED
+            - MAX_NAMED
             + Objects.requireNonNullElse(queue.moreSubscriptions, 0);
     if (more > 0) {
       rows.add(Map.entry("", "and " + Terminal.count(more, "more " + noun)));
@@ -252,26 +258,28 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
         };
   }
 
-  private static String facts(Subscription one, QueueFacts queue) {
+  private static String facts(Subscription subscription, QueueFacts queue) {
     String facts =
         join(
-            one.start == null
+            subscription.start == null
                 ? null
-                : one.state == State.CREATED
-                    ? "new, " + start(one, queue)
+                : subscription.state == State.CREATED
+                    ? "new, " + start(subscription, queue)
                     : "made again for the new selector, which drops what waits",
-            one.type,
-            one.hasSessions() ? "sessions" : null,
-            one.waiting == null ? null : Terminal.number(one.waiting) + " waiting",
-            one.members == null || one.members.isEmpty()
-                ? consumers(one.consumers)
-                : members(one.members.stream()));
+            subscription.type,
+            subscription.hasSessions() ? "sessions" : null,
+            subscription.waiting == null
+                ? null
+                : Terminal.number(subscription.waiting) + " waiting",
+            subscription.members == null || subscription.members.isEmpty()
+                ? consumers(subscription.consumers)
+                : members(subscription.members.stream()));
     return facts.isEmpty() ? "" : ": " + facts;
   }
 
   /** Describes where a new subscription starts. */
-  static String start(Subscription one, QueueFacts queue) {
-    if (!"first".equals(one.start)) {
+  static String start(Subscription subscription, QueueFacts queue) {
+    if (!"first".equals(subscription.start)) {
       return "starts with the next message";
     }
     return "starts at the first "
@@ -282,12 +290,12 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
 
   static String members(Stream<QueueFacts.Member> members) {
     return members
-        .limit(MOST_NAMED)
+        .limit(MAX_NAMED)
         .map(
-            one ->
-                one.name()
+            member ->
+                member.name()
                     + " last seen "
-                    + Times.span(Duration.ofMillis(one.lastSeenMs()))
+                    + Times.span(Duration.ofMillis(member.lastSeenMs()))
                     + " ago")
         .collect(Collectors.joining(", "));
   }

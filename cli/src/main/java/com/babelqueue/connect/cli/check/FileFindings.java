@@ -112,7 +112,8 @@ final class FileFindings {
       report.add(connector.name(), mistakes);
       // A worker's errors about a value with quotes or a comment would only mislead.
       if (entry.form() != ConnectorFile.Form.PROPERTIES
-          || mistakes.stream().noneMatch(one -> one.severity() == Finding.Severity.PROBLEM)) {
+          || mistakes.stream()
+              .noneMatch(mistake -> mistake.severity() == Finding.Severity.PROBLEM)) {
         terminal.progress("Validating " + connector.name() + " ...");
         report.add(connector.name(), validator.validate(connector));
         report.add(connector.name(), topology.warnings(connector));
@@ -137,7 +138,7 @@ final class FileFindings {
             loaded.unchecked().forEach(report::addUnchecked);
             return loaded.findings();
           } catch (RuntimeException e) {
-            return ownTrouble(e);
+            return validationFailure(e);
           }
         });
   }
@@ -146,7 +147,7 @@ final class FileFindings {
    * Turns a failed validation into a problem, so that other files are still checked. Throws if
    * there are none.
    */
-  private List<Finding> ownTrouble(RuntimeException failure) {
+  private List<Finding> validationFailure(RuntimeException failure) {
     if (alone) {
       throw failure;
     }
@@ -267,7 +268,7 @@ final class FileFindings {
       return List.of(Finding.problem("(connector)", response.message(), ""));
     }
     if (!response.isOk() || !response.body().has("configs")) {
-      return ownTrouble(worker.failed(response));
+      return validationFailure(worker.failed(response));
     }
 
     report.add(connector.name(), VersionRules.ignoredBy(response.body(), connector.view()));
@@ -292,7 +293,7 @@ final class FileFindings {
       surveys.put(connector.name(), survey(response.values(), connector));
     }
     return Stream.concat(
-            found.stream(), atStart.stream().filter(one -> !refused.contains(part(one))))
+            found.stream(), atStart.stream().filter(finding -> !refused.contains(part(finding))))
         .toList();
   }
 
@@ -323,7 +324,7 @@ final class FileFindings {
                 broker.queueKey(connector.isSource()),
                 broker.get(PATTERN_KEY),
                 broker.get(EXCHANGE_KEY))
-            .flatMap(one -> connector.list(one).stream())
+            .flatMap(key -> connector.list(key).stream())
             .toList());
   }
 

@@ -69,7 +69,7 @@ final class PublicSettings {
   }
 
   /** Whether a setting's value may be printed; also true if it is not set. */
-  boolean has(String key, Secrets secrets) {
+  boolean isPublic(String key, Secrets secrets) {
     String value = settings.asMap().get(key);
     if (value == null) {
       return true;

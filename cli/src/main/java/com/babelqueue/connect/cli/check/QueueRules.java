@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /** The warnings that follow from the description of a connector's queues. For one thread. */
 final class QueueRules {
   /** The limit on warnings of one kind; the description shows the other queues. */
-  private static final int MOST = 5;
+  private static final int MAX_PER_KIND = 5;
 
   /** The schema types against which Pulsar validates nothing. */
   private static final Set<String> UNTYPED = Set.of("NONE", "BYTES", "STRING");
@@ -42,7 +42,8 @@ final class QueueRules {
             ? List.of(this::misspelt, this::newGroup)
             : List.of(this::misspelt, this::unsubscribed, this::schema, this::mixedBatches);
     return rules.stream()
-        .flatMap(rule -> queues.used().flatMap(queue -> rule.apply(queue).stream()).limit(MOST))
+        .flatMap(
+            rule -> queues.used().flatMap(queue -> rule.apply(queue).stream()).limit(MAX_PER_KIND))
         .toList();
   }
 
@@ -61,9 +62,9 @@ final class QueueRules {
     return List.of(
         Finding.warning(
             broker.queuesKey(),
-            String.join(", ", counts.stream().limit(MOST).toList())
-                + (counts.size() > MOST
-                    ? ", like " + Terminal.count(counts.size() - MOST, "more queue")
+            String.join(", ", counts.stream().limit(MAX_PER_KIND).toList())
+                + (counts.size() > MAX_PER_KIND
+                    ? ", like " + Terminal.count(counts.size() - MAX_PER_KIND, "more queue")
                     : "")
                 + ". Each message goes to one consumer only, so the others no longer get those that the source takes",
             SourceQueue.remedyForSharing(connector, "Stop the other consumers")));
@@ -80,13 +81,15 @@ final class QueueRules {
     List<QueueFacts.Member> others =
         members.stream()
             .filter(
-                one ->
-                    one.running()
+                member ->
+                    member.running()
                         && own.stream()
                             .noneMatch(
                                 old ->
                                     !old.isOurs()
-                                        || one.name().matches(Pattern.quote(old.name()) + "-\\d+")))
+                                        || member
+                                            .name()
+                                            .matches(Pattern.quote(old.name()) + "-\\d+")))
             .toList();
     return Optional.of(
             "%s has %s already (%s)"
@@ -182,17 +185,17 @@ final class QueueRules {
     return queue
         .knownSubscriptions()
         .filter(
-            one ->
-                "Key_Shared".equals(one.type)
+            subscription ->
+                "Key_Shared".equals(subscription.type)
                     && !settings.is(key, "key", "none")
                     && !settings.isUnknown(key))
         .findFirst()
         .map(
-            one ->
+            subscription ->
                 Finding.warning(
                     key,
                     "The subscription %s of %s is Key_Shared, and the sink's batches mix keys, so one key's messages go to several consumers"
-                        .formatted(one.name, queue.name),
+                        .formatted(subscription.name, queue.name),
                     broker.skipsByOffset(settings)
                         ? "Set " + key + "=none."
                         : "Set " + key + "=key, which keeps the order of each key only."));

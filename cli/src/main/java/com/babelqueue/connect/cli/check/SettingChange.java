@@ -25,14 +25,19 @@ record SettingChange(String key, @Nullable String from, @Nullable String to) {
     if (before.asMap().equals(after.asMap())) {
       return List.of();
     }
-    PublicSettings was = new PublicSettings(worker, before);
-    PublicSettings is = new PublicSettings(worker, after);
+    PublicSettings publicBefore = new PublicSettings(worker, before);
+    PublicSettings publicAfter = new PublicSettings(worker, after);
     return Stream.concat(before.asMap().keySet().stream(), after.asMap().keySet().stream())
         .distinct()
         .sorted()
         .map(key -> new SettingChange(key, before.asMap().get(key), after.asMap().get(key)))
-        .filter(one -> !Objects.equals(one.from, one.to))
-        .map(one -> was.has(one.key, secrets) && is.has(one.key, secrets) ? one : one.masked())
+        .filter(change -> !Objects.equals(change.from, change.to))
+        .map(
+            change ->
+                publicBefore.isPublic(change.key, secrets)
+                        && publicAfter.isPublic(change.key, secrets)
+                    ? change
+                    : change.masked())
         .toList();
   }
 

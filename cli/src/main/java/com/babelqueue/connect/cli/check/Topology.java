@@ -62,8 +62,8 @@ final class Topology {
     this.planned = List.copyOf(planned);
     Map<String, ConnectorState> connectors = new TreeMap<>();
     Stream.concat(deployed.stream(), planned.stream())
-        .forEach(one -> connectors.put(one.name(), one));
-    connectors.values().removeIf(one -> !one.isOurs() || one.isReinjector());
+        .forEach(connector -> connectors.put(connector.name(), connector));
+    connectors.values().removeIf(connector -> !connector.isOurs() || connector.isReinjector());
     Set<String> topics = new TreeSet<>();
     for (ConnectorState connector : connectors.values()) {
       if (connector.isSource()) {
@@ -138,11 +138,12 @@ final class Topology {
   boolean isNamedElsewhere(ConnectorState connector, String queue) {
     QueueAddress wanted = QueueAddress.of(connector, queue);
     return Stream.concat(
-            deployed.stream(), planned.stream().filter(one -> !one.name().equals(connector.name())))
+            deployed.stream(),
+            planned.stream().filter(other -> !other.name().equals(connector.name())))
         .flatMap(
-            one ->
-                one.list(one.view().broker().queueKey(one.isSource())).stream()
-                    .map(name -> QueueAddress.of(one, name)))
+            other ->
+                other.list(other.view().broker().queueKey(other.isSource())).stream()
+                    .map(name -> QueueAddress.of(other, name)))
         .anyMatch(other -> other.isOnBrokerOf(wanted) && other.name().equals(wanted.name()));
   }
 
@@ -161,19 +162,25 @@ final class Topology {
     List<ConnectorState> readers =
         Stream.concat(deployed.stream(), planned.stream())
             .filter(
-                one ->
-                    one.isOurs()
-                        && one.isSource()
-                        && one.view().broker().subscriptionOf(one.view()).equals(subscription))
-            .filter(one -> SourceQueue.allOf(one).anyMatch(own -> own.receives(address)))
+                reader ->
+                    reader.isOurs()
+                        && reader.isSource()
+                        && reader
+                            .view()
+                            .broker()
+                            .subscriptionOf(reader.view())
+                            .equals(subscription))
+            .filter(reader -> SourceQueue.allOf(reader).anyMatch(own -> own.receives(address)))
             .toList();
     return readers.isEmpty()
         ? ofSource
         : readers.stream()
             .allMatch(
-                one ->
-                    one.name().equals(source.name())
-                        || one.setting(Keys.KAFKA_TOPIC).equals(source.setting(Keys.KAFKA_TOPIC)));
+                reader ->
+                    reader.name().equals(source.name())
+                        || reader
+                            .setting(Keys.KAFKA_TOPIC)
+                            .equals(source.setting(Keys.KAFKA_TOPIC)));
   }
 
   /**
@@ -196,8 +203,8 @@ final class Topology {
                         .equals(broker.subscriptionOf(old.view())));
   }
 
-  private static boolean mayShareNamespace(ConnectorState one, ConnectorState other) {
-    return QueueAddress.namespaceOf(one)
+  private static boolean mayShareNamespace(ConnectorState first, ConnectorState other) {
+    return QueueAddress.namespaceOf(first)
         .flatMap(own -> QueueAddress.namespaceOf(other).map(own::equals))
         .orElse(true);
   }
@@ -224,8 +231,8 @@ final class Topology {
     skipped.put(
         source.name(),
         found.queues().stream()
-            .filter(one -> one.state == QueueFacts.State.SKIPPED)
-            .map(one -> QueueAddress.of(source, one.name).name())
+            .filter(queue -> queue.state == QueueFacts.State.SKIPPED)
+            .map(queue -> QueueAddress.of(source, queue.name).name())
             .collect(Collectors.toSet()));
   }
 

@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class BacklogRules {
   /** The age from which records count as history, and no longer as an ordinary backlog. */
-  private static final Duration HISTORY = Duration.ofHours(1);
+  private static final Duration HISTORY_AGE = Duration.ofHours(1);
 
   /** The number of records that can fill a queue, whatever their age. */
-  private static final long FLOOD = 1_000;
+  private static final long LARGE_BACKLOG = 1_000;
 
-  private static final int MOST_NAMED = 3;
+  private static final int MAX_NAMED = 3;
 
   /** The setting without which an element of a Redis list has no headers. */
   private static final String REDIS_FRAME = BrokerFacts.REDIS.get(FRAME_KEY);
@@ -78,21 +78,21 @@ final class BacklogRules {
     if (shared.isPresent() || offsets.lag(sink.group(), topics) == null) {
       return shared.stream().toList();
     }
-    Set<String> begun = new TreeSet<>(topics);
-    begun.removeIf(topic -> !offsets.hasOffsets(sink.group(), topic));
-    offsets.discountAborted(kafka, sink.group(), begun);
+    Set<String> committed = new TreeSet<>(topics);
+    committed.removeIf(topic -> !offsets.hasOffsets(sink.group(), topic));
+    offsets.discountAborted(kafka, sink.group(), committed);
 
     Set<String> fromStart = new TreeSet<>();
     if (!sink.view().has(Keys.OFFSET_RESET) || sink.view().is(Keys.OFFSET_RESET, "earliest")) {
       fromStart.addAll(topics);
-      fromStart.removeAll(begun);
+      fromStart.removeAll(committed);
       // A sink that has just started has not committed yet.
       member.ifPresent(old -> fromStart.removeAll(old.topicsRead(topics)));
     }
     Map<TopicPartition, Long> unread = new HashMap<>(offsets.unread(sink.group(), fromStart));
     List<Finding> found = new ArrayList<>();
     history(unread, fed).ifPresent(found::add);
-    unread.putAll(offsets.unread(sink.group(), begun));
+    unread.putAll(offsets.unread(sink.group(), committed));
     expiringDeadLetters(unread).ifPresent(found::add);
     return found;
   }
@@ -131,8 +131,8 @@ final class BacklogRules {
         unread.entrySet().stream().mapToLong(at -> offsets.end(at.getKey()) - at.getValue()).sum();
     OptionalLong oldest = kafka.admin().firstTimestamp(unread.keySet());
     if (oldest.isEmpty()
-        || (kafka.clock().millis() - oldest.getAsLong() < HISTORY.toMillis()
-            && (fed || count < FLOOD))) {
+        || (kafka.clock().millis() - oldest.getAsLong() < HISTORY_AGE.toMillis()
+            && (fed || count < LARGE_BACKLOG))) {
       return Optional.empty();
     }
     return Optional.of(
@@ -243,9 +243,9 @@ final class BacklogRules {
 
   private static String names(List<String> topics) {
     List<String> sorted = topics.stream().distinct().sorted().toList();
-    int more = sorted.size() - MOST_NAMED;
+    int more = sorted.size() - MAX_NAMED;
     return (sorted.size() == 1 ? "topic " : "topics ")
-        + String.join(", ", sorted.subList(0, Math.min(sorted.size(), MOST_NAMED)))
+        + String.join(", ", sorted.subList(0, Math.min(sorted.size(), MAX_NAMED)))
         + (more > 0 ? " and " + more + " more" : "");
   }
 }

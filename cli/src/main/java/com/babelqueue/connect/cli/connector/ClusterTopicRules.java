@@ -42,7 +42,7 @@ public final class ClusterTopicRules {
   private final Optional<Boolean> brokersCreate;
 
   /** The topics that the first record of a source will create; {@code *} stands for any text. */
-  private final Set<String> coming = new HashSet<>();
+  private final Set<String> toBeCreated = new HashSet<>();
 
   /** The topics that our sources on the same workers write. */
   private final Set<String> fed = new HashSet<>();
@@ -74,7 +74,7 @@ public final class ClusterTopicRules {
     for (ConnectorState other : neighbours) {
       if (other.isSource() && other.isOurs()) {
         if (other.createsTopics() || brokersCreate.orElse(false)) {
-          addComing(other.view());
+          addToBeCreated(other.view());
         }
         Set<String> written = new SourceTopics(other.view()).named(other.view().queues()).keySet();
         fed.addAll(written);
@@ -85,7 +85,7 @@ public final class ClusterTopicRules {
     }
   }
 
-  private void addComing(ConnectorSettings source) {
+  private void addToBeCreated(ConnectorSettings source) {
     List<String> queues = new ArrayList<>(source.queues());
     source
         .list("pulsar.topics.pattern")
@@ -94,7 +94,7 @@ public final class ClusterTopicRules {
     new SourceTopics(source)
         .named(queues)
         .keySet()
-        .forEach(topic -> coming.add(topic.replace(ANY, "*")));
+        .forEach(topic -> toBeCreated.add(topic.replace(ANY, "*")));
   }
 
   /** Reports named topics that are missing or look misspelt. It sends Kafka no request. */
@@ -110,11 +110,11 @@ public final class ClusterTopicRules {
                   : TopicFacts.EXISTING);
     }
     List<Finding> problems = new ArrayList<>();
-    named.forEach(topic -> read(connector, topic).ifPresent(problems::add));
+    named.forEach(topic -> checkInput(connector, topic).ifPresent(problems::add));
     if (connector.view().has(Keys.TOPICS_REGEX)
         && !connector.view().isUnknown(Keys.TOPICS_REGEX)
         && connector.topicsRead(existing).isEmpty()
-        && connector.topicsRead(coming).isEmpty()) {
+        && connector.topicsRead(toBeCreated).isEmpty()) {
       problems.add(
           Finding.warning(Keys.TOPICS_REGEX, "No topic matches topics.regex", "Check it."));
     }
@@ -161,7 +161,7 @@ public final class ClusterTopicRules {
             .knownSubscriptions()
             .filter(QueueFacts.Subscription::hasSessions)
             .findFirst()
-            .map(one -> queue.name + "/subscriptions/" + one.name)
+            .map(subscription -> queue.name + "/subscriptions/" + subscription.name)
             .orElse(queue.name);
     return observe(
         sink,
@@ -236,7 +236,7 @@ public final class ClusterTopicRules {
 
   /** Whether a topic that is missing is known to be created when it is used. */
   boolean isCreated(ConnectorState connector, String topic) {
-    return connector.createsTopics() || brokersCreate.orElse(false) || coming.contains(topic);
+    return connector.createsTopics() || brokersCreate.orElse(false) || toBeCreated.contains(topic);
   }
 
   int createdPartitions(ConnectorState source, String topic)
@@ -282,8 +282,8 @@ public final class ClusterTopicRules {
     return topics.isMissing(topic) && !source.createsTopics() && !brokersCreate.orElse(false);
   }
 
-  private Optional<Finding> read(ConnectorState sink, String topic) {
-    if (coming.stream().anyMatch(name -> new WildcardPattern(name).matches(topic))
+  private Optional<Finding> checkInput(ConnectorState sink, String topic) {
+    if (toBeCreated.stream().anyMatch(name -> new WildcardPattern(name).matches(topic))
         || topics.isHidden(topic)
         || sink.createsRetryTopics()) {
       return Optional.empty();

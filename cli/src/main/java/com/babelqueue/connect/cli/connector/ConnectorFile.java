@@ -42,7 +42,7 @@ public final class ConnectorFile {
       Pattern.compile("(?is)(\\P{Alpha}.*)?|.*comment.*|(note|description|doc|todo)s?\\d*");
 
   /** Matches text that marks an unparsable file as a connector's. */
-  private static final Pattern TRACES =
+  private static final Pattern CONNECTOR_HINTS =
       Pattern.compile("connector\\.class|KafkaConnector\\b|(Source|Sink)Connector|tasks\\.max");
 
   private static final ObjectMapper JSON =
@@ -98,14 +98,14 @@ public final class ConnectorFile {
                               && formOf(saved) == Form.JSON
                               && root.valueStream().anyMatch(ConnectorFile::hasSettings)));
     } catch (CommandFailure e) {
-      return TRACES.matcher(saved.text()).find();
+      return CONNECTOR_HINTS.matcher(saved.text()).find();
     }
   }
 
   private static boolean hasSettings(JsonNode node) {
     return node.properties().stream()
-            .filter(one -> one.getValue().isValueNode())
-            .map(one -> one.getKey().toLowerCase(Locale.ROOT))
+            .filter(property -> property.getValue().isValueNode())
+            .map(property -> property.getKey().toLowerCase(Locale.ROOT))
             .anyMatch(key -> key.equals(Keys.TASKS_MAX) || NearestName.isTypoOf(key, Keys.CLASS))
         || node.path("config").has(Keys.CLASS);
   }

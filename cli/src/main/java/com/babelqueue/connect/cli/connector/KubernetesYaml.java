@@ -104,12 +104,12 @@ final class KubernetesYaml {
       JsonNode value = convert(entry.getValueNode());
       if (key.getValue().equals("<<")) {
         for (JsonNode merged : value.isArray() ? value : List.of(value)) {
-          for (Map.Entry<String, JsonNode> one : merged.properties()) {
+          for (Map.Entry<String, JsonNode> property : merged.properties()) {
             // Parsers disagree on whether a merge replaces a key that stands before it.
-            if (written.contains(one.getKey())) {
-              throw new RepeatedKey(key, one.getKey());
+            if (written.contains(property.getKey())) {
+              throw new RepeatedKey(key, property.getKey());
             }
-            object.putIfAbsent(one.getKey(), one.getValue());
+            object.putIfAbsent(property.getKey(), property.getValue());
           }
         }
       } else if (!written.add(key.getValue())) {

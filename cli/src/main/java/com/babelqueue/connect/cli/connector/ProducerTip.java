@@ -56,18 +56,18 @@ public record ProducerTip(Map<String, String> settings, String remark) {
     String ownCluster =
         (connector.isSource() ? ProducerSettings.PREFIX : ConsumerSettings.PREFIX)
             + "bootstrap.servers";
-    String doubt;
+    String reason;
     if (connector.mayUseAnotherCluster()
         && !connector.setting(ownCluster).equals(kafka.address())) {
-      doubt = ownCluster + " may be another cluster; give the same address as --bootstrap-server";
+      reason = ownCluster + " may be another cluster; give the same address as --bootstrap-server";
     } else {
       try {
         return lookup.read(connector.view(), kafka.admin());
       } catch (BrokerException e) {
-        doubt = "the topics were not checked. " + kafka.explain(e).replaceFirst("\\.$", "");
+        reason = "the topics were not checked. " + kafka.explain(e).replaceFirst("\\.$", "");
       }
     }
-    return unknown.apply(connector.view(), doubt);
+    return unknown.apply(connector.view(), reason);
   }
 
   public static ProducerTip of(ProducerSettings rule) {
@@ -116,7 +116,7 @@ public record ProducerTip(Map<String, String> settings, String remark) {
   /** Returns the settings as lines to paste into a JSON file. */
   public List<String> lines() {
     return settings.entrySet().stream()
-        .map(one -> "    \"%s\": \"%s\",".formatted(one.getKey(), one.getValue()))
+        .map(setting -> "    \"%s\": \"%s\",".formatted(setting.getKey(), setting.getValue()))
         .toList();
   }
 

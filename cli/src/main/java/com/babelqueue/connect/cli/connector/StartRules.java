@@ -35,22 +35,22 @@ public final class StartRules {
       Set.of("partition.assignment.strategy", "interceptor.classes", "metric.reporters");
 
   private final ConnectorSettings settings;
-  private final Set<String> madeUp;
+  private final Set<String> standIns;
   private final List<Finding> found = new ArrayList<>();
 
-  private StartRules(ConnectorSettings settings, Set<String> madeUp) {
+  private StartRules(ConnectorSettings settings, Set<String> standIns) {
     this.settings = settings;
-    this.madeUp = madeUp;
+    this.standIns = standIns;
   }
 
   /**
    * Returns the problems, and warnings where the connector may still start.
    *
    * @param settings without placeholders
-   * @param madeUp the keys whose values stand for those of a config provider
+   * @param standIns the keys whose values stand for those of a config provider
    */
-  public static List<Finding> of(ConnectorSettings settings, boolean source, Set<String> madeUp) {
-    StartRules rules = new StartRules(settings, madeUp);
+  public static List<Finding> of(ConnectorSettings settings, boolean source, Set<String> standIns) {
+    StartRules rules = new StartRules(settings, standIns);
     if (source) {
       rules.checkSource();
     } else {
@@ -81,11 +81,11 @@ public final class StartRules {
                 "Add it; -1 stands for Kafka's default."));
       }
     }
-    for (Finding one : KafkaDefinitions.refused(settings, prefix, KafkaDefinitions.ofTopic())) {
+    for (Finding finding : KafkaDefinitions.refused(settings, prefix, KafkaDefinitions.ofTopic())) {
       found.add(
           Finding.warning(
-              one.setting(),
-              one.cause(),
+              finding.setting(),
+              finding.cause(),
               "Correct the value, or the task fails when it has to create a topic."));
     }
   }
@@ -163,7 +163,9 @@ public final class StartRules {
         .forEach(
             (prefix, def) ->
                 KafkaDefinitions.refused(settings, prefix, def)
-                    .forEach(one -> found.add(one.warningIf(!used.getOrDefault(prefix, false)))));
+                    .forEach(
+                        finding ->
+                            found.add(finding.warningIf(!used.getOrDefault(prefix, false)))));
     if (found.isEmpty()) {
       checkContradictions(producer, consumer);
     }
@@ -186,7 +188,7 @@ public final class StartRules {
     if (prefix.equals(KafkaDefinitions.PRODUCER)) {
       shortDeliveryTimeout(def).ifPresent(own::add);
     }
-    own.forEach(one -> found.add(one.warningIf(!used)));
+    own.forEach(finding -> found.add(finding.warningIf(!used)));
   }
 
   /**
@@ -203,7 +205,7 @@ public final class StartRules {
             Finding.problem(
                     key, "Kafka has no class " + type, "Write the class's name with its package.")
                 .warningIf(qualified))
-        .filter(one -> missing);
+        .filter(finding -> missing);
   }
 
   /**
@@ -233,7 +235,7 @@ public final class StartRules {
 
   private OptionalLong producerNumber(String name, long fallback) {
     String key = KafkaDefinitions.PRODUCER + name;
-    return madeUp.contains(key) ? OptionalLong.empty() : settings.number(key, fallback);
+    return standIns.contains(key) ? OptionalLong.empty() : settings.number(key, fallback);
   }
 
   /**
@@ -274,7 +276,7 @@ public final class StartRules {
   private void checkTogether(
       String blamed, String prefix, String keys, Consumer<Map<String, Object>> parser) {
     Map<String, Object> client = new HashMap<>(settings.withPrefix(prefix));
-    client.keySet().removeIf(key -> !key.matches(keys) || madeUp.contains(prefix + key));
+    client.keySet().removeIf(key -> !key.matches(keys) || standIns.contains(prefix + key));
     client.put("bootstrap.servers", "placeholder.invalid:1");
     try {
       parser.accept(client);

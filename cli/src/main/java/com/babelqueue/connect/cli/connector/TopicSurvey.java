@@ -36,7 +36,7 @@ public final class TopicSurvey {
       Map<String, String> resolved = new HashMap<>(connector.config());
       resolved.put(
           settings.broker().queuesKey(),
-          queues.used().map(one -> one.name).collect(Collectors.joining(",")));
+          queues.used().map(queue -> queue.name).collect(Collectors.joining(",")));
       Map<String, String> topics =
           new SourceTopics(settings).named(new ConnectorSettings(resolved).queues());
       names =
@@ -77,14 +77,14 @@ public final class TopicSurvey {
     List<QueueFacts> asked =
         topics
             .used()
-            .filter(one -> TopicTemplate.isLegal(one.name) && !connector.mayUseAnotherCluster())
+            .filter(topic -> TopicTemplate.isLegal(topic.name) && !connector.mayUseAnotherCluster())
             .limit(QueueSurvey.MOST_DESCRIBED)
             .toList();
     try {
       Set<String> groups = connector.isSource() ? Set.of() : Set.of(connector.group());
       OffsetSnapshot offsets =
           OffsetSnapshot.take(
-              kafka, asked.stream().map(one -> one.name).collect(Collectors.toSet()), groups);
+              kafka, asked.stream().map(topic -> topic.name).collect(Collectors.toSet()), groups);
       for (QueueFacts topic : asked) {
         if (offsets.isMissing(topic.name)) {
           topic.state = rules.isCreated(connector, topic.name) ? State.CREATED : State.MISSING;

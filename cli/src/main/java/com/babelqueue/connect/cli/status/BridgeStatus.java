@@ -50,7 +50,7 @@ public final class BridgeStatus {
   private final Map<String, Long> ages = new HashMap<>();
 
   /** The sinks with records in a partition that no task reads. */
-  private final Set<String> unread = new HashSet<>();
+  private final Set<String> unassigned = new HashSet<>();
 
   /** The sinks that are known to have no record to read. */
   private final Set<String> caughtUp = new HashSet<>();
@@ -70,7 +70,7 @@ public final class BridgeStatus {
 
   private final Map<String, List<Finding>> topicProblems = new HashMap<>();
   private final Map<String, Flow> flows = new HashMap<>();
-  private final Map<String, TaskReports.Said> reports = new HashMap<>();
+  private final Map<String, TaskReports.Responses> reports = new HashMap<>();
 
   private final Map<String, ProducerTip> tips = new HashMap<>();
   private boolean kafkaUnreachable;
@@ -125,7 +125,7 @@ public final class BridgeStatus {
       if (mismatch.isPresent()) {
         errors.add(mismatch.get());
       } else {
-        look(worker, kafka, clock);
+        readOffsets(worker, kafka, clock);
       }
     } catch (BrokerException e) {
       errors.add(kafka.explain(e));
@@ -148,7 +148,7 @@ public final class BridgeStatus {
     return kafkaUnreachable && workerStuck;
   }
 
-  private void look(Worker worker, KafkaSession kafka, Clock clock)
+  private void readOffsets(Worker worker, KafkaSession kafka, Clock clock)
       throws BrokerException, InterruptedException {
     Set<String> existing = kafka.topics();
     Map<ConnectorState, Set<String>> topicsOf = new LinkedHashMap<>();
@@ -194,7 +194,7 @@ public final class BridgeStatus {
         if (lag != null
             && !after.isAssigned(
                 connector.group(), after.behind(connector.group(), entry.getValue()))) {
-          unread.add(name);
+          unassigned.add(name);
         }
         if (movement.isCaughtUp(connector, entry.getValue())) {
           caughtUp.add(name);
@@ -220,7 +220,8 @@ public final class BridgeStatus {
         }
       }
       boolean found =
-          backlogs().stream().anyMatch(one -> topics.contains(one.topic()) && one.count() > 0);
+          backlogs().stream()
+              .anyMatch(backlog -> topics.contains(backlog.topic()) && backlog.count() > 0);
       if (found || connector.knowsDeadLetterTopics(!untracked.contains(connector.name()))) {
         deadLetterTopics.put(connector.name(), topics);
       }
@@ -253,24 +254,24 @@ public final class BridgeStatus {
   }
 
   /** Decides a connector's flow from its validation, its tasks' reports and Kafka's offsets. */
-  void judge(ConnectorState connector, Validations.Result finding, TaskReports.Said tasks) {
+  void judge(ConnectorState connector, Validations.Result validation, TaskReports.Responses tasks) {
     reports.put(connector.name(), tasks);
     if (connector.isSource()) {
-      addLag(connector, finding.depth(), tasks.reports());
+      addLag(connector, validation.depth(), tasks.reports());
     }
     Flow movement = movements.getOrDefault(connector.name(), withoutKafka());
     if (workerStuck && movement.kind() == Flow.Kind.IDLE) {
       movement = withoutKafka();
     }
-    List<Finding> problems = new ArrayList<>(finding.otherCluster().stream().toList());
+    List<Finding> problems = new ArrayList<>(validation.otherCluster().stream().toList());
     problems.addAll(topicProblems.getOrDefault(connector.name(), List.of()));
     flows.put(
         connector.name(),
         Verdict.of(
             connector,
-            finding,
+            validation,
             tasks,
-            connector.isSource() ? finding.depth() > 0 : unread.contains(connector.name()),
+            connector.isSource() ? validation.depth() > 0 : unassigned.contains(connector.name()),
             movement,
             problems));
   }
@@ -278,10 +279,11 @@ public final class BridgeStatus {
   /**
    * Adds a tip if Connect's producer limits a source with a backlog. Call it after {@link #judge}.
    */
-  void judgeProducer(ConnectorState source, TaskReports.Said tasks, @Nullable KafkaSession kafka)
+  void judgeProducer(
+      ConnectorState source, TaskReports.Responses tasks, @Nullable KafkaSession kafka)
       throws InterruptedException {
     // An unknown backlog counts too, since not every broker reports one.
-    if (tasks.reports().stream().anyMatch(one -> one.text().equals(TaskReport.LIMITED))
+    if (tasks.reports().stream().anyMatch(report -> report.text().equals(TaskReport.LIMITED))
         && source.isActive()
         && flow(source).kind() != Flow.Kind.STALLED
         && lags.getOrDefault(source.name(), 1L) > 0) {
@@ -310,12 +312,12 @@ public final class BridgeStatus {
 
   /** Returns the losses and skipped matches of all tasks. Call it after {@link #judge}. */
   TaskDetails details(ConnectorState connector) {
-    return reports.getOrDefault(connector.name(), TaskReports.Said.NOTHING).details();
+    return reports.getOrDefault(connector.name(), TaskReports.Responses.NOTHING).details();
   }
 
   /** Returns the progress of the task whose stage takes precedence, if the plugin reports any. */
   Optional<TaskProgress> progress(ConnectorState connector) {
-    return reports.getOrDefault(connector.name(), TaskReports.Said.NOTHING).progress().stream()
+    return reports.getOrDefault(connector.name(), TaskReports.Responses.NOTHING).progress().stream()
         .min(Comparator.comparing(TaskProgress::stage));
   }
 
@@ -331,7 +333,7 @@ public final class BridgeStatus {
 
   /** Whether a sink has records in a partition that none of its tasks has been assigned yet. */
   boolean isUnassigned(ConnectorState sink) {
-    return unread.contains(sink.name());
+    return unassigned.contains(sink.name());
   }
 
   /** Returns a connector's flow. Call it after {@link #judge}. */
@@ -404,7 +406,7 @@ public final class BridgeStatus {
   private void addLag(ConnectorState source, long depth, List<TaskReport> reports) {
     boolean known =
         reports.size() == source.tasks().size()
-            && reports.stream().allMatch(one -> one.depth() >= 0);
+            && reports.stream().allMatch(report -> report.depth() >= 0);
     if (depth >= 0) {
       lags.put(source.name(), depth);
     } else if (known && !source.sharesQueues()) {
@@ -414,8 +416,8 @@ public final class BridgeStatus {
           .ifPresent(sum -> lags.put(source.name(), sum));
     }
     reports.stream()
-        .filter(one -> one.age() >= 0)
-        .forEach(one -> ages.merge(source.name(), one.age(), Math::max));
+        .filter(report -> report.age() >= 0)
+        .forEach(report -> ages.merge(source.name(), report.age(), Math::max));
   }
 
   /**

@@ -24,7 +24,9 @@ record DetailsView(ConnectorState connector, TaskDetails details) {
 
   List<String> skipped() {
     return details.skipped().stream()
-        .map(one -> "its wildcard skips " + one.list() + ": " + one.reason().explanation())
+        .map(
+            matches ->
+                "its wildcard skips " + matches.list() + ": " + matches.reason().explanation())
         .toList();
   }
 

@@ -57,12 +57,15 @@ public final class Inspection implements AutoCloseable {
     connectors.forEach(connector -> context.terminal().secrets().addSettings(connector.config()));
     CompletableFuture<Boolean> stuck = worker.failsHealthCheck();
     // The worker connects to the brokers while this thread queries Kafka.
-    List<ConnectorState> asked = connectors.stream().filter(Inspection::isAsked).toList();
+    List<ConnectorState> asked = connectors.stream().filter(Inspection::needsValidation).toList();
     validations.start(asked);
     // A paused or failed task may have counted losses.
     List<ConnectorState> reporting =
         connectors.stream()
-            .filter(one -> isAsked(one) || (one.isOurs() && !one.tasks().isEmpty()))
+            .filter(
+                connector ->
+                    needsValidation(connector)
+                        || (connector.isOurs() && !connector.tasks().isEmpty()))
             .toList();
     try (TaskReports reports = new TaskReports(worker, reporting, timeout)) {
       if (kafka != null) {
@@ -73,8 +76,8 @@ public final class Inspection implements AutoCloseable {
       }
       for (ConnectorState connector : connectors) {
         // Without Kafka, a validation may time out and blame a healthy broker.
-        boolean validated = isAsked(connector) && !status.isKafkaDown();
-        TaskReports.Said tasks = reports.of(connector);
+        boolean validated = needsValidation(connector) && !status.isKafkaDown();
+        TaskReports.Responses tasks = reports.of(connector);
         status.judge(
             connector, validated ? validations.of(connector) : Validations.Result.NOTHING, tasks);
         status.judgeProducer(connector, tasks, kafka);
@@ -87,7 +90,7 @@ public final class Inspection implements AutoCloseable {
    * Whether to validate a connector. A paused source is validated for its lag, since its queues
    * keep filling and expiring.
    */
-  private static boolean isAsked(ConnectorState connector) {
+  private static boolean needsValidation(ConnectorState connector) {
     return connector.isOurs()
         && (connector.isActive() || (connector.isSource() && connector.isPaused()));
   }

@@ -21,7 +21,8 @@ import org.apache.kafka.common.TopicPartition;
 /** Derives a running connector's flow from two snapshots of Kafka, taken a moment apart. */
 record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   /** The time within which a task that still stalls renews its report. */
-  private static final Duration FRESH = StallReport.INTERVAL.multipliedBy(2).plusSeconds(5);
+  private static final Duration MAX_REPORT_AGE =
+      StallReport.INTERVAL.multipliedBy(2).plusSeconds(5);
 
   /** The prefix of the client id of a sink task's consumer, unless it is overridden. */
   private static final String TASK_CLIENT = "connector-consumer-";
@@ -155,7 +156,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
 
   private Flow reported(StallReport stall) {
     String cause = Remedy.after(stall.cause());
-    if (stall.at().plus(FRESH).isBefore(clock.instant())) {
+    if (stall.at().plus(MAX_REPORT_AGE).isBefore(clock.instant())) {
       return Flow.unknown(
           "it reported a stall %s ago, and has not committed since: %s"
               .formatted(Times.age(stall.at().toEpochMilli(), clock), cause));

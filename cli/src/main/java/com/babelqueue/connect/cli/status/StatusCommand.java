@@ -102,7 +102,9 @@ public final class StatusCommand implements Callable<Integer> {
         terminal.blank();
       }
       printConnectors(status);
-      status.connectors().forEach(one -> status.tip(one).ifPresent(tip -> print(one, tip)));
+      status
+          .connectors()
+          .forEach(source -> status.tip(source).ifPresent(tip -> print(source, tip)));
       printDeadLetters(status);
       if (inspection.kafka() == null) {
         terminal.note("Add --bootstrap-server to see flow, lag and dead letters.");

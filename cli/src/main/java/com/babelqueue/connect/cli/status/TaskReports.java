@@ -46,17 +46,18 @@ final class TaskReports implements AutoCloseable {
    * @param late whether time ran out before all were asked
    * @param progress one for each running task; empty with a plugin before 1.7.0
    */
-  record Said(
+  record Responses(
       List<TaskReport> reports,
       TaskDetails details,
       Set<String> silent,
       boolean late,
       List<TaskProgress> progress) {
-    static final Said NOTHING = new Said(List.of(), TaskDetails.NONE, Set.of(), false, List.of());
+    static final Responses NOTHING =
+        new Responses(List.of(), TaskDetails.NONE, Set.of(), false, List.of());
 
     Optional<TaskReport> worst() {
       return reports.stream()
-          .filter(one -> one.code() != TaskReport.Code.OK)
+          .filter(report -> report.code() != TaskReport.Code.OK)
           .min(Comparator.comparing(TaskReport::code));
     }
   }
@@ -65,7 +66,7 @@ final class TaskReports implements AutoCloseable {
   private final Duration timeout;
   private final long deadline;
   private final ExecutorService threads = CallPool.of(PARALLEL, "task-reports");
-  private final Map<String, Future<Said>> asked = new HashMap<>();
+  private final Map<String, Future<Responses>> asked = new HashMap<>();
 
   /**
    * The other workers by id, so that a dead one is waited for once. Shared by the pool's threads.
@@ -80,24 +81,24 @@ final class TaskReports implements AutoCloseable {
         connector -> asked.put(connector.name(), threads.submit(() -> ask(connector))));
   }
 
-  Said of(ConnectorState connector) throws InterruptedException {
-    Future<Said> said = asked.get(connector.name());
+  Responses of(ConnectorState connector) throws InterruptedException {
+    Future<Responses> responses = asked.get(connector.name());
     try {
-      return said == null
-          ? Said.NOTHING
-          : said.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return responses == null
+          ? Responses.NOTHING
+          : responses.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      return new Said(List.of(), TaskDetails.NONE, Set.of(), true, List.of());
+      return new Responses(List.of(), TaskDetails.NONE, Set.of(), true, List.of());
     }
   }
 
-  private Said ask(ConnectorState connector) throws InterruptedException {
+  private Responses ask(ConnectorState connector) throws InterruptedException {
     Map<Integer, TaskReport> reports = new TreeMap<>();
     Map<Integer, TaskDetails> details = new TreeMap<>();
     List<TaskProgress> progress = new ArrayList<>();
     // The given worker is asked first, since its id may not be reachable from here.
     if (!ask(given, connector, reports, details, progress)) {
-      return Said.NOTHING;
+      return Responses.NOTHING;
     }
     Set<String> silent = new TreeSet<>();
     Set<String> askedForFailed = new HashSet<>();
@@ -109,20 +110,20 @@ final class TaskReports implements AutoCloseable {
       if (alive
           ? !reports.containsKey(number)
           : ConnectorState.stateOf(task).equals("FAILED") && askedForFailed.add(id)) {
-        boolean unanswered;
+        boolean unresponsive;
         try {
-          unanswered =
+          unresponsive =
               ask(peer(id), connector, reports, details, progress) && !reports.containsKey(number);
         } catch (ExecutionException | TimeoutException | CommandFailure e) {
-          unanswered = true;
+          unresponsive = true;
         }
-        if (alive && unanswered) {
+        if (alive && unresponsive) {
           silent.add(id);
         }
       }
     }
     TaskDetails sum = details.values().stream().reduce(TaskDetails.NONE, TaskDetails::plus);
-    return new Said(List.copyOf(reports.values()), sum, silent, false, progress);
+    return new Responses(List.copyOf(reports.values()), sum, silent, false, progress);
   }
 
   /** Adds one worker's reports, and returns false if its plugin is too old to give any. */
@@ -134,7 +135,7 @@ final class TaskReports implements AutoCloseable {
       List<TaskProgress> progress)
       throws InterruptedException {
     String type = connector.setting(Keys.CLASS);
-    Map<String, String> question =
+    Map<String, String> request =
         new HashMap<>(
             Map.of(
                 "name",
@@ -149,10 +150,10 @@ final class TaskReports implements AutoCloseable {
                 "false"));
     // Each installed version has its own classes, and knows only its own tasks.
     if (!connector.setting(PLUGIN_VERSION).isEmpty()) {
-      question.put(PLUGIN_VERSION, connector.setting(PLUGIN_VERSION));
+      request.put(PLUGIN_VERSION, connector.setting(PLUGIN_VERSION));
     }
     Optional<List<String>> lines =
-        CheckKey.REPORTS.answerIn(worker.validate(type, question).values());
+        CheckKey.REPORTS.answerIn(worker.validate(type, request).values());
     Map<Integer, TaskDetails> own = TaskDetails.parse(lines.orElse(List.of()));
     // A worker may still know a failed task that now runs elsewhere; the running task's details
     // replace these.
@@ -161,9 +162,9 @@ final class TaskReports implements AutoCloseable {
       TaskProgress.parse(line).ifPresent(progress::add);
       TaskReport.parse(line)
           .ifPresent(
-              one -> {
-                reports.put(one.task(), one);
-                details.put(one.task(), own.getOrDefault(one.task(), TaskDetails.NONE));
+              report -> {
+                reports.put(report.task(), report);
+                details.put(report.task(), own.getOrDefault(report.task(), TaskDetails.NONE));
               });
     }
     return lines.isPresent();
@@ -173,7 +174,7 @@ final class TaskReports implements AutoCloseable {
     FutureTask<Worker> greeting =
         peers.computeIfAbsent(
             id,
-            any ->
+            ignored ->
                 new FutureTask<>(
                     () -> {
                       Worker peer = given.peer(id, timeout.dividedBy(2));

@@ -44,7 +44,7 @@ final class Validations implements AutoCloseable {
   private static final int PARALLEL = 12;
 
   /** The number of parallel validations above which a timeout may be due to a busy worker. */
-  private static final int FEW = 6;
+  private static final int BUSY_THRESHOLD = 6;
 
   /** The time allowed for the worker, in addition to the broker's timeout. */
   private static final Duration MARGIN = Duration.ofSeconds(2);
@@ -81,10 +81,10 @@ final class Validations implements AutoCloseable {
   private final AtomicInteger running = new AtomicInteger();
 
   /**
-   * The {@link System#nanoTime} at which more than {@link #FEW} requests were last in flight.
-   * Written by the pool's threads.
+   * The {@link System#nanoTime} at which more than {@link #BUSY_THRESHOLD} requests were last in
+   * flight. Written by the pool's threads.
    */
-  private volatile long crowdedAt = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
+  private volatile long lastBusyNanos = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
 
   /** The recent validations, by the connector's settings. */
   private final Map<Map<String, String>, Attempt> attempts = new HashMap<>();
@@ -116,7 +116,7 @@ final class Validations implements AutoCloseable {
     }
 
     /** Whether the fault affects only some messages, as a missing dead-letter topic does. */
-    boolean isOfSidePath() {
+    boolean affectsOnlySomeMessages() {
       return setting.matches("(kafka|dead\\.letter|retry|poison|producer|transforms)\\..*");
     }
   }
@@ -126,7 +126,7 @@ final class Validations implements AutoCloseable {
    *
    * @param deadline a value of {@link System#nanoTime}
    */
-  private record Attempt(Future<Result> finding, Instant started, long deadline) {}
+  private record Attempt(Future<Result> result, Instant started, long deadline) {}
 
   /**
    * The validations of the connectors with one broker address. One runs before the others, since a
@@ -139,7 +139,7 @@ final class Validations implements AutoCloseable {
     volatile boolean tried;
 
     /** The connector whose validation timed out; null if none has. */
-    volatile @Nullable String silentFor;
+    volatile @Nullable String timedOutFor;
 
     void validateAll() {
       Iterator<Runnable> next = validations.iterator();
@@ -176,7 +176,7 @@ final class Validations implements AutoCloseable {
         // If there are few connectors, all are validated at once, so that each gets its own result.
         Broker broker =
             brokers.computeIfAbsent(
-                connectors.size() > FEW ? connector.brokerAddress() : connector.config(),
+                connectors.size() > BUSY_THRESHOLD ? connector.brokerAddress() : connector.config(),
                 address -> new Broker());
         FutureTask<Result> validation = new FutureTask<>(() -> validate(connector, broker));
         broker.validations.add(validation);
@@ -195,9 +195,9 @@ final class Validations implements AutoCloseable {
       return Result.NOTHING;
     }
     try {
-      return attempt.finding().get(attempt.deadline() - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return attempt.result().get(attempt.deadline() - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      attempt.finding().cancel(true);
+      attempt.result().cancel(true);
       attempts.remove(connector.config());
       return Result.unknown(
           "the worker did not try its broker in time. Run status with its name, or raise --timeout.");
@@ -211,12 +211,12 @@ final class Validations implements AutoCloseable {
 
   private Result validate(ConnectorState connector, Broker broker) throws InterruptedException {
     long limit = Math.min(timeout.toMillis(), MAX_TIMEOUT_MS);
-    String silentFor = broker.silentFor;
+    String timedOutFor = broker.timedOutFor;
     Map<String, String> config = new HashMap<>(connector.config());
     Stream.of(CheckKey.TOPICS, CheckKey.DEPTH, CheckKey.CONNECTION)
         .forEach(question -> config.put(question.key(), "true"));
     config.put(CheckKey.TASKS.key(), connector.name());
-    config.put(ConnectionKeys.VALIDATE_CONNECTION.key(), Boolean.toString(silentFor == null));
+    config.put(ConnectionKeys.VALIDATE_CONNECTION.key(), Boolean.toString(timedOutFor == null));
     config.put(ConnectionKeys.VALIDATE_TIMEOUT.key(), Long.toString(limit));
     config.put(CheckKey.CLUSTER.key(), cluster);
     List<ConfigValue> result = ask(connector, config);
@@ -225,10 +225,10 @@ final class Validations implements AutoCloseable {
       return ofTask(connector, stall.get());
     }
     broker.tried = true;
-    if (silentFor != null) {
+    if (timedOutFor != null) {
       return Result.unknown(
           "a server did not respond for "
-              + silentFor
+              + timedOutFor
               + ", which has the same broker, so this connector was not tried.");
     }
     Optional<ConfigValue> problem = firstProblem(result);
@@ -241,9 +241,9 @@ final class Validations implements AutoCloseable {
     if (code.isEmpty()
         ? RELEASED_TIMEOUT.matcher(message).find()
         : code.equals(ConnectionCheck.Code.TIMEOUT.name())) {
-      broker.silentFor = connector.name();
-      boolean crowded = Duration.ofNanos(System.nanoTime() - crowdedAt).toMillis() < limit / 2;
-      if (crowded || limit < usualTimeoutMs(connector)) {
+      broker.timedOutFor = connector.name();
+      boolean busy = Duration.ofNanos(System.nanoTime() - lastBusyNanos).toMillis() < limit / 2;
+      if (busy || limit < usualTimeoutMs(connector)) {
         return Result.unknown(message + ". Run status with its name, or raise --timeout.");
       }
     } else if (code.isEmpty()) {
@@ -288,8 +288,8 @@ final class Validations implements AutoCloseable {
     try {
       response = worker.validate(connector.setting(Keys.CLASS), config);
     } finally {
-      if (running.getAndDecrement() > FEW) {
-        crowdedAt = System.nanoTime();
+      if (running.getAndDecrement() > BUSY_THRESHOLD) {
+        lastBusyNanos = System.nanoTime();
       }
     }
     if (!response.isOk() || !response.body().has("configs")) {

@@ -16,15 +16,15 @@ final class Verdict {
   /**
    * Returns a connector's flow.
    *
-   * @param finding the result of the worker's validation
+   * @param validation the result of the worker's validation
    * @param waiting whether messages are known to wait
    * @param movement the flow by Kafka's offsets alone
    * @param topics the faults of its topics or their cluster
    */
   static Flow of(
       ConnectorState connector,
-      Validations.Result finding,
-      TaskReports.Said tasks,
+      Validations.Result validation,
+      TaskReports.Responses tasks,
       boolean waiting,
       Flow movement,
       List<Finding> topics) {
@@ -40,11 +40,11 @@ final class Verdict {
     }
     TaskReport report = tasks.worst().orElse(null);
     boolean awaitsKafka =
-        report == null ? finding.awaitsKafka() : report.code() == TaskReport.Code.AWAITS_KAFKA;
-    Flow seen = fromOutside(connector, finding, awaitsKafka, movement, topics);
-    Flow said = report == null ? seen : ofTask(connector, report, seen);
-    if (said.kind() == Flow.Kind.STALLED) {
-      return said;
+        report == null ? validation.awaitsKafka() : report.code() == TaskReport.Code.AWAITS_KAFKA;
+    Flow seen = fromOutside(connector, validation, awaitsKafka, movement, topics);
+    Flow reported = report == null ? seen : ofTask(connector, report, seen);
+    if (reported.kind() == Flow.Kind.STALLED) {
+      return reported;
     }
     if (!tasks.silent().isEmpty()) {
       String silent = "its task does not respond at worker " + String.join(", ", tasks.silent());
@@ -53,13 +53,13 @@ final class Verdict {
           : Flow.unknown(silent + ". That worker is down, or cannot be reached from here.");
     }
     Flow flow =
-        tasks.late() && said.kind() == Flow.Kind.IDLE
+        tasks.late() && reported.kind() == Flow.Kind.IDLE
             ? Flow.unknown("its tasks did not respond in time. Raise --timeout.")
-            : said;
+            : reported;
     return tasks.reports().stream()
         .filter(TaskReport::isWarning)
         .findFirst()
-        .map(one -> flow.adding(Remedy.after("task " + one.task() + " " + one.text())))
+        .map(warning -> flow.adding(Remedy.after("task " + warning.task() + " " + warning.text())))
         .orElse(flow);
   }
 
@@ -94,18 +94,18 @@ final class Verdict {
   /** Returns the flow by the validation and Kafka, without the tasks' reports. */
   private static Flow fromOutside(
       ConnectorState connector,
-      Validations.Result finding,
+      Validations.Result validation,
       boolean awaitsKafka,
       Flow movement,
       List<Finding> topics) {
-    Flow validated = finding.flow();
+    Flow validated = validation.flow();
     boolean refused = validated.kind() == Flow.Kind.STALLED;
     Optional<Finding> missing = topics.stream().filter(Finding::isProblem).findFirst();
     if (awaitsKafka && missing.isPresent()) {
       return Flow.stalled(missing.get().line());
     }
     // Others may write to a source's topic, so new records there do not outweigh a broker's error.
-    if (refused && !finding.isOfSidePath()) {
+    if (refused && !validation.affectsOnlySomeMessages()) {
       return validated;
     }
     if (movement.kind() == Flow.Kind.STALLED) {
@@ -126,7 +126,7 @@ final class Verdict {
     if (validated.kind() == Flow.Kind.UNKNOWN && !flows) {
       return validated;
     }
-    return (movement.kind() == Flow.Kind.UNKNOWN && finding.otherCluster().isEmpty())
+    return (movement.kind() == Flow.Kind.UNKNOWN && validation.otherCluster().isEmpty())
             || topics.isEmpty()
         ? movement
         : new Flow(movement.kind(), topics.get(0).line());
