@@ -7,18 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A small set of member names that a reader can match in the bytes without decoding them.
  * Immutable.
+ *
+ * @param texts the names, indexed by their length
+ * @param bytes the names' bytes, at the same indexes as in {@code texts}
  */
-final class JsonNames {
-  /** The names, indexed by their length. */
-  private final String[][] texts;
-
-  /** The names' bytes, at the same indexes as in {@link #texts}. */
-  private final byte[][][] bytes;
-
-  private JsonNames(String[][] texts, byte[][][] bytes) {
-    this.texts = texts;
-    this.bytes = bytes;
-  }
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record JsonNames(String[][] texts, byte[][][] bytes) {
 
   static JsonNames of(String... names) {
     int longest = Arrays.stream(names).mapToInt(String::length).max().orElse(0);

@@ -25,20 +25,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Fetches nothing from a network. Immutable.
  */
-final class DraftSevenSchema {
+record DraftSevenSchema(Schema schema, boolean userDefined) {
   private static final String META_SCHEMA = "http://json-schema.org/draft-07/schema#";
   private static final String PRODUCER = "producer-envelope.schema.json";
 
   /** The most zeros that a number may expand to, which is more than any double needs. */
   private static final int MAX_ZEROS = 400;
-
-  private final Schema schema;
-  private final boolean userDefined;
-
-  private DraftSevenSchema(Schema schema, boolean userDefined) {
-    this.schema = schema;
-    this.userDefined = userDefined;
-  }
 
   /**
    * Returns the schema of an envelope as a producer must write it (ENV-1, META-1, DL-1). It is

@@ -20,8 +20,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Data without an envelope field goes into extra keys of {@code meta}: {@code mesh_node}, {@code
  * mesh_schema}, and {@code mesh_time} and {@code mesh_causation_id} if the envelope's own field
  * cannot reproduce the text. Immutable.
+ *
+ * @param wrapField the member name that wraps a payload that is not an object; null refuses such a
+ *     payload
+ * @param defaultNode the {@code x-node} for an envelope without {@code mesh_node}; null refuses
+ *     such an envelope
+ * @param lang the {@code meta.lang} of the envelopes that it writes
  */
-final class MeshEnvelope {
+record MeshEnvelope(@Nullable String wrapField, @Nullable String defaultNode, String lang) {
   private static final String NODE = "mesh_node";
   private static final String SCHEMA = "mesh_schema";
   private static final String TIME = "mesh_time";
@@ -31,25 +37,6 @@ final class MeshEnvelope {
    * The envelope writer. Its clock is never read, since time and ids always come from the event.
    */
   private static final EnvelopeWriter WRITER = new EnvelopeWriter(Clock.systemUTC());
-
-  private final @Nullable String wrapField;
-  private final @Nullable String defaultNode;
-  private final String lang;
-
-  /**
-   * Creates a converter.
-   *
-   * @param wrapField the member name that wraps a payload that is not an object; null refuses such
-   *     a payload
-   * @param defaultNode the {@code x-node} for an envelope without {@code mesh_node}; null refuses
-   *     such an envelope
-   * @param lang the {@code meta.lang} of the envelopes that it writes
-   */
-  MeshEnvelope(@Nullable String wrapField, @Nullable String defaultNode, String lang) {
-    this.wrapField = wrapField;
-    this.defaultNode = defaultNode;
-    this.lang = lang;
-  }
 
   byte[] write(MeshMessage event) throws MeshViolation {
     MeshHeaders headers = event.headers();

@@ -6,23 +6,17 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A validated mesh event (MESH-6 to MESH-9). Immutable, except for the shared body array. */
-final class MeshMessage {
+/**
+ * A validated mesh event (MESH-6 to MESH-9). Immutable, except for the shared body array.
+ *
+ * @param body the bare payload, JSON; not a copy, not to be changed
+ * @param others the headers that the format does not define, in their order; they are kept (MESH-8)
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record MeshMessage(
+    MeshSubject subject, MeshHeaders headers, byte[] body, Map<String, String> others) {
   private static final List<String> ENVELOPE_PARTS =
       List.of("module", "node", "key", "headers", "subject");
-
-  private final MeshSubject subject;
-  private final MeshHeaders headers;
-  private final byte[] body;
-  private final Map<String, String> others;
-
-  private MeshMessage(
-      MeshSubject subject, MeshHeaders headers, byte[] body, Map<String, String> others) {
-    this.subject = subject;
-    this.headers = headers;
-    this.body = body;
-    this.others = others;
-  }
 
   /** Creates an event from individually validated parts, and checks that they are consistent. */
   static MeshMessage of(
@@ -61,25 +55,5 @@ final class MeshMessage {
     byte[] headers = body.bytes("headers");
     JsonMembers inner = headers == null ? null : members(headers);
     return inner != null && MeshHeaders.REQUIRED.stream().anyMatch(inner.names()::contains);
-  }
-
-  MeshSubject subject() {
-    return subject;
-  }
-
-  MeshHeaders headers() {
-    return headers;
-  }
-
-  /** The bare payload, JSON; not a copy, not to be changed. */
-  byte[] body() {
-    return body;
-  }
-
-  /**
-   * Returns the headers that the format does not define, in their order; they are kept (MESH-8).
-   */
-  Map<String, String> others() {
-    return others;
   }
 }

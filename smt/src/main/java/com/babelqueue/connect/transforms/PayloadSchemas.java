@@ -27,24 +27,16 @@ import org.jspecify.annotations.Nullable;
  * the URN, in which {@code %3A} may stand for a colon.
  *
  * <p>Read once, when a transform is configured. Immutable.
+ *
+ * @param warnings one for each file that has no {@code $id} and whose name is not a URN
  */
-final class PayloadSchemas {
+record PayloadSchemas(Map<String, byte[]> byUrn, List<String> warnings) {
   /** The setting that names the directory. */
   static final String DIRECTORY = "schemas.directory";
 
   private static final String SUFFIX = ".json";
 
   private static final EscapingLogger LOG = EscapingLogger.of(PayloadSchemas.class);
-
-  private final Map<String, byte[]> byUrn;
-
-  /** A warning for each file that has no {@code $id} and whose name is not a URN. */
-  private final List<String> warnings;
-
-  private PayloadSchemas(Map<String, byte[]> byUrn, List<String> warnings) {
-    this.warnings = warnings;
-    this.byUrn = byUrn;
-  }
 
   /**
    * Reads a directory.
@@ -136,11 +128,6 @@ final class PayloadSchemas {
 
   static ConfigException fault(String directory, String fault) {
     return new ConfigException(DIRECTORY, directory, fault);
-  }
-
-  /** The text of each schema by its URN (PSC-5). The arrays are not to be changed. */
-  Map<String, byte[]> byUrn() {
-    return byUrn;
   }
 
   /** Checks the setting; validation also refuses a file that would apply to no message. */

@@ -24,22 +24,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable; for any thread.
  */
-public final class Amqp10Value {
+public record Amqp10Value(@Nullable Object value, BodyKind kind) {
   private static final String TYPE = "amqp-1.0";
 
   // The descriptors of a message's sections.
   private static final long SEQUENCE = 0x76;
   private static final long VALUE = 0x77;
   private static final long FOOTER = 0x78;
-
-  private final @Nullable Object value;
-
-  private final BodyKind kind;
-
-  private Amqp10Value(@Nullable Object value, BodyKind kind) {
-    this.value = value;
-    this.kind = kind;
-  }
 
   /**
    * Decodes a body.

@@ -17,16 +17,12 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisClusterException;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
-/** A snapshot of which cluster node serves which hash slots, as one node reported it. Immutable. */
-public final class HashSlots {
-  private final List<Range> ranges;
-
-  private final List<HostAndPort> members;
-
-  private HashSlots(List<Range> ranges, List<HostAndPort> members) {
-    this.members = members;
-    this.ranges = ranges;
-  }
+/**
+ * A snapshot of which cluster node serves which hash slots, as one node reported it. Immutable.
+ *
+ * @param members the masters and replicas whose addresses are known
+ */
+public record HashSlots(List<Range> ranges, List<HostAndPort> members) {
 
   /**
    * Whether all these keys are in one hash slot, so that one command may name them together. Keys
@@ -67,11 +63,6 @@ public final class HashSlots {
         : new HostAndPort(new String(host, UTF_8), ((Long) fields.get(1)).intValue());
   }
 
-  /** The masters and replicas whose addresses are known. */
-  List<HostAndPort> members() {
-    return members;
-  }
-
   /**
    * Puts a name in braces unless it has a hash tag, so that keys with this prefix share its slot.
    */
@@ -102,5 +93,5 @@ public final class HashSlots {
     return nodes;
   }
 
-  private record Range(long first, long last, @Nullable HostAndPort node) {}
+  record Range(long first, long last, @Nullable HostAndPort node) {}
 }

@@ -29,8 +29,15 @@ import org.jspecify.annotations.Nullable;
  * body} or {@code body_base64}. Everything else is a bare body without headers, including a frame
  * whose body UTF-8 cannot encode (an unpaired surrogate). The number is the frame's version; see
  * {@link #fault}. Immutable.
+ *
+ * @param body the element's array itself if it is bare; do not modify it
+ * @param headers in the frame's order, as text. Numbers and booleans keep their spelling; other
+ *     non-text values are left out.
+ * @param fault the error for a frame of an unknown version, whose element must be kept whole; null
+ *     for version 1 and for a bare body
  */
-public final class RedisFrame {
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable String fault) {
   static final String SENTINEL = "__bq_frame";
 
   /**
@@ -56,16 +63,6 @@ public final class RedisFrame {
                   .maxNameLength(Integer.MAX_VALUE)
                   .build())
           .build();
-
-  private final byte[] body;
-  private final List<NativeHeader> headers;
-  private final @Nullable String fault;
-
-  private RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable String fault) {
-    this.body = body;
-    this.headers = headers;
-    this.fault = fault;
-  }
 
   /** Takes an element as it is, without looking for a frame. Any thread. */
   public static RedisFrame bare(byte[] element) {
@@ -95,27 +92,6 @@ public final class RedisFrame {
    */
   private static boolean mayBeFrame(byte[] element) {
     return new String(element, ISO_8859_1).contains(MARK);
-  }
-
-  /** The body; the element's array itself if it is bare. Do not modify it. */
-  public byte[] body() {
-    return body;
-  }
-
-  /**
-   * The headers in the frame's order, as text. Numbers and booleans keep their spelling; other
-   * non-text values are left out.
-   */
-  public List<NativeHeader> headers() {
-    return headers;
-  }
-
-  /**
-   * Returns the error for a frame of an unknown version, whose element must be kept whole; null for
-   * version 1 and for a bare body.
-   */
-  public @Nullable String fault() {
-    return fault;
   }
 
   /** The relevant members of the top-level object. Of duplicate names, the last wins (DEC-3). */

@@ -32,8 +32,14 @@ import org.jspecify.annotations.Nullable;
  * (HDR-3, ASB-5).
  *
  * <p>Immutable.
+ *
+ * @param message the message to send, or null if Service Bus can never accept it
+ * @param unfit why Service Bus can never accept the message, or null if it can
+ * @param headerBytes an upper bound for the bytes of the message's fields and application
+ *     properties
  */
-public final class ServiceBusProjection {
+public record ServiceBusProjection(
+    @Nullable ServiceBusMessage message, @Nullable Unfit unfit, int headerBytes) {
   private static final String CONTENT_TYPE = "application/json";
 
   /**
@@ -55,18 +61,6 @@ public final class ServiceBusProjection {
 
   /** The last year that Service Bus's time type can represent. */
   private static final int LAST_YEAR = 9999;
-
-  private final @Nullable ServiceBusMessage message;
-  private final @Nullable Unfit unfit;
-
-  private final int headerBytes;
-
-  private ServiceBusProjection(
-      @Nullable ServiceBusMessage message, @Nullable Unfit unfit, int headerBytes) {
-    this.headerBytes = headerBytes;
-    this.message = message;
-    this.unfit = unfit;
-  }
 
   /**
    * Builds a message without sending it.
@@ -101,21 +95,6 @@ public final class ServiceBusProjection {
       unfit = checkSize(message, headerBytes);
     }
     return new ServiceBusProjection(unfit == null ? message : null, unfit, headerBytes);
-  }
-
-  /** Returns the message to send, or null if Service Bus can never accept it. */
-  public @Nullable ServiceBusMessage message() {
-    return message;
-  }
-
-  /** Returns an upper bound for the bytes of the message's fields and application properties. */
-  public int headerBytes() {
-    return headerBytes;
-  }
-
-  /** Returns why Service Bus can never accept the message, or null if it can. */
-  public @Nullable Unfit unfit() {
-    return unfit;
   }
 
   private static void carry(ServiceBusMessage message, Fields fields) {

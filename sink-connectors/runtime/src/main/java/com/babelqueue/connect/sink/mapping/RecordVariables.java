@@ -12,26 +12,10 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /** The values of the template variables for one record. Immutable. */
-final class RecordVariables implements UnaryOperator<String> {
-
-  private final SinkRecord record;
-  private final RecordOrigin origin;
-  private final byte[] body;
-  private final @Nullable Envelope envelope;
-  private final boolean raw;
-
-  RecordVariables(
-      SinkRecord record,
-      RecordOrigin origin,
-      byte[] body,
-      @Nullable Envelope envelope,
-      boolean raw) {
-    this.record = record;
-    this.origin = origin;
-    this.body = body;
-    this.envelope = envelope;
-    this.raw = raw;
-  }
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record RecordVariables(
+    SinkRecord record, RecordOrigin origin, byte[] body, @Nullable Envelope envelope, boolean raw)
+    implements UnaryOperator<String> {
 
   /** Returns a variable's value, or null if it is missing or blank. */
   @Override
