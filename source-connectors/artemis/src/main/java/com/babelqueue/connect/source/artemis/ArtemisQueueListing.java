@@ -9,7 +9,7 @@ import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
-import com.babelqueue.connect.source.QueueListing;
+import com.babelqueue.connect.source.SelectiveListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
 import jakarta.jms.JMSException;
@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Finds a broker's anycast queues through its management address. Stateless. */
-final class ArtemisQueueListing implements QueueListing {
+final class ArtemisQueueListing implements SelectiveListing {
 
   private static final String QUEUE = "queue://";
   private static final String TOPIC = "topic://";
@@ -31,11 +31,6 @@ final class ArtemisQueueListing implements QueueListing {
   @Override
   public String setting() {
     return ArtemisSourceConfig.QUEUES.key();
-  }
-
-  @Override
-  public Collection<String> list(SourceConfig config, String pattern) throws BrokerException {
-    return list(config, pattern, (queue, reason) -> {});
   }
 
   @Override

@@ -8,7 +8,7 @@ import com.babelqueue.connect.broker.redis.RedisSurvey;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.WildcardPattern;
-import com.babelqueue.connect.source.QueueListing;
+import com.babelqueue.connect.source.SelectiveListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.Collection;
 import java.util.HashSet;
@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  * Finds queues among a server's keys. An empty list does not exist, so it is found only while it
  * has messages, or while this connector has unsettled ones. Stateless.
  */
-final class RedisQueueListing implements QueueListing {
+final class RedisQueueListing implements SelectiveListing {
   /** Matches other consumers' processing lists and Laravel's notification lists (RED-2, 9, 10). */
   private static final Pattern SIDE_LISTS =
       Pattern.compile(".+(:processing|:notify)", Pattern.DOTALL);
@@ -47,11 +47,6 @@ final class RedisQueueListing implements QueueListing {
   @Override
   public boolean dropsMissingQueuesLater(SourceConfig config) {
     return ((RedisSourceConfig) config).readsStreams();
-  }
-
-  @Override
-  public Collection<String> list(SourceConfig config, String pattern) throws BrokerException {
-    return list(config, pattern, (queue, reason) -> {});
   }
 
   @Override
