@@ -155,6 +155,11 @@ public final class OutboundMessage {
     return delay;
   }
 
+  /** Whether the delay is positive. Otherwise the message is a plain publish (DLY-1). */
+  public boolean isDelayed() {
+    return delay != null && !delay.isZero() && !delay.isNegative();
+  }
+
   /** Returns the record's topic, partition and offset, for logs and errors. */
   public String location() {
     return location.toString();

@@ -118,8 +118,8 @@ public final class PulsarProjection {
     }
   }
 
-  /** Whether a delay is present and positive. */
-  public static boolean isDelay(@Nullable Duration delay) {
-    return delay != null && !delay.isZero() && !delay.isNegative();
+  /** Whether a delay is positive. */
+  private static boolean isDelay(Duration delay) {
+    return !delay.isZero() && !delay.isNegative();
   }
 }

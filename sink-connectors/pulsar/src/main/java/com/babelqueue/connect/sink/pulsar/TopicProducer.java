@@ -2,7 +2,6 @@ package com.babelqueue.connect.sink.pulsar;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.pulsar.EncodedSchema;
-import com.babelqueue.connect.broker.pulsar.PulsarProjection;
 import com.babelqueue.connect.broker.pulsar.SendRefusal;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
@@ -299,7 +298,7 @@ final class TopicProducer {
   }
 
   private boolean mayShareBatch(OutboundMessage message) {
-    return batched && !PulsarProjection.isDelay(message.delay()) && !isLarge(message);
+    return batched && !message.isDelayed() && !isLarge(message);
   }
 
   private static boolean isLarge(OutboundMessage message) {

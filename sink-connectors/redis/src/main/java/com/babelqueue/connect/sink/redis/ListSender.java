@@ -12,7 +12,6 @@ import com.babelqueue.connect.sink.LossDetection;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.Sender;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -235,7 +234,7 @@ final class ListSender implements Sender {
       send.rejected(
           "no_envelope",
           "the body is neither a Laravel job nor an envelope, and a Laravel worker would lose it; send a JSON object with the member job");
-    } else if (isDelayed(message.delay()) && !laravel) {
+    } else if (message.isDelayed() && !laravel) {
       send.rejected(
           "delay", "a Redis list or stream cannot delay a message; remove the header bq-delay");
     } else if (config.writesStreams() && StreamPush.hasTooManyFields(message, config.bodyField())) {
@@ -271,10 +270,6 @@ final class ListSender implements Sender {
     return once == null
         ? new ListPush(list, tail.push())
         : new OncePush(list, tail.push(), config.offsetsKey(list), once);
-  }
-
-  private static boolean isDelayed(@Nullable Duration delay) {
-    return delay != null && !delay.isZero() && !delay.isNegative();
   }
 
   /** Writes pushes until a connection fails, and returns that failure or null. */

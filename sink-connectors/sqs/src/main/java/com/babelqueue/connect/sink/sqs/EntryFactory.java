@@ -139,7 +139,7 @@ final class EntryFactory {
   private @Nullable BatchEntry unordered(
       Send send, ResolvedQueue queue, SendMessageBatchRequestEntry.Builder request, int bytes) {
     Duration delay = send.message().delay();
-    if (delay != null && isDelayed(delay)) {
+    if (delay != null && send.message().isDelayed()) {
       long seconds = secondsUp(delay);
       if (seconds > MAX_DELAY_SECONDS) {
         return reject(send, DELAY, "SQS delays a message by at most 900 s, not by " + seconds);
@@ -162,8 +162,7 @@ final class EntryFactory {
 
   private @Nullable BatchEntry ordered(
       Send send, ResolvedQueue queue, SendMessageBatchRequestEntry.Builder request, int bytes) {
-    Duration delay = send.message().delay();
-    if (delay != null && isDelayed(delay)) {
+    if (send.message().isDelayed()) {
       return reject(send, DELAY, "a FIFO queue cannot delay individual messages");
     }
     String group = Objects.requireNonNullElse(group(send.message()), queue.name());
@@ -191,11 +190,6 @@ final class EntryFactory {
       return FifoIds.legal(group);
     }
     return message.properties().text(MessageProperty.GROUP);
-  }
-
-  /** Whether a delay is positive. Otherwise the message is a plain publish (DLY-1). */
-  private static boolean isDelayed(Duration delay) {
-    return !delay.isZero() && !delay.isNegative();
   }
 
   private static long secondsUp(Duration delay) {
