@@ -33,8 +33,7 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
       }
       noteOtherNodes(connections.settings(), survey);
       try (ManagementLookup lookup = ManagementLookup.open(connection)) {
-        List<String> plain = names.stream().map(DestinationName::withoutParameters).toList();
-        lookup.preload(plain.stream().map(name -> DestinationName.parse(name).queue()).toList());
+        List<String> plain = lookup.preloadNamed(names);
         for (int i = 0; i < names.size(); i++) {
           survey.add(describe(names.get(i), lookup.resolve(plain.get(i)), lookup));
         }

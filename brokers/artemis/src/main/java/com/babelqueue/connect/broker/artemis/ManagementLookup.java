@@ -59,6 +59,13 @@ public final class ManagementLookup implements AutoCloseable {
         names.size() > MAX_SINGLE_LOOKUPS ? management.queues() : management.queuesNamed(names));
   }
 
+  /** Preloads the queues of these destinations, and returns the names without their parameters. */
+  public List<String> preloadNamed(List<String> names) throws JMSException {
+    List<String> plain = names.stream().map(DestinationName::withoutParameters).toList();
+    preload(plain.stream().map(name -> DestinationName.parse(name).queue()).toList());
+    return plain;
+  }
+
   /** Preloads these queues and the other queues of their addresses. */
   public void preloadWithAddresses(Collection<DestinationName> names) throws JMSException {
     List<String> queues = names.stream().map(DestinationName::queue).distinct().toList();

@@ -49,7 +49,7 @@ public final class RabbitMqFailures {
   BrokerException connecting(Exception failure, boolean unproven) {
     Optional<Refusal> refusal = Refusal.in(failure);
     if (Causes.find(failure, AuthenticationFailureException.class).isPresent()
-        || refusal.filter(r -> r.code() == AMQP.ACCESS_REFUSED).isPresent()) {
+        || Refusal.in(failure, AMQP.ACCESS_REFUSED).isPresent()) {
       return BrokerException.misconfigured(
           settings.passwordKey(), "the broker refuses user, password or token", failure);
     }
@@ -85,7 +85,7 @@ public final class RabbitMqFailures {
    */
   public BrokerException queue(
       String queue, String queueSetting, String declarationSetting, Throwable failure) {
-    Refusal refusal = Refusal.in(failure).orElse(Refusal.NONE);
+    Refusal refusal = Refusal.orNone(failure);
     String what = "queue " + queue + ": " + refusal.text();
     if (refusal.says("Feature `transient_nonexcl_queues` is deprecated")) {
       // From 4.3 on RabbitMQ refuses these by default, and calls it an internal error.
@@ -156,8 +156,7 @@ public final class RabbitMqFailures {
    * delivery may end the connection at any moment, so any call can see that error.
    */
   public static BrokerException withDeliveryHint(BrokerException judged) {
-    if (!judged.isRetriable()
-        || Refusal.in(judged).orElse(Refusal.NONE).code() != AMQP.INTERNAL_ERROR) {
+    if (!judged.isRetriable() || Refusal.orNone(judged).code() != AMQP.INTERNAL_ERROR) {
       return judged;
     }
     return BrokerException.outage(
@@ -217,7 +216,7 @@ public final class RabbitMqFailures {
    * @param exchangeSetting the key that names the exchange
    */
   public BrokerException exchange(String exchange, String exchangeSetting, Throwable failure) {
-    Refusal refusal = Refusal.in(failure).orElse(Refusal.NONE);
+    Refusal refusal = Refusal.orNone(failure);
     String what = "exchange " + exchange + ": " + refusal.text();
     return switch (refusal.code()) {
       case AMQP.NOT_FOUND, AMQP.PRECONDITION_FAILED, AMQP.COMMAND_INVALID, AMQP.NOT_ALLOWED ->
@@ -246,8 +245,7 @@ public final class RabbitMqFailures {
    * with {@code queue_types.classic.enabled=false}.
    */
   public static boolean isQueueTypeDisabled(Throwable failure) {
-    return Refusal.in(failure)
-        .filter(refusal -> refusal.code() == AMQP.INTERNAL_ERROR)
+    return Refusal.in(failure, AMQP.INTERNAL_ERROR)
         // Without the type, the same words mean that the queue's node is down.
         .filter(refusal -> refusal.says("Cannot declare a queue '") && refusal.says(" of type '"))
         .isPresent();
@@ -255,7 +253,7 @@ public final class RabbitMqFailures {
 
   /** Whether the broker closed a publishing channel over a message's frames or properties. */
   public static boolean isMalformed(Throwable failure) {
-    return switch (Refusal.in(failure).orElse(Refusal.NONE).code()) {
+    return switch (Refusal.orNone(failure).code()) {
       case AMQP.FRAME_ERROR, AMQP.SYNTAX_ERROR, AMQP.PRECONDITION_FAILED -> true;
       default -> false;
     };
@@ -263,8 +261,7 @@ public final class RabbitMqFailures {
 
   /** Whether the broker knows no queue or exchange of the name it was given. */
   public static boolean isMissing(Throwable failure) {
-    return Refusal.in(failure)
-        .filter(refusal -> refusal.code() == AMQP.NOT_FOUND)
+    return Refusal.in(failure, AMQP.NOT_FOUND)
         .map(Refusal::text)
         .filter(text -> text.startsWith(NOT_FOUND + "no ") || !text.startsWith(NOT_FOUND))
         .isPresent();
@@ -274,9 +271,7 @@ public final class RabbitMqFailures {
    * Returns the broker's text if it refused a request with PRECONDITION_FAILED; otherwise empty.
    */
   public static Optional<String> unmet(Throwable failure) {
-    return Refusal.in(failure)
-        .filter(refusal -> refusal.code() == AMQP.PRECONDITION_FAILED)
-        .map(Refusal::text);
+    return Refusal.in(failure, AMQP.PRECONDITION_FAILED).map(Refusal::text);
   }
 
   /**
@@ -287,7 +282,7 @@ public final class RabbitMqFailures {
    *     misconfiguration; a dynamic one was just deleted, which its next check detects
    */
   public BrokerException publishing(String destinationSetting, boolean fixed, Throwable failure) {
-    Refusal refusal = Refusal.in(failure).orElse(Refusal.NONE);
+    Refusal refusal = Refusal.orNone(failure);
     String what = "the broker refuses messages: " + refusal.text();
     return switch (refusal.code()) {
       case AMQP.NOT_FOUND ->
@@ -311,8 +306,7 @@ public final class RabbitMqFailures {
    * @return empty if the channel was closed for another reason
    */
   public Optional<String> forbidden(Throwable failure) {
-    return Refusal.in(failure)
-        .filter(refusal -> refusal.code() == AMQP.ACCESS_REFUSED)
+    return Refusal.in(failure, AMQP.ACCESS_REFUSED)
         .map(refusal -> settings.usernameKey() + ": " + refusal.text());
   }
 
@@ -323,8 +317,7 @@ public final class RabbitMqFailures {
    * @return empty if the channel was closed for another reason
    */
   public static OptionalLong largestMessage(Throwable failure) {
-    return Refusal.in(failure)
-        .filter(refusal -> refusal.code() == AMQP.PRECONDITION_FAILED)
+    return Refusal.in(failure, AMQP.PRECONDITION_FAILED)
         .map(refusal -> refusal.numberAfter("larger than configured max size "))
         .orElse(OptionalLong.empty());
   }
@@ -394,6 +387,15 @@ public final class RabbitMqFailures {
       return Causes.find(failure, ShutdownSignalException.class)
           .map(ShutdownSignalException::getReason)
           .flatMap(Refusal::of);
+    }
+
+    /** Finds the refusal only if it has this code. */
+    static Optional<Refusal> in(Throwable failure, int code) {
+      return in(failure).filter(refusal -> refusal.code == code);
+    }
+
+    static Refusal orNone(Throwable failure) {
+      return in(failure).orElse(NONE);
     }
 
     private static Optional<Refusal> of(Method reason) {

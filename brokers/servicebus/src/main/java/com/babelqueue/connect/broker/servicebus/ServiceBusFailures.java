@@ -18,9 +18,14 @@ import com.microsoft.aad.msal4j.MsalServiceException;
 import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +77,19 @@ public final class ServiceBusFailures {
     this.settings = settings;
     this.entitySetting = entitySetting;
     this.sessionsSetting = sessionsSetting;
+  }
+
+  /** Waits for the response to a lookup of an entity, and classifies its failure or timeout. */
+  public void awaitLookup(EntityPath entity, Future<?> lookup, Duration limit)
+      throws BrokerException, InterruptedException {
+    try {
+      lookup.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw of("looking up " + entity, e.getCause());
+    } catch (TimeoutException e) {
+      throw BrokerException.outage(
+          "looking up " + entity + " failed: Service Bus did not answer in time", e);
+    }
   }
 
   /**

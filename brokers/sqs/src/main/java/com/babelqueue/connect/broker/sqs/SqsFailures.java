@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -149,14 +150,12 @@ public final class SqsFailures {
    * @return null for any other failure
    */
   public static @Nullable String throttling(SdkException failure) {
-    AwsServiceException response = cause(failure, AwsServiceException.class);
-    return response != null && isThrottling(code(response)) ? code(response) : null;
+    return matchingCode(failure, SqsFailures::isThrottling);
   }
 
   /** Whether SQS says that the queue does not exist. */
   public static boolean isMissingQueue(SdkException failure) {
-    AwsServiceException response = cause(failure, AwsServiceException.class);
-    return response != null && MISSING_QUEUE.contains(code(response));
+    return matchingCode(failure, MISSING_QUEUE::contains) != null;
   }
 
   /**
@@ -165,14 +164,18 @@ public final class SqsFailures {
    * @return null for any other failure
    */
   public static @Nullable String contentFault(SdkException failure) {
-    AwsServiceException response = cause(failure, AwsServiceException.class);
-    return response != null && CONTENT.contains(code(response)) ? code(response) : null;
+    return matchingCode(failure, CONTENT::contains);
   }
 
   /** Whether SQS authenticated the caller but denied this operation. */
   public static boolean isDenied(SdkException failure) {
+    return matchingCode(failure, DENIED::contains) != null;
+  }
+
+  /** Returns the error code of SQS's response if it matches; otherwise null. */
+  private static @Nullable String matchingCode(SdkException failure, Predicate<String> codes) {
     AwsServiceException response = cause(failure, AwsServiceException.class);
-    return response != null && DENIED.contains(code(response));
+    return response != null && codes.test(code(response)) ? code(response) : null;
   }
 
   private BrokerException noResponse(String attempted, SdkException failure) {

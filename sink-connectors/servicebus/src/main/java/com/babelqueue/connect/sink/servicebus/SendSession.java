@@ -14,12 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -77,12 +75,7 @@ final class SendSession implements AutoCloseable {
     run(() -> entities.put(entity.name(), link));
     CompletableFuture<?> probe = link.client.createMessageBatch().toFuture();
     try {
-      probe.get(config.settings().operationTimeout().toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      throw failures.of("looking up " + entity, e.getCause());
-    } catch (TimeoutException e) {
-      throw BrokerException.outage(
-          "looking up " + entity + " failed: Service Bus did not answer in time", e);
+      failures.awaitLookup(entity, probe, config.settings().operationTimeout());
     } finally {
       probe.cancel(true);
     }

@@ -79,8 +79,7 @@ final class TrialConsumerCheck {
       return names;
     }
     try (ManagementLookup lookup = ManagementLookup.open(connection)) {
-      List<String> plain = names.stream().map(DestinationName::withoutParameters).toList();
-      lookup.preload(plain.stream().map(name -> DestinationName.parse(name).queue()).toList());
+      List<String> plain = lookup.preloadNamed(names);
       List<String> harmless = new ArrayList<>();
       for (String name : plain) {
         trialFor(lookup.resolve(name), lookup).ifPresent(harmless::add);

@@ -5,14 +5,13 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -74,25 +73,10 @@ final class SettlementClients implements AutoCloseable {
     try {
       for (Map.Entry<EntityPath, CompletableFuture<?>> peek : peeks.entrySet()) {
         // Each gets the full timeout, since a thousand responses take longer than one.
-        await(
-            peek.getKey(),
-            peek.getValue(),
-            System.nanoTime() + config.settings().operationTimeout().toNanos());
+        failures.awaitLookup(peek.getKey(), peek.getValue(), config.settings().operationTimeout());
       }
     } finally {
       peeks.values().forEach(peek -> peek.cancel(true));
-    }
-  }
-
-  private void await(EntityPath entity, CompletableFuture<?> peek, long deadline)
-      throws BrokerException, InterruptedException {
-    try {
-      peek.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException e) {
-      throw failures.of("looking up " + entity, e.getCause());
-    } catch (TimeoutException e) {
-      throw BrokerException.outage(
-          "looking up " + entity + " failed: Service Bus did not answer in time", e);
     }
   }
 
@@ -115,7 +99,7 @@ final class SettlementClients implements AutoCloseable {
         && (probe.isDone() || now - heardAt > config.settings().operationTimeout().toNanos())) {
       CompletableFuture<?> asked = probe;
       probe = null;
-      await(entities.get(0), asked, System.nanoTime());
+      failures.awaitLookup(entities.get(0), asked, Duration.ZERO);
     }
   }
 
