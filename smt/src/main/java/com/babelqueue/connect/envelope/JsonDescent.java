@@ -22,7 +22,7 @@ public record JsonDescent(@Nullable Object value, MemberPath rest) {
    * JSON text in UTF-8.
    */
   public static @Nullable JsonDescent of(byte[] json, MemberPath path) {
-    JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
+    JsonReader reader = new JsonReader(json);
     try {
       reader.readValue();
       JsonDescent found = below(json, reader, path);

@@ -42,6 +42,11 @@ final class JsonReader extends JsonCursor {
     this.maxDepth = maxDepth;
   }
 
+  /** Creates a reader with the default depth limit. */
+  JsonReader(byte[] json) {
+    this(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
+  }
+
   /** Reads a whole scalar, or only the opening bracket of an object or array. */
   JsonType readValue() throws BrokenJson {
     byte first = nextByte();

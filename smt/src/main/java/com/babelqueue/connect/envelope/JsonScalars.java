@@ -29,7 +29,7 @@ public final class JsonScalars {
 
   /** Returns the scalar at a path in the syntax that users write, or null. */
   public static @Nullable String at(byte[] json, MemberPath path) {
-    JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
+    JsonReader reader = new JsonReader(json);
     if (json.length > 2
         && json[0] == (byte) 0xef
         && json[1] == (byte) 0xbb
@@ -61,7 +61,7 @@ public final class JsonScalars {
 
   /** Works like {@link #valueAt(byte[], List)}, for a path in the syntax that users write. */
   public static @Nullable Object valueAt(byte[] json, MemberPath path) {
-    JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
+    JsonReader reader = new JsonReader(json);
     try {
       JsonType type = reader.readValue();
       if (!path.mayEnd() && type != JsonType.OBJECT && type != JsonType.ARRAY) {
@@ -101,7 +101,7 @@ public final class JsonScalars {
 
   private static @Nullable Object child(
       byte[] json, String step, Function<JsonReader, @Nullable Object> read) {
-    JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
+    JsonReader reader = new JsonReader(json);
     try {
       reader.readValue();
       Object found = walk(reader, MemberPath.ofNames(List.of(step)), read);
@@ -154,7 +154,7 @@ public final class JsonScalars {
    * @throws IllegalArgumentException if the bytes are not one JSON text
    */
   public static @Nullable Object tree(byte[] json) {
-    JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
+    JsonReader reader = new JsonReader(json);
     try {
       Object tree = tree(reader);
       reader.finish();

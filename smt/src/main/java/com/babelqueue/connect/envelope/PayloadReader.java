@@ -142,12 +142,8 @@ public final class PayloadReader {
   }
 
   private Map<String, Object> map(byte[] json, boolean namesMember) {
-    JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     try {
-      if (reader.readValue() != JsonType.OBJECT) {
-        throw new IllegalArgumentException("is not a JSON object");
-      }
-      return object(reader);
+      return object(openObject(json));
     } catch (InexactNumber e) {
       throw new IllegalArgumentException(
           "holds a number that neither a 64-bit integer nor a double holds exactly"
@@ -158,6 +154,14 @@ public final class PayloadReader {
     } catch (BrokenJson e) {
       throw new IllegalArgumentException("is not valid JSON, or is nested too deeply", e);
     }
+  }
+
+  private static JsonReader openObject(byte[] json) throws BrokenJson {
+    JsonReader reader = new JsonReader(json);
+    if (reader.readValue() != JsonType.OBJECT) {
+      throw new IllegalArgumentException("is not a JSON object");
+    }
+    return reader;
   }
 
   private Map<String, Object> object(JsonReader reader) throws BrokenJson, InexactNumber {
@@ -279,14 +283,10 @@ public final class PayloadReader {
       @Nullable AvroMembers names,
       boolean closed,
       DroppedMembers dropped) {
-    JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     try {
-      if (reader.readValue() != JsonType.OBJECT) {
-        throw new IllegalArgumentException("is not a JSON object");
-      }
       return structs
           .apply(names, dropped)
-          .struct(reader, schema, new StructReader.Pointer(null, ""), closed);
+          .struct(openObject(json), schema, new StructReader.Pointer(null, ""), closed);
     } catch (BrokenJson e) {
       throw new IllegalArgumentException("is not valid JSON, or is nested too deeply", e);
     }

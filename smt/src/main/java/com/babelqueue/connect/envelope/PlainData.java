@@ -176,7 +176,7 @@ public final class PlainData {
    */
   private static Object json(String text) {
     byte[] json = text.getBytes(UTF_8);
-    JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
+    JsonReader reader = new JsonReader(json);
     try {
       reader.readValue();
       reader.finishValue();

@@ -73,7 +73,7 @@ final class StructReader {
    * @param at the path that errors name
    */
   @Nullable Object read(byte[] json, Schema schema, Pointer at) throws BrokenJson {
-    JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
+    JsonReader reader = new JsonReader(json);
     reader.readValue();
     return value(reader, schema, at);
   }

@@ -2,6 +2,7 @@ package com.babelqueue.connect.transforms;
 
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.HeaderText;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -104,7 +105,7 @@ record MeshHeaders(
     if (found.hasNext()) {
       throw new MeshViolation("has the header " + name + " more than once");
     }
-    boolean bytes = value instanceof byte[] || value instanceof java.nio.ByteBuffer;
+    boolean bytes = value instanceof byte[] || value instanceof ByteBuffer;
     if (value != null && !bytes && !(value instanceof CharSequence)) {
       // CON-1: a header that was parsed as a number or date has lost its original text.
       throw new MeshViolation(

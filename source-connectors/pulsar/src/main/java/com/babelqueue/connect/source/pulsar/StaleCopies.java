@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * Recognizes redeliveries that were already in transit when their message was acknowledged. New
@@ -15,7 +14,6 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>It ends with its session, and so with its connections. Guarded by the receiver's lock.
  */
-@NullMarked
 final class StaleCopies {
   private final Set<Position> unsettled;
   private final Set<Position> expected = new HashSet<>();

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -274,11 +275,9 @@ public final class QueueSearch implements AutoCloseable {
     seen.removeIf(queue -> QueueReader.of(queue, config) == null);
     Set<String> before = Objects.requireNonNullElse(seenBefore, seen);
     seenBefore = seen;
+    Predicate<String> gone = queue -> !seen.contains(queue) && !before.contains(queue);
     matches.removeIf(
-        queue ->
-            !seen.contains(queue)
-                && !before.contains(queue)
-                && (listing().showsEmptyQueues() || !selection.reads(queue)));
+        queue -> gone.test(queue) && (listing().showsEmptyQueues() || !selection.reads(queue)));
     List<String> due =
         seen.stream()
             .filter(
@@ -291,9 +290,9 @@ public final class QueueSearch implements AutoCloseable {
     int known = matches.size();
     checkForDeadLetters(due);
     if (matches.size() > known && listing().dropsMissingQueuesLater(config)) {
-      matches.removeIf(queue -> !seen.contains(queue) && !before.contains(queue));
+      matches.removeIf(gone);
     }
-    checked.keySet().removeIf(queue -> !seen.contains(queue) && !before.contains(queue));
+    checked.keySet().removeIf(gone);
     checked.forEach(reasons::putIfAbsent);
     reportSkipped(reasons);
   }
