@@ -168,10 +168,10 @@ public final class Main {
     }
     if (e instanceof CommandLine.UnmatchedArgumentException unmatched) {
       // Only the name is printed, since an unknown option's value may be a secret.
-      String first = unmatched.getUnmatched().stream().findFirst().orElse("");
-      message = "Unknown argument " + first.replaceFirst("(?s)=.*", "");
-      String nearest = Suggestion.of(first.replaceFirst("(?s)=.*", ""), names(command));
-      message += nearest == null ? "" : "; did you mean " + nearest;
+      String name =
+          unmatched.getUnmatched().stream().findFirst().orElse("").replaceFirst("(?s)=.*", "");
+      String nearest = Suggestion.of(name, names(command));
+      message = "Unknown argument " + name + (nearest == null ? "" : "; did you mean " + nearest);
     }
     OptionSpec fromTopic = command.getCommandSpec().findOption("--from-topic");
     if (message.startsWith("Missing required parameter: 'FILE'") && fromTopic != null) {

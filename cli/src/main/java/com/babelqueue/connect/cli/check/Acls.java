@@ -49,13 +49,13 @@ final class Acls {
   }
 
   /** Returns the arguments of each call of {@code kafka-acls}. */
-  List<List<String>> grants() {
-    return List.copyOf(grants);
+  Set<List<String>> grants() {
+    return grants;
   }
 
   /** Returns remarks on the grants that the file alone does not determine. */
-  List<String> notes() {
-    return new ArrayList<>(notes);
+  Set<String> notes() {
+    return notes;
   }
 
   /** Joins arguments, quoted for a shell. */
@@ -80,9 +80,9 @@ final class Acls {
       }
       if (connector.hasOwnClients()) {
         // The source checks this user's permission to write, and the topic's settings.
-        allow(ownUser(), TOPIC, name, "Write", CONFIGS);
+        allowOwn(name, "Write", CONFIGS);
         if (connector.createsTopics()) {
-          allow(ownUser(), TOPIC, name, "Create");
+          allowOwn(name, "Create");
         }
       }
     }
@@ -157,50 +157,52 @@ final class Acls {
   private void ofOwnClients(List<String> topics) {
     List<String> all = new ArrayList<>(topics);
     all.addAll(connector.list(Keys.WORK_TOPICS));
-    TopicRules.ofSink(connector.view(), all)
-        .topics()
-        .forEach(side -> allow(ownUser(), TOPIC, side, "Write"));
+    TopicRules.ofSink(connector.view(), all).topics().forEach(side -> allowOwn(side, "Write"));
     if (connector.view().has(Keys.RETRY_TIERS)) {
-      all.forEach(topic -> allow(ownUser(), TOPIC, RetryTopic.workTopicOf(topic), CONFIGS));
+      all.forEach(topic -> allowOwn(RetryTopic.workTopicOf(topic), CONFIGS));
     }
     if (!connector.setting(Keys.DELIVERY).matches("(?i)(at-least-once)?")) {
-      topics.forEach(topic -> allow(ownUser(), TOPIC, topic, "Describe"));
+      topics.forEach(topic -> allowOwn(topic, "Describe"));
       allow(ownUser(), GROUP, connector.group(), "Describe");
     }
   }
 
   private void ofReinjector(String topic) {
-    String user = ownUser();
     String target = connector.setting("redrive.topic");
     String work = target.isEmpty() ? RetryTopic.workTopicOf(topic) : target;
     if (!work.equals(topic) || topic.endsWith("*")) {
       returnTo(work);
     }
-    allow(user, TOPIC, topic, "Describe");
+    allowOwn(topic, "Describe");
     if (connector.isRedrive()) {
       if (target.isEmpty() && work.endsWith(RedriveTarget.OF_SINK)) {
         returnTo(work.substring(0, work.length() - RedriveTarget.OF_SINK.length()));
       }
-      allow(user, TOPIC, TopicLedger.topicOf(topic), "Create", "Read", "Write");
-      allow(user, GROUP, connector.group(), "Describe");
+      allowOwn(TopicLedger.topicOf(topic), "Create", "Read", "Write");
+      allow(ownUser(), GROUP, connector.group(), "Describe");
       String sink = connector.setting("redrive.sink");
       if (!sink.equals(Recipients.ALL)) {
-        allow(user, GROUP, ReturnAddress.groupOf(sink.isEmpty() ? "*" : sink), "Describe");
+        allow(ownUser(), GROUP, ReturnAddress.groupOf(sink.isEmpty() ? "*" : sink), "Describe");
         notes.add("If a sink sets consumer.override.group.id, grant Describe on that group too.");
       }
     } else {
-      allow(user, TOPIC, topic, CONFIGS);
+      allowOwn(topic, CONFIGS);
       if (connector.createsRetryTopics()) {
-        allow(user, TOPIC, topic, "Create");
+        allowOwn(topic, "Create");
       }
     }
   }
 
   private void returnTo(String work) {
-    allow(ownUser(), TOPIC, work, "Write", CONFIGS);
+    allowOwn(work, "Write", CONFIGS);
     if (!work.endsWith("*")) {
-      allow(ownUser(), TOPIC, work + ReturnAddress.INFIX + "*", "Write");
+      allowOwn(work + ReturnAddress.INFIX + "*", "Write");
     }
+  }
+
+  /** Adds a grant on a topic for the user of the connector's own Kafka clients. */
+  private void allowOwn(String topic, String... operations) {
+    allow(ownUser(), TOPIC, topic, operations);
   }
 
   private String ownUser() {

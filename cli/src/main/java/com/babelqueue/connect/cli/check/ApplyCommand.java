@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,7 +99,7 @@ public final class ApplyCommand implements Callable<Integer> {
         terminal.note("Nothing was applied.");
         return 1;
       }
-      files.files().forEach(checked -> checked.report().noteWarnings());
+      files.reports().forEach(CheckReport::noteWarnings);
       ObjectNode result = JsonNodeFactory.instance.objectNode().put("valid", true);
       terminal.collectJson(files.isSingle() ? null : result.putArray("connectors"));
       int exit = apply(inspection, files);
@@ -140,29 +139,28 @@ public final class ApplyCommand implements Callable<Integer> {
    */
   private String put(Worker worker, ConnectorFile.Entry entry, FileSet files, ObjectNode plan)
       throws InterruptedException {
-    String name = entry.connector().name();
-    Map<String, String> config = entry.connector().config();
+    ConnectorState after = entry.connector();
+    String name = after.name();
     String path = Worker.connector(name) + "/config";
     Worker.Response present = worker.find(path);
-    ConnectorState before =
-        present.isOk() ? ConnectorState.ofFile(ConnectorState.settings(present.body())) : null;
-    List<SettingChange> changed =
-        before == null
-            ? List.of()
-            : SettingChange.between(
-                before.view(), entry.connector().view(), worker, terminal.secrets());
-    if (dryRun && before == null && present.status() != 404) {
+    boolean exists = present.isOk();
+    Description description = files.description(name).orElse(null);
+    List<SettingChange> changed = List.of();
+    List<Consequence> consequences = List.of();
+    if (exists) {
+      ConnectorState before = ConnectorState.ofFile(ConnectorState.settings(present.body()));
+      changed = SettingChange.between(before.view(), after.view(), worker, terminal.secrets());
+      ChangeRules update = new ChangeRules(before, after, changed);
+      consequences = update.consequences(unchecked ? null : worker, files.topology());
+      if (!update.changesQueues()) {
+        description = null;
+      }
+    } else if (dryRun && present.status() != 404) {
       throw worker.failed(present);
     }
-    ChangeRules update =
-        before == null ? null : new ChangeRules(before, entry.connector(), changed);
-    Optional<Description> description =
-        files.description(name).filter(any -> update == null || update.changesQueues());
-    description.ifPresent(described -> plan.set("description", described.json()));
-    List<Consequence> consequences =
-        update == null
-            ? List.of()
-            : update.consequences(unchecked ? null : worker, files.topology());
+    if (description != null) {
+      plan.set("description", description.json());
+    }
     ArrayNode listed = plan.putArray("consequences");
     consequences.forEach(
         consequence ->
@@ -174,22 +172,19 @@ public final class ApplyCommand implements Callable<Integer> {
                     consequence.command().isEmpty() ? null : Acls.quoted(consequence.command())));
     if (dryRun) {
       printPlan(
-          name,
-          before == null ? "created" : changed.isEmpty() ? "unchanged" : "updated",
-          changed,
-          plan);
+          name, !exists ? "created" : changed.isEmpty() ? "unchanged" : "updated", changed, plan);
     } else {
       changed.forEach(
           change -> terminal.note((files.isSingle() ? "" : name + ": ") + change.line()));
     }
-    description
-        .filter(any -> !servers.json())
-        .ifPresent(described -> print(described, files.isSingle()));
-    if (before != null && changed.isEmpty()) {
+    if (description != null && !servers.json()) {
+      print(description, files.isSingle());
+    }
+    if (exists && changed.isEmpty()) {
       // An update would restart the tasks needlessly.
       return "unchanged";
     }
-    if (before != null) {
+    if (exists) {
       warn(consequences);
       warnIfPaused(worker, name);
     }
@@ -200,10 +195,10 @@ public final class ApplyCommand implements Callable<Integer> {
       worker.change(
           "POST",
           "/connectors",
-          Map.of("name", name, "config", config, "initial_state", entry.initialState()));
+          Map.of("name", name, "config", after.config(), "initial_state", entry.initialState()));
       return "created";
     }
-    return worker.change("PUT", path, config).status() == 201 ? "created" : "updated";
+    return worker.change("PUT", path, after.config()).status() == 201 ? "created" : "updated";
   }
 
   private void print(Description description, boolean alone) {
@@ -248,7 +243,7 @@ public final class ApplyCommand implements Callable<Integer> {
       terminal.json(result.setAll(plan), false);
     } else {
       terminal.say(name + ": would be " + (change.equals("unchanged") ? "left unchanged" : change));
-      changed.forEach(setting -> terminal.say(Terminal.Style.PLAIN, "  ", setting.line()));
+      changed.forEach(setting -> terminal.indented("  ", setting.line()));
     }
   }
 
@@ -258,8 +253,7 @@ public final class ApplyCommand implements Callable<Integer> {
    */
   private void warnIfPaused(Worker worker, String name) throws InterruptedException {
     String path = Worker.connector(name);
-    if (ConnectorState.stateOf(worker.find(path + "/status").body().path("connector"))
-        .equals("PAUSED")) {
+    if (worker.find(path + "/status").body().at("/connector/state").asText().equals("PAUSED")) {
       terminal.note(
           "warning: %s is paused, and its tasks would resume with the old settings. Stop it first (PUT %s/stop), then resume it."
               .formatted(name, path));

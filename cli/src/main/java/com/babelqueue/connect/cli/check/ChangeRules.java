@@ -23,7 +23,6 @@ import com.babelqueue.connect.config.WildcardPattern;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -58,7 +57,7 @@ final class ChangeRules {
   ChangeRules(ConnectorState before, ConnectorState after, List<SettingChange> changes) {
     this.before = before;
     this.after = after;
-    this.broker = before.view().broker();
+    this.broker = before.broker();
     this.changes = changes;
   }
 
@@ -95,7 +94,7 @@ final class ChangeRules {
     List<String> lost = new ArrayList<>();
     for (SettingChange change : changes) {
       String key = change.key();
-      if (key.equals(broker.queueKey(before.isSource()))
+      if (key.equals(before.queueKey())
           || key.matches("(?!redrive|work)\\w+\\.(queues?|entity|exchange)")) {
         before.list(key).stream()
             .filter(
@@ -125,9 +124,8 @@ final class ChangeRules {
 
   /** Whether {@link #inBroker} can have a result. A config provider's value cannot be compared. */
   private boolean mayAffectBroker() {
-    return before.isOurs()
+    return before.isOurSource()
         && after.isOurs()
-        && before.isSource()
         && changesQueues()
         && !after.view().isUnknown(broker.queuesKey())
         && Stream.of(before, after)
@@ -151,7 +149,7 @@ final class ChangeRules {
                     ? ofKept(queue)
                     : isUsedByOthers(queue)
                         ? bindings(queue, List.of())
-                        : ofAbandoned(queue).stream());
+                        : Stream.ofNullable(ofAbandoned(queue)));
   }
 
   /**
@@ -168,7 +166,7 @@ final class ChangeRules {
   }
 
   private Stream<Consequence> ofKept(QueueFacts queue) {
-    String subscription = broker.subscriptionOf(before.view());
+    String subscription = before.subscription();
     if (!subscription.isEmpty()
         && !before.setting(SELECTOR_KEY).equals(after.setting(SELECTOR_KEY))) {
       String count =
@@ -196,64 +194,54 @@ final class ChangeRules {
                   "The binding " + binding + " of " + queue.name,
                   "still routes messages to it",
                   UNBIND_COMMAND,
-                  encoded(namespace("VHOST")),
-                  encoded(parts[0]),
-                  encoded(queue.name),
+                  Worker.segment(namespace("VHOST")),
+                  Worker.segment(parts[0]),
+                  Worker.segment(queue.name),
                   // The management API names a binding by its encoded key, or by ~ for none.
                   parts[1].isEmpty()
                       ? "~"
-                      : encoded(URLEncoder.encode(parts[1], UTF_8).replace("*", "%2A")));
+                      : Worker.segment(URLEncoder.encode(parts[1], UTF_8).replace("*", "%2A")));
             });
   }
 
-  private Optional<Consequence> ofAbandoned(QueueFacts queue) {
+  private @Nullable Consequence ofAbandoned(QueueFacts queue) {
     String name = queue.name;
-    QueueAddress address = QueueAddress.of(before, name);
-    String subscription = broker.subscriptionOf(before.view());
+    String address = QueueAddress.of(before, name).name();
+    String subscription = before.subscription();
     String what = "The subscription " + subscription + " of " + name;
     String grows = "keeps every later message, which its removal discards";
     String[] entity = name.split("(?i)/subscriptions/", -1);
     if (broker.equals(BrokerFacts.SERVICE_BUS) && entity.length == 2 && !entity[1].contains("/")) {
-      return Optional.of(
-          leftBehind("The subscription " + name, grows, REMOVE_COMMAND, entity[0], entity[1]));
+      return leftBehind("The subscription " + name, grows, REMOVE_COMMAND, entity[0], entity[1]);
     } else if (before.view().has(BINDINGS)) {
-      return Optional.of(
-          leftBehind("The bound queue " + name, grows, REMOVE_COMMAND, namespace("VHOST"), name));
+      return leftBehind("The bound queue " + name, grows, REMOVE_COMMAND, namespace("VHOST"), name);
     } else if (subscription.isEmpty()) {
-      return Optional.empty();
+      return null;
     }
-    return Optional.ofNullable(
-        switch (broker.prefix()) {
-          case "pulsar" ->
-              leftBehind(
-                  what,
-                  grows,
-                  REMOVE_COMMAND,
-                  subscription,
-                  (address.name().contains("/") ? "" : "public/default/") + address.name());
-          case "artemis" ->
-              leftBehind(
-                  what,
-                  grows,
-                  REMOVE_COMMAND,
-                  queue
-                      .ours()
-                      .map(own -> own.queue)
-                      .orElse(subscription + "." + address.name() + ":global"));
-          case "redis" ->
-              leftBehind(
-                  "The group " + subscription + " of " + name,
-                  "keeps " + broker.get(DELETE_KEY) + " from deleting entries",
-                  REMOVE_COMMAND,
-                  namespace("DATABASE"),
-                  name,
-                  subscription);
-          default -> null;
-        });
-  }
-
-  private static String encoded(String pathSegment) {
-    return URLEncoder.encode(pathSegment, UTF_8).replace("+", "%20");
+    return switch (broker.prefix()) {
+      case "pulsar" ->
+          leftBehind(
+              what,
+              grows,
+              REMOVE_COMMAND,
+              subscription,
+              (address.contains("/") ? "" : "public/default/") + address);
+      case "artemis" ->
+          leftBehind(
+              what,
+              grows,
+              REMOVE_COMMAND,
+              queue.ours().map(own -> own.queue).orElse(subscription + "." + address + ":global"));
+      case "redis" ->
+          leftBehind(
+              "The group " + subscription + " of " + name,
+              "keeps " + broker.get(DELETE_KEY) + " from deleting entries",
+              REMOVE_COMMAND,
+              namespace("DATABASE"),
+              name,
+              subscription);
+      default -> null;
+    };
   }
 
   private Consequence leftBehind(

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.check;
 
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.FindingJson;
 import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.console.Secrets;
@@ -11,6 +12,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,6 +63,10 @@ final class CheckReport {
         .forEach(known::add);
   }
 
+  void add(ConnectorState connector, List<Finding> found) {
+    add(connector.name(), found);
+  }
+
   private static boolean covers(Finding problem, Finding other) {
     return problem.setting().equals(other.setting())
         && (other.isProblem() || problem.cause().contains(other.cause()));
@@ -87,23 +93,25 @@ final class CheckReport {
   }
 
   boolean isValid() {
-    return all().noneMatch(Finding::isProblem);
+    return all().stream().noneMatch(Finding::isProblem);
   }
 
-  long count(String kind) {
-    return all().filter(finding -> finding.kind().equals(kind)).count();
+  long countWarnings() {
+    return ofKind(all(), "warning").count();
   }
 
-  private Stream<Finding> all() {
-    return findings.values().stream().flatMap(Set::stream);
+  private List<Finding> all() {
+    return findings.values().stream().flatMap(Set::stream).toList();
+  }
+
+  private static Stream<Finding> ofKind(Collection<Finding> found, String kind) {
+    return found.stream().filter(finding -> finding.kind().equals(kind));
   }
 
   private void forEach(String kind, BiConsumer<String, Finding> action) {
     findings.forEach(
         (connector, found) ->
-            found.stream()
-                .filter(finding -> finding.kind().equals(kind))
-                .forEach(finding -> action.accept(connector, finding)));
+            ofKind(found, kind).forEach(finding -> action.accept(connector, finding)));
   }
 
   /** Prints what each connector reads and writes; in one line each if there are several. */
@@ -119,7 +127,7 @@ final class CheckReport {
             description.ifPresent(described -> described.print(terminal));
           } else if (!alone || !descriptions.isEmpty()) {
             printVerdict(
-                List.copyOf(found),
+                found,
                 "; " + connector + description.map(described -> " " + described.line()).orElse(""));
           }
         });
@@ -127,11 +135,12 @@ final class CheckReport {
 
   /** Returns the skipped checks, the facts that were not seen, and the other remarks. */
   Stream<String> remarks() {
-    Stream<String> unseen =
-        descriptions.values().stream()
-            .filter(any -> !alone || findings.size() > 1)
-            .flatMap(description -> description.unseen().stream());
-    return Stream.of(unchecked.stream(), unseen, remarks.stream()).flatMap(lines -> lines);
+    List<String> lines = new ArrayList<>(unchecked);
+    if (!alone || findings.size() > 1) {
+      descriptions.values().forEach(description -> description.unseen().ifPresent(lines::add));
+    }
+    lines.addAll(remarks);
+    return lines.stream();
   }
 
   void printFindings() {
@@ -151,15 +160,13 @@ final class CheckReport {
 
   private void print(String connector, Finding finding) {
     String kind = finding.isProblem() ? "" : " (" + finding.kind() + ")";
-    terminal.say(
-        Style.BOLD,
-        "",
+    terminal.heading(
         filePrefix() + (findings.size() > 1 ? connector + ": " : "") + finding.setting() + kind);
     for (String line :
         finding.hasSentenceAsRemedy()
             ? List.of(finding.cause(), finding.remedy())
             : List.of(finding.line())) {
-      terminal.say(Style.PLAIN, "  ", line.replaceAll("\\s*\\R\\s*", " "));
+      terminal.indented("  ", line.replaceAll("\\s*\\R\\s*", " "));
     }
     terminal.blank();
   }
@@ -169,13 +176,13 @@ final class CheckReport {
   }
 
   void printVerdict() {
-    printVerdict(all().toList(), "");
+    printVerdict(all(), "");
   }
 
-  private void printVerdict(List<Finding> found, String rest) {
+  private void printVerdict(Collection<Finding> found, String rest) {
     List<String> counts = new ArrayList<>();
     for (String kind : List.of("problem", "warning")) {
-      long count = found.stream().filter(finding -> finding.kind().equals(kind)).count();
+      long count = ofKind(found, kind).count();
       if (count > 0) {
         counts.add(Terminal.count(count, kind));
       }

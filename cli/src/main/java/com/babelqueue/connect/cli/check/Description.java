@@ -5,7 +5,6 @@ import static com.babelqueue.connect.broker.rules.BrokerFact.EXCHANGE_KEY;
 import static com.babelqueue.connect.broker.rules.BrokerFact.ROUTING_KEY;
 
 import com.babelqueue.connect.broker.metrics.SkipReason;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueFacts.Subscription;
@@ -13,7 +12,6 @@ import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Table;
 import com.babelqueue.connect.cli.console.Terminal;
-import com.babelqueue.connect.cli.console.Terminal.Style;
 import com.babelqueue.connect.cli.console.Times;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
@@ -39,24 +37,23 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
   private static final String EMPTY_LIST = "empty or missing";
 
   void print(Terminal terminal) {
-    ConnectorSettings settings = connector.view();
     boolean source = connector.isSource();
     boolean keeps =
-        settings.broker().readsStreams(settings)
-            || !settings.broker().subscriptionOf(settings).isEmpty();
+        connector.broker().readsStreams(connector.view()) || !connector.subscription().isEmpty();
     boolean removes = source && (!keeps || connector.setting(DELETE_KEY).equalsIgnoreCase("true"));
     List<Map.Entry<String, String>> queueRows = rows(queues);
     routes().ifPresent(text -> queueRows.add(Map.entry("", text)));
-    terminal.say(Style.BOLD, "", removes ? "Reads and removes" : "Reads");
+    terminal.heading(removes ? "Reads and removes" : "Reads");
     Table.fields(terminal, "  ", source ? queueRows : rows(topics));
-    terminal.say(Style.BOLD, "", "Writes");
+    terminal.heading("Writes");
     Table.fields(terminal, "  ", source ? rows(topics) : queueRows);
     unseen().ifPresent(terminal::say);
   }
 
   Optional<String> unseen() {
-    return Optional.of("Not seen: " + String.join("; ", queues.unseen()) + ".")
-        .filter(any -> !queues.unseen().isEmpty());
+    return queues.unseen().isEmpty()
+        ? Optional.empty()
+        : Optional.of("Not seen: " + String.join("; ", queues.unseen()) + ".");
   }
 
   /** Returns the description in one line, without the connector's name. */
@@ -90,22 +87,20 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
 
   private static String brief(SurveyResult all) {
     List<QueueFacts> used = all.used().toList();
-    List<String> facts = new ArrayList<>(waiting(used, all.queueCount()).stream().toList());
-    inFlight(used).ifPresent(facts::add);
     long missing =
         used.stream()
             .filter(queue -> queue.state == State.MISSING || queue.state == State.CREATED)
             .count();
-    if (missing > 0) {
-      boolean lists = used.stream().anyMatch(queue -> "list".equals(queue.kind));
-      facts.add(
-          (missing == used.size() ? "" : missing + " ") + (lists ? EMPTY_LIST : "not there yet"));
-    }
-    if (all.skippedCount() > 0) {
-      facts.add(Terminal.number(all.skippedCount()) + " skipped");
-    }
+    String absent =
+        used.stream().anyMatch(queue -> "list".equals(queue.kind)) ? EMPTY_LIST : "not there yet";
+    String facts =
+        join(
+            waiting(used, all.queueCount()).orElse(null),
+            inFlight(used),
+            missing > 0 ? (missing == used.size() ? "" : missing + " ") + absent : null,
+            all.skippedCount() > 0 ? Terminal.number(all.skippedCount()) + " skipped" : null);
     return names(used, Math.max(used.size(), all.queueCount()), 2)
-        + (facts.isEmpty() ? "" : " (" + String.join(", ", facts) + ")");
+        + (facts.isEmpty() ? "" : " (" + facts + ")");
   }
 
   private static List<Map.Entry<String, String>> rows(SurveyResult all) {
@@ -184,12 +179,10 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
         + " waiting";
   }
 
-  private static Optional<String> inFlight(List<QueueFacts> queues) {
-    return queues.stream()
-        .flatMap(queue -> Stream.ofNullable(queue.inFlight))
-        .reduce(Long::sum)
-        .filter(sum -> sum > 0)
-        .map(sum -> Terminal.number(sum) + " in flight");
+  private static @Nullable String inFlight(List<QueueFacts> queues) {
+    long sum =
+        queues.stream().mapToLong(queue -> Objects.requireNonNullElse(queue.inFlight, 0L)).sum();
+    return sum > 0 ? Terminal.number(sum) + " in flight" : null;
   }
 
   private static @Nullable Long waiting(QueueFacts queue) {
@@ -207,7 +200,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
             state(queue),
             queue.partitions == null ? null : Terminal.count(queue.partitions, "partition"),
             queue.waiting == null ? null : waiting(queue.waiting, queue),
-            inFlight(List.of(queue)).orElse(null),
+            inFlight(List.of(queue)),
             queue.entries == null ? null : entries(queue.entries),
             consumers(queue.consumers),
             Boolean.TRUE.equals(queue.sessions) ? "sessions" : null,
@@ -273,7 +266,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
                 : Terminal.number(subscription.waiting) + " waiting",
             subscription.members == null || subscription.members.isEmpty()
                 ? consumers(subscription.consumers)
-                : members(subscription.members.stream()));
+                : members(subscription.members));
     return facts.isEmpty() ? "" : ": " + facts;
   }
 
@@ -288,8 +281,8 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
             : "of " + entries(queue.entries));
   }
 
-  static String members(Stream<QueueFacts.Member> members) {
-    return members
+  static String members(List<QueueFacts.Member> members) {
+    return members.stream()
         .limit(MAX_NAMED)
         .map(
             member ->

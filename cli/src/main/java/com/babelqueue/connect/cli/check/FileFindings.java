@@ -94,10 +94,6 @@ final class FileFindings {
     return entries;
   }
 
-  List<ConnectorState> connectors() {
-    return entries.stream().map(ConnectorFile.Entry::connector).toList();
-  }
-
   CheckReport report() {
     return report;
   }
@@ -109,18 +105,18 @@ final class FileFindings {
     for (ConnectorFile.Entry entry : entries) {
       ConnectorState connector = entry.connector();
       List<Finding> mistakes = FileRules.in(entry);
-      report.add(connector.name(), mistakes);
+      report.add(connector, mistakes);
       // A worker's errors about a value with quotes or a comment would only mislead.
       if (entry.form() != ConnectorFile.Form.PROPERTIES
           || mistakes.stream()
               .noneMatch(mistake -> mistake.severity() == Finding.Severity.PROBLEM)) {
         terminal.progress("Validating " + connector.name() + " ...");
-        report.add(connector.name(), validator.validate(connector));
-        report.add(connector.name(), topology.warnings(connector));
+        report.add(connector, validator.validate(connector));
+        report.add(connector, topology.warnings(connector));
 
         readable.add(connector);
       }
-      if (connector.isOurs() && connector.isSource()) {
+      if (connector.isOurSource()) {
         SourceSettingRules.forReaders(connector.view()).ifPresent(report::addRemark);
       }
     }
@@ -163,11 +159,7 @@ final class FileFindings {
    *
    * @param deployed the worker's connectors; null if they could not be listed
    */
-  void run(
-      Inspection servers,
-      Topology topology,
-      List<ConnectorState> planned,
-      @Nullable List<ConnectorState> deployed)
+  void run(Inspection servers, Topology topology, @Nullable List<ConnectorState> deployed)
       throws InterruptedException {
     List<ConnectorState> readable =
         checkSettings(topology, connector -> validate(servers, connector));
@@ -175,19 +167,19 @@ final class FileFindings {
       SurveyResult queues = surveys.get(connector.name());
       if (queues != null) {
         QueueRules rules = new QueueRules(connector, queues, topology);
-        report.add(connector.name(), rules.all());
+        report.add(connector, rules.all());
         // Without the worker's connectors, the counted consumers may be this source's own tasks.
-        report.add(connector.name(), deployed == null ? List.of() : rules.otherConsumers());
+        report.add(connector, deployed == null ? List.of() : rules.otherConsumers());
         report.add(new Description(connector, queues, TopicSurvey.named(connector, queues)));
       }
     }
-    Optional<String> obstacle = checkKafka(servers, readable, planned, deployed);
+    Optional<String> obstacle = checkKafka(servers, readable, topology, deployed);
     obstacle.ifPresent(why -> report.addUnchecked("Its topics were not checked. " + why));
     for (ConnectorState connector : readable) {
       ProducerTip.ofFile(
               connector,
               obstacle.isEmpty() ? servers.kafka() : null,
-              found -> report.add(connector.name(), List.of(found)))
+              found -> report.add(connector, List.of(found)))
           .ifPresent(tip -> report.addTip(connector.name(), tip));
     }
   }
@@ -196,7 +188,7 @@ final class FileFindings {
   private Optional<String> checkKafka(
       Inspection servers,
       List<ConnectorState> connectors,
-      List<ConnectorState> planned,
+      Topology topology,
       @Nullable List<ConnectorState> deployed)
       throws InterruptedException {
     KafkaSession kafka = servers.kafka();
@@ -206,7 +198,7 @@ final class FileFindings {
     try {
       Optional<String> mismatch = kafka.mismatch(servers.cluster());
       if (mismatch.isEmpty()) {
-        checkTopics(kafka, connectors, planned, deployed);
+        checkTopics(kafka, connectors, topology, deployed);
       }
       return mismatch;
     } catch (BrokerException e) {
@@ -217,20 +209,18 @@ final class FileFindings {
   private void checkTopics(
       KafkaSession kafka,
       List<ConnectorState> connectors,
-      List<ConnectorState> planned,
+      Topology topology,
       @Nullable List<ConnectorState> deployed)
       throws BrokerException, InterruptedException {
     Set<String> named = new TreeSet<>();
     connectors.forEach(connector -> named.addAll(ClusterTopicRules.topicsOf(connector)));
     OffsetSnapshot topics = OffsetSnapshot.take(kafka, named, Set.of());
-    List<ConnectorState> neighbours = new ArrayList<>(planned);
-    neighbours.addAll(Objects.requireNonNullElse(deployed, List.of()));
-    ClusterTopicRules rules = new ClusterTopicRules(kafka, kafka.topics(), topics, neighbours);
+    ClusterTopicRules rules = new ClusterTopicRules(kafka, kafka.topics(), topics, topology.all());
     for (ConnectorState connector : connectors) {
-      report.add(connector.name(), rules.all(connector, deployed));
+      report.add(connector, rules.all(connector, deployed));
       SurveyResult queues = surveys.get(connector.name());
       if (queues != null) {
-        report.add(connector.name(), rules.ofSessions(connector, queues));
+        report.add(connector, rules.ofSessions(connector, queues));
         report.add(
             new Description(
                 connector, queues, TopicSurvey.inKafka(connector, queues, kafka, rules)));
@@ -247,10 +237,11 @@ final class FileFindings {
 
   private List<Finding> validate(Inspection servers, ConnectorState connector)
       throws InterruptedException {
-    Map<String, String> config = new HashMap<>(connector.config());
+    Map<String, String> config = connector.config();
     if (connector.isOurs()) {
-      Stream.of(CheckKey.TOPICS, CheckKey.JMX, CheckKey.UNKNOWN, CheckKey.WARNINGS, CheckKey.QUEUES)
-          .forEach(question -> config.put(question.key(), "true"));
+      config =
+          connector.configAsking(
+              CheckKey.TOPICS, CheckKey.JMX, CheckKey.UNKNOWN, CheckKey.WARNINGS, CheckKey.QUEUES);
       config.put(CheckKey.CLUSTER.key(), servers.cluster());
     }
     Worker worker = servers.worker();
@@ -271,7 +262,7 @@ final class FileFindings {
       return validationFailure(worker.failed(response));
     }
 
-    report.add(connector.name(), VersionRules.ignoredBy(response.body(), connector.view()));
+    report.add(connector, VersionRules.ignoredBy(response.body(), connector.view()));
     Map<String, String> docs = new HashMap<>();
     response
         .body()
@@ -281,15 +272,14 @@ final class FileFindings {
                 docs.put(
                     entry.at("/value/name").asText(),
                     entry.at("/definition/documentation").asText("")));
-    List<Finding> found =
-        ValidationFindings.in(response.values(), connector, key -> docs.getOrDefault(key, ""));
+    List<Finding> found = ValidationFindings.in(response.values(), connector, docs::get);
     Set<String> refused =
         found.stream()
             .filter(Finding::isProblem)
             .map(FileFindings::part)
             .collect(Collectors.toSet());
     boolean described = CheckKey.QUEUES.answerIn(response.values()).isPresent();
-    if (connector.isOurs() && !connector.isReinjector() && (described || refused.isEmpty())) {
+    if (connector.isBridge() && (described || refused.isEmpty())) {
       surveys.put(connector.name(), survey(response.values(), connector));
     }
     return Stream.concat(
@@ -304,9 +294,7 @@ final class FileFindings {
 
   /** Asks the worker for the queues of a source, without reporting its findings. */
   static SurveyResult survey(Worker worker, ConnectorState source) throws InterruptedException {
-    Map<String, String> config = new HashMap<>(source.config());
-    Stream.of(CheckKey.WARNINGS, CheckKey.QUEUES)
-        .forEach(question -> config.put(question.key(), "true"));
+    Map<String, String> config = source.configAsking(CheckKey.WARNINGS, CheckKey.QUEUES);
     try {
       return survey(worker.validate(source.setting(Keys.CLASS), config).values(), source);
     } catch (CommandFailure e) {
@@ -317,13 +305,10 @@ final class FileFindings {
 
   /** Reads the queues from a validation's result, or from the settings if it describes none. */
   static SurveyResult survey(List<ConfigValue> validation, ConnectorState connector) {
-    BrokerFacts broker = connector.view().broker();
+    BrokerFacts broker = connector.broker();
     return SurveyResult.in(
         validation,
-        Stream.of(
-                broker.queueKey(connector.isSource()),
-                broker.get(PATTERN_KEY),
-                broker.get(EXCHANGE_KEY))
+        Stream.of(connector.queueKey(), broker.get(PATTERN_KEY), broker.get(EXCHANGE_KEY))
             .flatMap(key -> connector.list(key).stream())
             .toList());
   }

@@ -13,7 +13,6 @@ import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.cli.offline.TransformSteps;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -34,12 +33,15 @@ final class FileRules {
               "The file has config but no name beside it, so a worker refuses it",
               "Write {\"name\": ..., \"config\": {...}}."));
     }
-    for (Map.Entry<String, String> setting : connector.config().entrySet()) {
-      if (entry.form() == ConnectorFile.Form.PROPERTIES) {
-        checkSyntax(connector, setting.getKey(), setting.getValue().strip(), problems);
-      }
-      checkMeaning(connector, setting.getKey(), setting.getValue(), problems);
-    }
+    connector
+        .config()
+        .forEach(
+            (key, value) -> {
+              if (entry.form() == ConnectorFile.Form.PROPERTIES) {
+                checkSyntax(connector, key, value.strip(), problems);
+              }
+              checkMeaning(connector, key, value, problems);
+            });
     for (String transform : connector.list(Keys.TRANSFORMS)) {
       TransformSteps.unlistedPredicate(connector.view(), transform).ifPresent(problems::add);
     }

@@ -49,16 +49,17 @@ final class FileSet {
     topology = new Topology(List.of(), planned());
     Map<String, Path> owners = new HashMap<>();
     for (FileFindings file : files) {
-      for (ConnectorState connector : file.connectors()) {
-        Path owner = owners.putIfAbsent(connector.name(), file.path());
+      for (ConnectorFile.Entry entry : file.entries()) {
+        String name = entry.connector().name();
+        Path owner = owners.putIfAbsent(name, file.path());
         if (owner != null && !owner.equals(file.path())) {
           file.report()
               .add(
-                  connector.name(),
+                  name,
                   List.of(
                       Finding.problem(
                           "name",
-                          owner + " also has a connector named " + connector.name(),
+                          owner + " also has a connector named " + name,
                           "Give each a name of its own.")));
         }
       }
@@ -125,10 +126,10 @@ final class FileSet {
       deployed = BridgeStatus.of(servers.worker(), null).connectors();
     } catch (CommandFailure e) {
       deployed = null;
-      files.forEach(
-          file ->
-              file.report()
-                  .addUnchecked(
+      reports()
+          .forEach(
+              report ->
+                  report.addUnchecked(
                       "Whether another connector creates its topics or uses its queues is unknown. "
                           + e.getMessage()));
     }
@@ -138,12 +139,11 @@ final class FileSet {
 
   void check(Inspection servers) throws InterruptedException {
     List<ConnectorState> deployed = addDeployed(servers);
-    List<ConnectorState> planned = planned();
     for (ConnectorState source : topology.competingWildcards()) {
       topology.addSkipped(source, FileFindings.survey(servers.worker(), source));
     }
     for (FileFindings file : files) {
-      file.run(servers, topology, planned, deployed);
+      file.run(servers, topology, deployed);
     }
   }
 
@@ -158,35 +158,36 @@ final class FileSet {
   }
 
   Optional<Description> description(String connector) {
-    return files.stream()
-        .flatMap(file -> file.report().description(connector).stream())
-        .findFirst();
+    return reports().flatMap(report -> report.description(connector).stream()).findFirst();
   }
 
   boolean isValid() {
-    return files.stream().allMatch(file -> file.report().isValid());
+    return reports().allMatch(CheckReport::isValid);
+  }
+
+  Stream<CheckReport> reports() {
+    return files.stream().map(FileFindings::report);
   }
 
   /** Prints the reports, with the findings and the verdict last, where they are seen. */
   void print(boolean json) {
-    List<CheckReport> reports = files.stream().map(FileFindings::report).toList();
     if (json) {
       ObjectNode result = JsonNodeFactory.instance.objectNode().put("valid", isValid());
-      reports.stream().map(CheckReport::json).forEach(result.putArray("files")::add);
+      reports().map(CheckReport::json).forEach(result.putArray("files")::add);
       terminal.json(single ? result.at("/files/0") : result, false);
     } else {
-      reports.forEach(CheckReport::printDescriptions);
+      reports().forEach(CheckReport::printDescriptions);
     }
-    reports.stream().flatMap(CheckReport::remarks).distinct().forEach(terminal::note);
+    reports().flatMap(CheckReport::remarks).distinct().forEach(terminal::note);
     if (json) {
       return;
     }
-    reports.forEach(CheckReport::printFindings);
-    long invalid = reports.stream().filter(report -> !report.isValid()).count();
+    reports().forEach(CheckReport::printFindings);
+    long invalid = reports().filter(report -> !report.isValid()).count();
     if (single) {
-      reports.get(0).printVerdict();
+      reports().forEach(CheckReport::printVerdict);
     } else {
-      long warnings = files.stream().mapToLong(file -> file.report().count("warning")).sum();
+      long warnings = reports().mapToLong(CheckReport::countWarnings).sum();
       terminal.say(
           invalid > 0 ? Style.RED : warnings > 0 ? Style.YELLOW : Style.GREEN,
           "",

@@ -30,7 +30,7 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
   private static final Pattern PATH = Pattern.compile("^[^/$]*/(.+)");
 
   static QueueAddress of(ConnectorState connector, String queue) {
-    BrokerFacts facts = connector.view().broker();
+    BrokerFacts facts = connector.broker();
     String broker = facts.prefix();
     if (facts.equals(BrokerFacts.SQS)) {
       return ofSqs(connector, queue);
@@ -85,7 +85,7 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
    * A connector's virtual host or database; empty if it has none, or a config provider gives it.
    */
   static Optional<String> namespaceOf(ConnectorState connector) {
-    BrokerFacts broker = connector.view().broker();
+    BrokerFacts broker = connector.broker();
     String scope = of(connector, "").scope();
     boolean unknown =
         Stream.of(broker + ".uri", broker.get(NAMESPACE_KEY)).anyMatch(connector.view()::isUnknown);

@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The warnings that follow from the description of a connector's queues. For one thread. */
 final class QueueRules {
@@ -53,7 +55,7 @@ final class QueueRules {
         queues
             .used()
             .filter(queue -> connector.isSource() && queue.competitors() > 0)
-            .flatMap(queue -> otherConsumers(queue).stream())
+            .flatMap(queue -> Stream.ofNullable(otherConsumers(queue)))
             .sorted()
             .toList();
     if (counts.isEmpty()) {
@@ -70,13 +72,13 @@ final class QueueRules {
             SourceQueue.remedyForSharing(connector, "Stop the other consumers")));
   }
 
-  private Optional<String> otherConsumers(QueueFacts queue) {
+  private @Nullable String otherConsumers(QueueFacts queue) {
     List<ConnectorState> own = topology.consuming(connector, queue.name);
     List<QueueFacts.Member> members = queue.ours().map(group -> group.members).orElse(null);
     if (members == null) {
-      return Optional.of(
-              queue.name + " has " + Terminal.count(queue.competitors(), "consumer") + " already")
-          .filter(any -> own.isEmpty());
+      return own.isEmpty()
+          ? queue.name + " has " + Terminal.count(queue.competitors(), "consumer") + " already"
+          : null;
     }
     List<QueueFacts.Member> others =
         members.stream()
@@ -91,13 +93,11 @@ final class QueueRules {
                                             .name()
                                             .matches(Pattern.quote(old.name()) + "-\\d+")))
             .toList();
-    return Optional.of(
-            "%s has %s already (%s)"
-                .formatted(
-                    queue.name,
-                    Terminal.count(others.size(), "consumer"),
-                    Description.members(others.stream())))
-        .filter(any -> !others.isEmpty());
+    return others.isEmpty()
+        ? null
+        : "%s has %s already (%s)"
+            .formatted(
+                queue.name, Terminal.count(others.size(), "consumer"), Description.members(others));
   }
 
   /**
@@ -105,14 +105,13 @@ final class QueueRules {
    * is exempt, since an empty Redis list is missing too.
    */
   private Optional<Finding> misspelt(QueueFacts queue) {
-    return Optional.ofNullable(queue.similar)
-        .filter(any -> !topology.isNamedElsewhere(connector, queue.name))
-        .map(
-            similar ->
-                Finding.warning(
-                    broker.queueKey(connector.isSource()),
-                    queue.name + " does not exist, but " + similar + " does",
-                    "Did you mean " + similar + "?"));
+    return queue.similar == null || topology.isNamedElsewhere(connector, queue.name)
+        ? Optional.empty()
+        : Optional.of(
+            Finding.warning(
+                connector.queueKey(),
+                queue.name + " does not exist, but " + queue.similar + " does",
+                "Did you mean " + queue.similar + "?"));
   }
 
   /**

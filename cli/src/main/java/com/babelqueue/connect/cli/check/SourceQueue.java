@@ -26,7 +26,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
   static Stream<SourceQueue> allOf(ConnectorState source) {
 
     boolean regex = !source.setting(REGEX).isEmpty();
-    String key = regex ? REGEX : source.view().broker().queuesKey();
+    String key = regex ? REGEX : source.broker().queuesKey();
     List<String> names = regex ? List.of(source.setting(key)) : source.list(key);
     return names.stream().map(name -> new SourceQueue(source, key, QueueAddress.of(source, name)));
   }
@@ -52,7 +52,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
     String otherSelector = other.source.setting(SELECTOR_KEY);
     return address.isOnBrokerOf(other.address)
         && (matches(other.address) || other.matches(address))
-        && subscription().equals(other.subscription())
+        && source.subscription().equals(other.source.subscription())
         && source.view().is(SESSIONS, "true") == other.source.view().is(SESSIONS, "true")
         && (selector.equals(otherSelector) || selector.isEmpty() || otherSelector.isEmpty());
   }
@@ -64,11 +64,10 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
    * @param stop the action that ends the sharing, without a full stop
    */
   static String remedyForSharing(ConnectorState source, String stop) {
-    BrokerFacts broker = source.view().broker();
-    return broker.subscriptionOf(source.view()).isEmpty()
+    return source.subscription().isEmpty()
         ? stop + ", or give the source a queue of its own that gets a copy of each message."
         : "%s. After a rename, keep %s, since a new one repeats or skips messages. Set another only if both need every message."
-            .formatted(stop, broker.subscriptionKey());
+            .formatted(stop, source.broker().subscriptionKey());
   }
 
   /** Returns the Kafka topic to which the source writes a queue's messages. */
@@ -104,7 +103,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
   }
 
   private boolean isDeadLetterQueue(QueueAddress queue) {
-    String template = source.view().broker().get(DEAD_LETTER_KEY);
+    String template = source.broker().get(DEAD_LETTER_KEY);
     return excludes(source.view().text(template, "*.dlq").replaceAll("\\$\\{\\w+}", "*"), queue);
   }
 
@@ -136,9 +135,5 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
 
   private static String queueName(QueueAddress queue) {
     return queue.broker().equals("artemis") ? queue.name().replaceFirst(".*::", "") : queue.name();
-  }
-
-  private String subscription() {
-    return source.view().broker().subscriptionOf(source.view());
   }
 }

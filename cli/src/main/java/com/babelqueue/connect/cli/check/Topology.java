@@ -1,6 +1,5 @@
 package com.babelqueue.connect.cli.check;
 
-import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.survey.QueueFacts;
@@ -42,6 +41,9 @@ final class Topology {
 
   private final List<ConnectorState> planned;
 
+  /** The deployed connectors, followed by the planned ones. */
+  private final List<ConnectorState> all;
+
   /** The wildcard matches that the broker reported as skipped, by source name. */
   private final Map<String, Set<String>> skipped = new HashMap<>();
 
@@ -60,10 +62,10 @@ final class Topology {
   Topology(Collection<ConnectorState> deployed, Collection<ConnectorState> planned) {
     this.deployed = List.copyOf(deployed);
     this.planned = List.copyOf(planned);
+    this.all = Stream.concat(deployed.stream(), planned.stream()).toList();
     Map<String, ConnectorState> connectors = new TreeMap<>();
-    Stream.concat(deployed.stream(), planned.stream())
-        .forEach(connector -> connectors.put(connector.name(), connector));
-    connectors.values().removeIf(connector -> !connector.isOurs() || connector.isReinjector());
+    all.forEach(connector -> connectors.put(connector.name(), connector));
+    connectors.values().removeIf(connector -> !connector.isBridge());
     Set<String> topics = new TreeSet<>();
     for (ConnectorState connector : connectors.values()) {
       if (connector.isSource()) {
@@ -81,8 +83,12 @@ final class Topology {
     sinks.forEach(sink -> addHops(sink, topics));
   }
 
+  List<ConnectorState> all() {
+    return all;
+  }
+
   private void addHops(ConnectorState sink, Set<String> topics) {
-    String template = sink.setting(sink.view().broker().destinationKey());
+    String template = sink.setting(sink.queueKey());
     if (template.isEmpty() || (template.contains("${topic}") && sink.mayRoute())) {
       return;
     }
@@ -115,9 +121,7 @@ final class Topology {
             loop ->
                 warnings.add(
                     Finding.warning(
-                        connector.isSource()
-                            ? Keys.KAFKA_TOPIC
-                            : connector.view().broker().destinationKey(),
+                        connector.isSource() ? Keys.KAFKA_TOPIC : connector.queueKey(),
                         "Messages would loop without end: " + loop,
                         "Give one of these connectors another queue or topic.")));
     queues.stream()
@@ -142,8 +146,7 @@ final class Topology {
             planned.stream().filter(other -> !other.name().equals(connector.name())))
         .flatMap(
             other ->
-                other.list(other.view().broker().queueKey(other.isSource())).stream()
-                    .map(name -> QueueAddress.of(other, name)))
+                other.list(other.queueKey()).stream().map(name -> QueueAddress.of(other, name)))
         .anyMatch(other -> other.isOnBrokerOf(wanted) && other.name().equals(wanted.name()));
   }
 
@@ -160,16 +163,8 @@ final class Topology {
   boolean mayReplace(ConnectorState source, String queue, String subscription, boolean ofSource) {
     QueueAddress address = QueueAddress.of(source, queue);
     List<ConnectorState> readers =
-        Stream.concat(deployed.stream(), planned.stream())
-            .filter(
-                reader ->
-                    reader.isOurs()
-                        && reader.isSource()
-                        && reader
-                            .view()
-                            .broker()
-                            .subscriptionOf(reader.view())
-                            .equals(subscription))
+        all.stream()
+            .filter(reader -> reader.isOurSource() && reader.subscription().equals(subscription))
             .filter(reader -> SourceQueue.allOf(reader).anyMatch(own -> own.receives(address)))
             .toList();
     return readers.isEmpty()
@@ -189,7 +184,6 @@ final class Topology {
    */
   boolean isStillRead(ConnectorState old, String queue) {
     SourceQueue was = new SourceQueue(old, "", QueueAddress.of(old, queue));
-    BrokerFacts broker = old.view().broker();
     // The update may write the broker's address in another way.
     return neededQueues.stream()
         .anyMatch(
@@ -198,9 +192,9 @@ final class Topology {
                         ? mayShareNamespace(old, next.source())
                         : next.address().isOnBrokerOf(was.address()))
                     && next.matches(was.address())
-                    && broker
+                    && old.broker()
                         .subscriptionOf(next.source().view())
-                        .equals(broker.subscriptionOf(old.view())));
+                        .equals(old.subscription()));
   }
 
   private static boolean mayShareNamespace(ConnectorState first, ConnectorState other) {
@@ -244,7 +238,7 @@ final class Topology {
     // The update replaces this connector, whose address may be spelled differently and whose queues
     // may be unknown.
     return !deployed.isOurs()
-        || deployed.view().isUnknown(deployed.view().broker().queuesKey())
+        || deployed.view().isUnknown(deployed.broker().queuesKey())
         || SourceQueue.allOf(deployed).anyMatch(old -> old.matches(wanted.address()));
   }
 

@@ -99,11 +99,7 @@ final class BacklogRules {
 
   private Optional<Finding> otherMembers() {
     boolean named = sink.view().has(ReturnAddress.GROUP);
-    return offsets.members(sink.group()).stream()
-        .filter(
-            member ->
-                member.assignment().topicPartitions().stream()
-                    .anyMatch(partition -> topics.contains(partition.topic())))
+    return offsets.readers(sink.group(), topics).stream()
         .findFirst()
         .map(
             member ->
@@ -127,8 +123,7 @@ final class BacklogRules {
     if (unread.isEmpty() || sink.view().has(Keys.OFFSET_RESET)) {
       return Optional.empty();
     }
-    long count =
-        unread.entrySet().stream().mapToLong(at -> offsets.end(at.getKey()) - at.getValue()).sum();
+    long count = offsets.countFrom(unread);
     OptionalLong oldest = kafka.admin().firstTimestamp(unread.keySet());
     if (oldest.isEmpty()
         || (kafka.clock().millis() - oldest.getAsLong() < HISTORY_AGE.toMillis()

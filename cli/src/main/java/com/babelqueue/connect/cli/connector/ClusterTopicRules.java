@@ -72,13 +72,13 @@ public final class ClusterTopicRules {
     this.topics = topics;
     this.brokersCreate = kafka.admin().createsTopics();
     for (ConnectorState other : neighbours) {
-      if (other.isSource() && other.isOurs()) {
+      if (other.isOurSource()) {
         if (other.createsTopics() || brokersCreate.orElse(false)) {
           addToBeCreated(other.view());
         }
         Set<String> written = new SourceTopics(other.view()).named(other.view().queues()).keySet();
         fed.addAll(written);
-        if (other.view().broker().readsGroups(other.view())) {
+        if (other.broker().readsGroups(other.view())) {
           fedWithGroups.addAll(written);
         }
       }
@@ -135,7 +135,7 @@ public final class ClusterTopicRules {
       return found;
     }
     List<Finding> problems = missing(connector);
-    if (connector.isOurs() && !connector.isReinjector()) {
+    if (connector.isBridge()) {
       for (String topic : connector.topicsRead(existing)) {
         problems.addAll(TopicRules.ofInput(connector.view(), topic, kafka.admin()));
       }
@@ -173,7 +173,7 @@ public final class ClusterTopicRules {
   /** Runs an optional lookup. Its failure is ignored, so that problems are still reported. */
   private static List<Finding> observe(ConnectorState connector, Observation observation)
       throws InterruptedException {
-    if (!connector.isOurs() || connector.isReinjector() || connector.mayUseAnotherCluster()) {
+    if (!connector.isBridge() || connector.mayUseAnotherCluster()) {
       return List.of();
     }
     try {
@@ -249,9 +249,7 @@ public final class ClusterTopicRules {
 
   /** The topics that {@link #all} needs in its snapshot. */
   public static Collection<String> topicsOf(ConnectorState connector) {
-    return connector.isOurs() && connector.isSource()
-        ? rulesOf(connector).topics()
-        : connector.namedTopics().keySet();
+    return connector.isOurSource() ? rulesOf(connector).topics() : connector.namedTopics().keySet();
   }
 
   private static TopicRules rulesOf(ConnectorState source) {

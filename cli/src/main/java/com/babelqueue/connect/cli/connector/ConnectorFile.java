@@ -140,8 +140,7 @@ public final class ConnectorFile {
           default -> ofJson(file, readJson(saved));
         };
     for (Entry entry : connectors) {
-      Map<String, String> connector = entry.settings();
-      if (connector.getOrDefault(Keys.CLASS, "").isBlank()) {
+      if (entry.settings().getOrDefault(Keys.CLASS, "").isBlank()) {
         throw new CommandFailure(
             file
                 + " has no "
@@ -255,7 +254,7 @@ public final class ConnectorFile {
     JsonNode spec = resource.path("spec");
     Map<String, String> settings =
         spec.has("config") ? settings(file, spec.path("config")) : new LinkedHashMap<>();
-    settings.put("name", resource.path("metadata").path("name").asText(""));
+    settings.put("name", resource.at("/metadata/name").asText(""));
     settings.put(Keys.CLASS, spec.path("class").asText());
     if (spec.has("tasksMax")) {
       settings.put("tasks.max", spec.path("tasksMax").asText());

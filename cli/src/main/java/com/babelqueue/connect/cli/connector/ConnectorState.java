@@ -1,9 +1,11 @@
 package com.babelqueue.connect.cli.connector;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.rules.BrokerFact;
+import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
@@ -62,6 +64,29 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return view.asMap();
   }
 
+  /** Returns a mutable copy of the settings for a validation, with these check keys set. */
+  public Map<String, String> configAsking(CheckKey... keys) {
+    Map<String, String> config = new HashMap<>(config());
+    for (CheckKey key : keys) {
+      config.put(key.key(), "true");
+    }
+    return config;
+  }
+
+  public BrokerFacts broker() {
+    return view.broker();
+  }
+
+  /** Returns the key that names a source's queues, or a sink's destination. */
+  public String queueKey() {
+    return broker().queueKey(isSource());
+  }
+
+  /** Returns the subscription or consumer group through which a source reads; empty for none. */
+  public String subscription() {
+    return broker().subscriptionOf(view);
+  }
+
   public static Map<String, String> settings(JsonNode config) {
     Map<String, String> settings = new LinkedHashMap<>();
     config.properties().forEach(entry -> settings.put(entry.getKey(), entry.getValue().asText("")));
@@ -93,7 +118,11 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   public boolean isRunning() {
     return state().equals("RUNNING")
         && !tasks().isEmpty()
-        && tasks().stream().allMatch(task -> stateOf(task).equals("RUNNING"));
+        && countTasks("RUNNING") == tasks().size();
+  }
+
+  public long countTasks(String state) {
+    return tasks().stream().filter(task -> stateOf(task).equals(state)).count();
   }
 
   /** The stack trace of the connector, or else of its first task that has failed. */
@@ -112,9 +141,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
    * Returns the state, which is FAILED if any task has failed. The REST API reports RUNNING then.
    */
   public String state() {
-    return tasks().stream().anyMatch(task -> stateOf(task).equals(FAILED))
-        ? FAILED
-        : stateOf(status.path("connector"));
+    return countTasks(FAILED) > 0 ? FAILED : stateOf(status.path("connector"));
   }
 
   public static String stateOf(JsonNode connectorOrTask) {
@@ -147,7 +174,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
    * Returns the value of one of the broker's keys; empty if it is not set, or the broker lacks it.
    */
   public String setting(BrokerFact key) {
-    return view.text(view.broker().get(key));
+    return view.text(broker().get(key));
   }
 
   /**
@@ -194,7 +221,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   /** Returns the settings that hold the broker's address. */
   public Map<String, String> brokerAddress() {
     Map<String, String> address = new HashMap<>(config());
-    address.keySet().retainAll(view.broker().addressKeys());
+    address.keySet().retainAll(broker().addressKeys());
     return address;
   }
 
@@ -232,6 +259,15 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
 
   public boolean isOurs() {
     return view.isOurs();
+  }
+
+  public boolean isOurSource() {
+    return isOurs() && isSource();
+  }
+
+  /** Whether it is one of our connectors to a broker, which the re-injector is not. */
+  public boolean isBridge() {
+    return isOurs() && !isReinjector();
   }
 
   /** Returns the existing topics that a sink reads. */
@@ -279,8 +315,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
    * @param tracked whether the worker has listed the topics that the connector used
    */
   public boolean knowsDeadLetterTopics(boolean tracked) {
-    return !isSource()
-        || !isOurs()
+    return !isOurSource()
         || (new SourceTopics(view).followsAllRouters(view.queues())
             && (tracked || !hasDynamicDeadLetters()));
   }
@@ -290,7 +325,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   private List<String> deadLetterTemplates(Set<String> existing) {
-    if (!isOurs() || isReinjector()) {
+    if (!isBridge()) {
       return List.of();
     }
     if (isSource()) {

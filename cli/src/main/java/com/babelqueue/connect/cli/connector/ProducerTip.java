@@ -25,31 +25,25 @@ import org.jspecify.annotations.Nullable;
  * @param settings only those that would make the connector faster
  */
 public record ProducerTip(Map<String, String> settings, String remark) {
-  private static final String NO_KAFKA =
-      "the topics were not checked; give the worker's Kafka as --bootstrap-server";
 
   private interface Lookup<T> {
     T read(ConnectorSettings settings, KafkaAdmin kafka)
         throws BrokerException, InterruptedException;
   }
 
-  public static ProducerSettings withoutKafka(ConnectorState source) {
-    return ProducerSettings.unknown(source.view(), NO_KAFKA);
-  }
-
-  public static ProducerSettings ruleFor(ConnectorState source, KafkaSession kafka)
+  public static ProducerSettings ruleFor(ConnectorState source, @Nullable KafkaSession kafka)
       throws InterruptedException {
     return lookUp(source, kafka, ProducerSettings::read, ProducerSettings::unknown);
   }
 
-  public static ConsumerSettings ruleForSink(ConnectorState sink, KafkaSession kafka)
+  public static ConsumerSettings ruleForSink(ConnectorState sink, @Nullable KafkaSession kafka)
       throws InterruptedException {
     return lookUp(sink, kafka, ConsumerSettings::read, ConsumerSettings::unknown);
   }
 
   private static <T> T lookUp(
       ConnectorState connector,
-      KafkaSession kafka,
+      @Nullable KafkaSession kafka,
       Lookup<T> lookup,
       BiFunction<ConnectorSettings, String, T> unknown)
       throws InterruptedException {
@@ -57,7 +51,9 @@ public record ProducerTip(Map<String, String> settings, String remark) {
         (connector.isSource() ? ProducerSettings.PREFIX : ConsumerSettings.PREFIX)
             + "bootstrap.servers";
     String reason;
-    if (connector.mayUseAnotherCluster()
+    if (kafka == null) {
+      reason = "the topics were not checked; give the worker's Kafka as --bootstrap-server";
+    } else if (connector.mayUseAnotherCluster()
         && !connector.setting(ownCluster).equals(kafka.address())) {
       reason = ownCluster + " may be another cluster; give the same address as --bootstrap-server";
     } else {
@@ -91,18 +87,15 @@ public record ProducerTip(Map<String, String> settings, String remark) {
       ConnectorState connector, @Nullable KafkaSession kafka, Consumer<Finding> findings)
       throws InterruptedException {
     // A re-injector mostly waits until its records are due.
-    if (!connector.isOurs() || connector.isReinjector()) {
+    if (!connector.isBridge()) {
       return Optional.empty();
     }
     if (!connector.isSource()) {
-      ConsumerSettings rule =
-          kafka == null
-              ? ConsumerSettings.unknown(connector.view(), NO_KAFKA)
-              : ruleForSink(connector, kafka);
+      ConsumerSettings rule = ruleForSink(connector, kafka);
       return Optional.of(new ProducerTip(rule.overrides(), rule.assumptions()))
           .filter(tip -> !tip.settings().isEmpty());
     }
-    ProducerSettings rule = kafka == null ? withoutKafka(connector) : ruleFor(connector, kafka);
+    ProducerSettings rule = ruleFor(connector, kafka);
     rule.aboveLimit().ifPresent(findings);
     Optional<String> requests = RequestsInFlight.moreRequests(connector.view());
     ProducerTip tip = of(rule);

@@ -182,7 +182,16 @@ public final class StartRules {
         nearMiss(name, def.names())
             .ifPresent(meant -> warnUnknown(key, "did you mean " + prefix + meant + "?"));
       } else if (CLASS_LISTS.contains(name)) {
-        settings.list(key).forEach(type -> missingClass(key, type).ifPresent(own::add));
+        for (String type : settings.list(key)) {
+          if (isMissingClass(type)) {
+            own.add(
+                Finding.problem(
+                        key,
+                        "Kafka has no class " + type,
+                        "Write the class's name with its package.")
+                    .warningIf(type.contains(".")));
+          }
+        }
       }
     }
     if (prefix.equals(KafkaDefinitions.PRODUCER)) {
@@ -195,17 +204,10 @@ public final class StartRules {
    * Whether a class lacks its package or is not among Kafka's. Only a worker knows the classes of
    * other projects, and it may have a newer Kafka.
    */
-  private static Optional<Finding> missingClass(String key, String type) {
-    boolean qualified = type.contains(".");
-    boolean missing =
-        type.startsWith("org.apache.kafka.")
-            ? ConfigDef.class.getResource("/" + type.replace('.', '/') + ".class") == null
-            : !qualified;
-    return Optional.of(
-            Finding.problem(
-                    key, "Kafka has no class " + type, "Write the class's name with its package.")
-                .warningIf(qualified))
-        .filter(finding -> missing);
+  private static boolean isMissingClass(String type) {
+    return type.startsWith("org.apache.kafka.")
+        ? ConfigDef.class.getResource("/" + type.replace('.', '/') + ".class") == null
+        : !type.contains(".");
   }
 
   /**

@@ -24,10 +24,10 @@ public final class TopicSurvey {
 
   /** Describes the topics from the settings alone, with a source's wildcards resolved. */
   public static SurveyResult named(ConnectorState connector, SurveyResult queues) {
-    return named(connector, queues, Set.of()).result();
+    return named(connector, queues, Set.of());
   }
 
-  private static QueueSurvey named(
+  private static SurveyResult named(
       ConnectorState connector, SurveyResult queues, Set<String> existing) {
     ConnectorSettings settings = connector.view();
     Set<String> names = new TreeSet<>(connector.list(Keys.TOPICS));
@@ -66,14 +66,14 @@ public final class TopicSurvey {
           connector.setting(key),
           topic -> topic.reason = settings.isUnknown(key) ? "from a config provider" : reason);
     }
-    return survey;
+    return survey.result();
   }
 
   /** Describes the topics with the facts that Kafka shows this user. */
   public static SurveyResult inKafka(
       ConnectorState connector, SurveyResult queues, KafkaSession kafka, ClusterTopicRules rules)
       throws InterruptedException {
-    SurveyResult topics = named(connector, queues, rules.existing()).result();
+    SurveyResult topics = named(connector, queues, rules.existing());
     List<QueueFacts> asked =
         topics
             .used()
@@ -117,10 +117,7 @@ public final class TopicSurvey {
         && !offsets.hasOffsets(sink.group(), topic.name)) {
       topic.reason = "starts with the next record";
     } else {
-      topic.waiting =
-          offsets.unread(sink.group(), name).entrySet().stream()
-              .mapToLong(at -> offsets.end(at.getKey()) - at.getValue())
-              .sum();
+      topic.waiting = offsets.countFrom(offsets.unread(sink.group(), name));
     }
   }
 }

@@ -85,7 +85,7 @@ public final class ValidationFindings {
     if (CheckKey.CLUSTER_MISMATCH.answerIn(result).isEmpty()) {
       return Optional.empty();
     }
-    boolean skips = connector.view().broker().skipsByOffset(connector.view());
+    boolean skips = connector.broker().skipsByOffset(connector.view());
     boolean certain = connector.mayUseAnotherCluster();
     String client = connector.isSource() ? "producer" : "consumer";
     String harm =
@@ -116,7 +116,7 @@ public final class ValidationFindings {
             .map(String::valueOf)
             .collect(Collectors.toCollection(HashSet::new));
     List<String> named =
-        refused.name().equals(connector.view().broker().queuesKey())
+        refused.name().equals(connector.broker().queuesKey())
             ? connector.list(refused.name())
             : List.of();
     List<String> missing = named.stream().filter(queue -> !others.contains(queue)).toList();

@@ -254,6 +254,21 @@ public final class OffsetSnapshot {
     return members.getOrDefault(group, List.of());
   }
 
+  /** Returns the members of a group that are assigned a partition of these topics. */
+  public List<MemberDescription> readers(String group, Set<String> topics) {
+    return members(group).stream()
+        .filter(
+            member ->
+                member.assignment().topicPartitions().stream()
+                    .anyMatch(partition -> topics.contains(partition.topic())))
+        .toList();
+  }
+
+  /** Counts the offsets from these positions to the ends of their partitions. */
+  public long countFrom(Map<TopicPartition, Long> positions) {
+    return positions.entrySet().stream().mapToLong(at -> end(at.getKey()) - at.getValue()).sum();
+  }
+
   /**
    * Returns a partition whose open transaction already held back records in an earlier snapshot.
    */

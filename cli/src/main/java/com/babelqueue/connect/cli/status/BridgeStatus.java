@@ -1,7 +1,6 @@
 package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.metrics.TaskDetails;
 import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.Finding;
@@ -47,7 +46,6 @@ public final class BridgeStatus {
   private final Collection<ConnectorState> all;
 
   private final Map<String, Long> lags = new HashMap<>();
-  private final Map<String, Long> ages = new HashMap<>();
 
   /** The sinks with records in a partition that no task reads. */
   private final Set<String> unassigned = new HashSet<>();
@@ -183,26 +181,25 @@ public final class BridgeStatus {
     ClusterTopicRules rules = new ClusterTopicRules(kafka, existing, after, all);
     for (var entry : topicsOf.entrySet()) {
       ConnectorState connector = entry.getKey();
+      Set<String> own = entry.getValue();
       String name = connector.name();
       topicProblems.put(name, rules.missing(connector));
       if (connector.hasLag()) {
-        movement.discountAborted(kafka, connector, entry.getValue());
-        Long lag = after.lag(connector.group(), entry.getValue());
+        movement.discountAborted(kafka, connector, own);
+        Long lag = after.lag(connector.group(), own);
         if (lag != null) {
           lags.put(name, lag);
+          if (!after.isAssigned(connector.group(), after.behind(connector.group(), own))) {
+            unassigned.add(name);
+          }
         }
-        if (lag != null
-            && !after.isAssigned(
-                connector.group(), after.behind(connector.group(), entry.getValue()))) {
-          unassigned.add(name);
-        }
-        if (movement.isCaughtUp(connector, entry.getValue())) {
+        if (movement.isCaughtUp(connector, own)) {
           caughtUp.add(name);
         }
         boolean stalls = reporting.contains(pluginName(connector.setting(Keys.CLASS)));
-        movements.put(name, movement.ofSink(connector, entry.getValue(), stalls));
+        movements.put(name, movement.ofSink(connector, own, stalls));
       } else if (connector.isSource()) {
-        movements.put(name, movement.ofSource(connector, entry.getValue()));
+        movements.put(name, movement.ofSource(connector, own));
       } else {
         movements.put(name, Flow.unknown("its offsets do not show its progress; dlq list does."));
       }
@@ -260,7 +257,7 @@ public final class BridgeStatus {
       addLag(connector, validation.depth(), tasks.reports());
     }
     Flow movement = movements.getOrDefault(connector.name(), withoutKafka());
-    if (workerStuck && movement.kind() == Flow.Kind.IDLE) {
+    if (workerStuck && movement.isIdle()) {
       movement = withoutKafka();
     }
     List<Finding> problems = new ArrayList<>(validation.otherCluster().stream().toList());
@@ -271,7 +268,7 @@ public final class BridgeStatus {
             connector,
             validation,
             tasks,
-            connector.isSource() ? validation.depth() > 0 : unassigned.contains(connector.name()),
+            connector.isSource() ? validation.depth() > 0 : isUnassigned(connector),
             movement,
             problems));
   }
@@ -279,20 +276,17 @@ public final class BridgeStatus {
   /**
    * Adds a tip if Connect's producer limits a source with a backlog. Call it after {@link #judge}.
    */
-  void judgeProducer(
-      ConnectorState source, TaskReports.Responses tasks, @Nullable KafkaSession kafka)
+  void judgeProducer(ConnectorState source, @Nullable KafkaSession kafka)
       throws InterruptedException {
     // An unknown backlog counts too, since not every broker reports one.
-    if (tasks.reports().stream().anyMatch(report -> report.text().equals(TaskReport.LIMITED))
+    if (responses(source).reports().stream()
+            .anyMatch(report -> report.text().equals(TaskReport.LIMITED))
         && source.isActive()
-        && flow(source).kind() != Flow.Kind.STALLED
+        && !flow(source).isStalled()
         && lags.getOrDefault(source.name(), 1L) > 0) {
       tips.put(
           source.name(),
-          ProducerTip.of(
-              kafka != null && hasKafkaResponded()
-                  ? ProducerTip.ruleFor(source, kafka)
-                  : ProducerTip.withoutKafka(source)));
+          ProducerTip.of(ProducerTip.ruleFor(source, hasKafkaResponded() ? kafka : null)));
     }
   }
 
@@ -311,14 +305,17 @@ public final class BridgeStatus {
   }
 
   /** Returns the losses and skipped matches of all tasks. Call it after {@link #judge}. */
-  TaskDetails details(ConnectorState connector) {
-    return reports.getOrDefault(connector.name(), TaskReports.Responses.NOTHING).details();
+  DetailsView details(ConnectorState connector) {
+    return new DetailsView(connector, responses(connector).details());
+  }
+
+  private TaskReports.Responses responses(ConnectorState connector) {
+    return reports.getOrDefault(connector.name(), TaskReports.Responses.NOTHING);
   }
 
   /** Returns the progress of the task whose stage takes precedence, if the plugin reports any. */
   Optional<TaskProgress> progress(ConnectorState connector) {
-    return reports.getOrDefault(connector.name(), TaskReports.Responses.NOTHING).progress().stream()
-        .min(Comparator.comparing(TaskProgress::stage));
+    return responses(connector).progress().stream().min(Comparator.comparing(TaskProgress::stage));
   }
 
   /**
@@ -399,8 +396,7 @@ public final class BridgeStatus {
   }
 
   boolean isHealthy() {
-    return errors.isEmpty()
-        && flows.values().stream().noneMatch(flow -> flow.kind() == Flow.Kind.STALLED);
+    return errors.isEmpty() && flows.values().stream().noneMatch(Flow::isStalled);
   }
 
   private void addLag(ConnectorState source, long depth, List<TaskReport> reports) {
@@ -415,15 +411,16 @@ public final class BridgeStatus {
           .reduce(Long::sum)
           .ifPresent(sum -> lags.put(source.name(), sum));
     }
-    reports.stream()
-        .filter(report -> report.age() >= 0)
-        .forEach(report -> ages.merge(source.name(), report.age(), Math::max));
   }
 
   /**
    * Returns the age in seconds of a source's latest message when it was received; null if unknown.
    */
   @Nullable Long age(ConnectorState source) {
-    return ages.get(source.name());
+    return responses(source).reports().stream()
+        .map(TaskReport::age)
+        .filter(age -> age >= 0 && source.isSource())
+        .max(Long::compare)
+        .orElse(null);
   }
 }

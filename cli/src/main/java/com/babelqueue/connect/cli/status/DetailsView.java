@@ -55,7 +55,7 @@ record DetailsView(ConnectorState connector, TaskDetails details) {
         switch (loss) {
           case UNROUTED -> "rabbitmq.unroutable";
           case SKIPPED -> Keys.ERRORS_TOPIC;
-          case DELETED_UNREAD, OTHER -> connector.view().broker().queueKey(connector.isSource());
+          case DELETED_UNREAD, OTHER -> connector.queueKey();
         };
     return Finding.warning(
         setting,

@@ -33,6 +33,22 @@ record Flow(Kind kind, String detail) {
     return new Flow(Kind.UNKNOWN, reason);
   }
 
+  boolean isFlowing() {
+    return kind == Kind.FLOWING;
+  }
+
+  boolean isIdle() {
+    return kind == Kind.IDLE;
+  }
+
+  boolean isStalled() {
+    return kind == Kind.STALLED;
+  }
+
+  boolean isUnknown() {
+    return kind == Kind.UNKNOWN;
+  }
+
   /** Returns this flow with a warning about one task added. */
   Flow adding(String ofTask) {
     return new Flow(kind, detail.isEmpty() ? ofTask : detail + " Its " + ofTask);
@@ -40,8 +56,6 @@ record Flow(Kind kind, String detail) {
 
   /** Returns the detail for text output, labelled as stalled, unknown or warning. */
   String remark() {
-    return (kind == Kind.STALLED || kind == Kind.UNKNOWN ? kind.label() : "warning")
-        + ": "
-        + detail;
+    return (isStalled() || isUnknown() ? kind.label() : "warning") + ": " + detail;
   }
 }

@@ -74,11 +74,11 @@ public final class HealthWait {
               .put("flow_detail", flow.detail().isEmpty() ? null : flow.detail());
       terminal.json(result.setAll(json), false);
     } else {
-      String state = healthy && flow.kind() == Flow.Kind.UNKNOWN ? "running" : flow.kind().label();
+      String state = healthy && flow.isUnknown() ? "running" : flow.kind().label();
       terminal.say(
           healthy ? Style.GREEN : Style.RED, "", name + ": " + rollout.change + ", " + state);
       if (!flow.detail().isEmpty()) {
-        terminal.say(Style.PLAIN, "  ", flow.remark());
+        terminal.indented("  ", flow.remark());
       }
     }
   }

@@ -80,7 +80,7 @@ public final class Inspection implements AutoCloseable {
         TaskReports.Responses tasks = reports.of(connector);
         status.judge(
             connector, validated ? validations.of(connector) : Validations.Result.NOTHING, tasks);
-        status.judgeProducer(connector, tasks, kafka);
+        status.judgeProducer(connector, kafka);
       }
     }
     return status;

@@ -123,9 +123,8 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
    * misses what they read.
    */
   private Optional<Flow> shared(ConnectorState sink, Set<String> topics) {
-    List<MemberDescription> members = after.members(sink.group());
     List<String> tasks =
-        members.stream()
+        after.members(sink.group()).stream()
             .map(MemberDescription::clientId)
             .filter(id -> id.matches(Pattern.quote(TASK_CLIENT + sink.name()) + "-\\d+"))
             .toList();
@@ -133,11 +132,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
     if (tasks.isEmpty()) {
       return Optional.empty();
     }
-    for (MemberDescription member : members) {
-      if (member.assignment().topicPartitions().stream()
-          .noneMatch(p -> topics.contains(p.topic()))) {
-        continue;
-      }
+    for (MemberDescription member : after.readers(sink.group(), topics)) {
       if (!member.clientId().startsWith(TASK_CLIENT)) {
         return Optional.of(
             Flow.stalled(

@@ -48,7 +48,7 @@ final class Rollout {
             .orElse(new TaskProgress(Stage.DELIVERED, ""));
     Stage stage = progress.stage();
     Flow seen = status.flow(connector);
-    if (seen.kind() != Flow.Kind.STALLED
+    if (!seen.isStalled()
         && (stage == Stage.REFUSED || (stage == Stage.DEAD_LETTERED && change.equals("created")))) {
       seen = Flow.stalled(Remedy.after("its task " + progress.text()));
     }
@@ -60,9 +60,7 @@ final class Rollout {
                 .map(trace -> ConnectorState.cause(trace, secrets))
                 .orElse(secrets.mask(seen.detail())));
     // An unknown flow is printed, and is no reason to wait once the tasks run.
-    healthy =
-        flow.kind() == Flow.Kind.PAUSED
-            || (connector.isRunning() && flow.kind() != Flow.Kind.STALLED);
+    healthy = flow.kind() == Flow.Kind.PAUSED || (connector.isRunning() && !flow.isStalled());
     boolean backlog = stage == Stage.NO_MESSAGE && status.mayHaveBacklog(connector);
     healthyPolls = healthy && !(backlog && status.isUnassigned(connector)) ? healthyPolls + 1 : 0;
     failedPolls = connector.hasFailed() ? failedPolls + 1 : 0;

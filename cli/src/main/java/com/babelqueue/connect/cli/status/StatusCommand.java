@@ -128,12 +128,8 @@ public final class StatusCommand implements Callable<Integer> {
       List<DeadLetterBacklog> backlogs = status.deadLetters(connector);
       long dead =
           backlogs == null ? 0 : backlogs.stream().mapToLong(DeadLetterBacklog::count).sum();
-      long running =
-          connector.tasks().stream()
-              .filter(task -> ConnectorState.stateOf(task).equals("RUNNING"))
-              .count();
       Flow flow = status.flow(connector);
-      DetailsView details = new DetailsView(connector, status.details(connector));
+      DetailsView details = status.details(connector);
       Style style =
           dead > 0
                   || !details.losses().isEmpty()
@@ -142,11 +138,11 @@ public final class StatusCommand implements Callable<Integer> {
               ? Style.YELLOW
               : Style.PLAIN;
       table.row(
-          flow.kind() == Flow.Kind.STALLED ? Style.RED : style,
+          flow.isStalled() ? Style.RED : style,
           connector.name(),
           connector.type(),
           connector.state(),
-          running + "/" + connector.tasks().size(),
+          connector.countTasks("RUNNING") + "/" + connector.tasks().size(),
           lag == null ? "-" : Terminal.number(lag),
           backlogs == null ? uncounted : Terminal.number(dead),
           flow.kind().label());
@@ -265,8 +261,7 @@ public final class StatusCommand implements Callable<Integer> {
           status.tip(connector).map(tip -> tip.json(terminal.secrets())).orElse(null));
       ArrayNode warnings = entry.putArray("warnings");
       findings(connector).forEach(found -> warnings.add(FindingJson.of(found, terminal.secrets())));
-      new DetailsView(connector, status.details(connector))
-          .addTo(entry, warnings, terminal.secrets());
+      status.details(connector).addTo(entry, warnings, terminal.secrets());
       ArrayNode tasks = entry.putArray("tasks");
       for (JsonNode task : connector.tasks()) {
         tasks

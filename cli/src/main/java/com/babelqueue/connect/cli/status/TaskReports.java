@@ -152,13 +152,16 @@ final class TaskReports implements AutoCloseable {
     if (!connector.setting(PLUGIN_VERSION).isEmpty()) {
       request.put(PLUGIN_VERSION, connector.setting(PLUGIN_VERSION));
     }
-    Optional<List<String>> lines =
-        CheckKey.REPORTS.answerIn(worker.validate(type, request).values());
-    Map<Integer, TaskDetails> own = TaskDetails.parse(lines.orElse(List.of()));
+    List<String> lines =
+        CheckKey.REPORTS.answerIn(worker.validate(type, request).values()).orElse(null);
+    if (lines == null) {
+      return false;
+    }
+    Map<Integer, TaskDetails> own = TaskDetails.parse(lines);
     // A worker may still know a failed task that now runs elsewhere; the running task's details
     // replace these.
     own.forEach(details::putIfAbsent);
-    for (String line : lines.orElse(List.of())) {
+    for (String line : lines) {
       TaskProgress.parse(line).ifPresent(progress::add);
       TaskReport.parse(line)
           .ifPresent(
@@ -167,7 +170,7 @@ final class TaskReports implements AutoCloseable {
                 details.put(report.task(), own.getOrDefault(report.task(), TaskDetails.NONE));
               });
     }
-    return lines.isPresent();
+    return true;
   }
 
   private Worker peer(String id) throws ExecutionException, InterruptedException, TimeoutException {

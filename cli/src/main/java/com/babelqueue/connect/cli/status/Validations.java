@@ -30,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
@@ -212,9 +211,8 @@ final class Validations implements AutoCloseable {
   private Result validate(ConnectorState connector, Broker broker) throws InterruptedException {
     long limit = Math.min(timeout.toMillis(), MAX_TIMEOUT_MS);
     String timedOutFor = broker.timedOutFor;
-    Map<String, String> config = new HashMap<>(connector.config());
-    Stream.of(CheckKey.TOPICS, CheckKey.DEPTH, CheckKey.CONNECTION)
-        .forEach(question -> config.put(question.key(), "true"));
+    Map<String, String> config =
+        connector.configAsking(CheckKey.TOPICS, CheckKey.DEPTH, CheckKey.CONNECTION);
     config.put(CheckKey.TASKS.key(), connector.name());
     config.put(ConnectionKeys.VALIDATE_CONNECTION.key(), Boolean.toString(timedOutFor == null));
     config.put(ConnectionKeys.VALIDATE_TIMEOUT.key(), Long.toString(limit));

@@ -34,8 +34,7 @@ final class Verdict {
     if (connector.isPaused()) {
       return Flow.PAUSED;
     }
-    if (connector.tasks().stream()
-        .anyMatch(task -> ConnectorState.stateOf(task).equals("UNASSIGNED"))) {
+    if (connector.countTasks("UNASSIGNED") > 0) {
       return Flow.stalled("a task is assigned to no worker." + REASSIGNMENT);
     }
     TaskReport report = tasks.worst().orElse(null);
@@ -43,17 +42,17 @@ final class Verdict {
         report == null ? validation.awaitsKafka() : report.code() == TaskReport.Code.AWAITS_KAFKA;
     Flow seen = fromOutside(connector, validation, awaitsKafka, movement, topics);
     Flow reported = report == null ? seen : ofTask(connector, report, seen);
-    if (reported.kind() == Flow.Kind.STALLED) {
+    if (reported.isStalled()) {
       return reported;
     }
     if (!tasks.silent().isEmpty()) {
       String silent = "its task does not respond at worker " + String.join(", ", tasks.silent());
-      return waiting && (!connector.isSource() || movement.kind() == Flow.Kind.IDLE)
+      return waiting && (!connector.isSource() || movement.isIdle())
           ? Flow.stalled("messages wait, and " + silent + "." + REASSIGNMENT)
           : Flow.unknown(silent + ". That worker is down, or cannot be reached from here.");
     }
     Flow flow =
-        tasks.late() && reported.kind() == Flow.Kind.IDLE
+        tasks.late() && reported.isIdle()
             ? Flow.unknown("its tasks did not respond in time. Raise --timeout.")
             : reported;
     return tasks.reports().stream()
@@ -65,7 +64,7 @@ final class Verdict {
 
   private static Flow ofTask(ConnectorState connector, TaskReport report, Flow seen) {
     String detail = Remedy.after("task " + report.task() + " " + report.text());
-    boolean stalled = seen.kind() == Flow.Kind.STALLED;
+    boolean stalled = seen.isStalled();
     return switch (report.code()) {
       case NO_CONNECTION -> stalled && !connector.isSource() ? seen : Flow.stalled(detail);
       case DROPPING, UNREADABLE_QUEUE -> Flow.stalled(detail);
@@ -79,14 +78,9 @@ final class Verdict {
       case BLOCKED, DELIVERS_NOTHING -> stalled ? seen : Flow.stalled(detail);
       // If tasks share a queue, some may be on standby.
       case NOT_RECEIVING ->
-          stalled || (connector.sharesQueues() && seen.kind() == Flow.Kind.FLOWING)
-              ? seen
-              : Flow.stalled(detail);
+          stalled || (connector.sharesQueues() && seen.isFlowing()) ? seen : Flow.stalled(detail);
       case HELD ->
-          stalled
-              ? seen
-              : new Flow(
-                  seen.kind() == Flow.Kind.FLOWING ? seen.kind() : Flow.Kind.STALLED, detail);
+          stalled ? seen : new Flow(seen.isFlowing() ? seen.kind() : Flow.Kind.STALLED, detail);
       case OTHER, OK -> stalled ? seen : Flow.unknown(detail);
     };
   }
@@ -99,7 +93,7 @@ final class Verdict {
       Flow movement,
       List<Finding> topics) {
     Flow validated = validation.flow();
-    boolean refused = validated.kind() == Flow.Kind.STALLED;
+    boolean refused = validated.isStalled();
     Optional<Finding> missing = topics.stream().filter(Finding::isProblem).findFirst();
     if (awaitsKafka && missing.isPresent()) {
       return Flow.stalled(missing.get().line());
@@ -108,26 +102,25 @@ final class Verdict {
     if (refused && !validation.affectsOnlySomeMessages()) {
       return validated;
     }
-    if (movement.kind() == Flow.Kind.STALLED) {
+    if (movement.isStalled()) {
       return refused ? validated : movement;
     }
-    boolean flows = connector.isRunning() && movement.kind() == Flow.Kind.FLOWING;
+    boolean flows = connector.isRunning() && movement.isFlowing();
     if (missing.isPresent()) {
       return new Flow(flows ? Flow.Kind.FLOWING : Flow.Kind.STALLED, missing.get().line());
     }
     if (refused) {
       // An idle sink has no lag, but an idle source may be stuck on a dead letter.
-      boolean works = flows || (!connector.isSource() && movement.kind() == Flow.Kind.IDLE);
+      boolean works = flows || (!connector.isSource() && movement.isIdle());
       return works ? new Flow(movement.kind(), validated.detail()) : validated;
     }
     if (!connector.isRunning()) {
       return Flow.unknown("not all its tasks are running yet.");
     }
-    if (validated.kind() == Flow.Kind.UNKNOWN && !flows) {
+    if (validated.isUnknown() && !flows) {
       return validated;
     }
-    return (movement.kind() == Flow.Kind.UNKNOWN && validation.otherCluster().isEmpty())
-            || topics.isEmpty()
+    return (movement.isUnknown() && validation.otherCluster().isEmpty()) || topics.isEmpty()
         ? movement
         : new Flow(movement.kind(), topics.get(0).line());
   }

@@ -90,7 +90,7 @@ public final class Worker {
   }
 
   /** URL-encodes a path segment. */
-  static String segment(String name) {
+  public static String segment(String name) {
     return URLEncoder.encode(name, UTF_8).replace("+", "%20");
   }
 
