@@ -8,7 +8,7 @@ import com.babelqueue.connect.broker.rules.Keys;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the file of {@code init} takes for granted, each in one line. Stateless. */
+/** Lists the assumptions in a file that {@code init} writes, one per line. Stateless. */
 final class Assumptions {
   private Assumptions() {}
 

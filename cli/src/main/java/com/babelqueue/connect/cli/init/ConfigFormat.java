@@ -16,11 +16,11 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The forms in which workers take a connector. In lower case, as the help shows them. */
+/** The file formats of a connector, in lower case for the help. */
 enum ConfigFormat {
-  /** For the REST API. */
+  /** The body of a REST request. */
   json,
-  /** For a standalone worker. */
+  /** A standalone worker's file. */
   properties,
   /** A KafkaConnector resource. */
   strimzi;
@@ -36,7 +36,7 @@ enum ConfigFormat {
   }
 
   /**
-   * @param state such as PAUSED; empty for none, and lost in properties
+   * @param state the initial state, such as PAUSED; empty for none. Properties cannot hold it
    */
   String write(String name, Map<String, String> config, String cluster, String state)
       throws IOException {
@@ -70,7 +70,10 @@ enum ConfigFormat {
     return text.toString();
   }
 
-  /** A worker reads ISO 8859-1. Properties.store would lose the order and escape every colon. */
+  /**
+   * Escapes text for a worker, which reads ISO 8859-1. Properties.store would lose the order and
+   * escape every colon.
+   */
   private static String escaped(String text, String separators) {
     StringBuilder escaped = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {

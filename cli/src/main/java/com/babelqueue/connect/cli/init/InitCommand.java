@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** The command {@code init}: an example with the user's names in it. */
+/** The command {@code init}: fills the user's names into an example configuration. */
 @Command(
     name = "init",
     description = "Write the complete configuration of a source or a sink.",
@@ -62,15 +62,15 @@ import picocli.CommandLine.TypeConversionException;
       "  babelqueue-connect init --from old.json --name try --queue try --topic try"
     })
 public final class InitCommand implements Callable<Integer> {
-  /** What the examples call their topic, and the queue that a source reads. */
+  /** The name of the examples' topic, and of their sources' queue. */
   private static final String EXAMPLE = "orders";
 
-  /** The queue that their sinks write. */
+  /** The name of the example sinks' queue. */
   private static final String EXAMPLE_DESTINATION = "shipping";
 
   private static final Pattern REGION = Pattern.compile("[.:/]([a-z]{2,4}(?:-[a-z]+)+-\\d)[.:]");
 
-  /** In lower case, as the help and the shell's completion show them. */
+  /** The connector's direction, in lower case for the help and shell completion. */
   enum Direction {
     source,
     sink
@@ -101,7 +101,7 @@ public final class InitCommand implements Callable<Integer> {
     no
   }
 
-  /** Makes the text of a file. */
+  /** Renders a configuration as a file's text. */
   private interface Layout {
     String of(Map<String, String> config) throws IOException;
   }
@@ -284,7 +284,7 @@ public final class InitCommand implements Callable<Integer> {
         && broker == BrokerFacts.REDIS
         && broker.readsStreams(view)
         && !settings.containsKey(broker.subscriptionKey())) {
-      // The default follows the name, so a renamed source would read the whole stream again.
+      // The default group follows the name, so a renamed source would read the whole stream again.
       config.put(broker.subscriptionKey(), config.getOrDefault("name", connector));
     }
     Map<String, String> worker = worker();
@@ -312,7 +312,10 @@ public final class InitCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** The connector would ignore them, and use its old queue. An empty value only removes one. */
+  /**
+   * Rejects {@code --set} for another broker: the connector would ignore it and use its old queue.
+   * An empty value only removes a setting, so it passes.
+   */
   private void refuseSettingsOfOtherBrokers(String own) {
     settings.forEach(
         (key, value) -> {
@@ -364,7 +367,7 @@ public final class InitCommand implements Callable<Integer> {
     }
   }
 
-  /** A source that is also given only one name has the same queue and topic. */
+  /** Warns of a loop: a source created from the same single name has the same queue and topic. */
   private void warnOfLoop(Map<String, String> config, String queueName, String topicName) {
     boolean writesIt =
         config.keySet().stream()
@@ -383,7 +386,7 @@ public final class InitCommand implements Callable<Integer> {
   private Map<String, String> config(String queueName, String topicName) throws IOException {
     Map<String, String> config = example();
     if (chosenFormat() == ConfigFormat.strimzi) {
-      // Strimzi mounts volumes only there.
+      // Strimzi mounts volumes only under /mnt.
       config.replaceAll((key, value) -> value.replace(":/etc/", ":/mnt/"));
     }
     // An example begins its broker's settings with the address, and names one queue.
@@ -458,7 +461,8 @@ public final class InitCommand implements Callable<Integer> {
     Map<String, String> masked = new LinkedHashMap<>();
     config.forEach(
         (key, value) -> {
-          // Only the setting's own secrets: a password may be a word that other settings hold.
+          // Masks only this setting's own secrets, since a password may be a word in other
+          // settings.
           Secrets own = new Secrets();
           own.addSettings(Map.of(key, value));
           masked.put(key, own.mask(value));
@@ -480,12 +484,12 @@ public final class InitCommand implements Callable<Integer> {
     return json ? ConfigFormat.json : format != null ? format : ConfigFormat.of(output);
   }
 
-  /** The first queue without its server, account or namespace. */
+  /** Returns the first queue without its server, account or namespace. */
   private String shortName(String queues) {
     return broker.qualifiesNames() ? first(queues).replaceFirst(".*/|^arn:.*:", "") : first(queues);
   }
 
-  /** The setting that takes this form of address. */
+  /** Returns the setting that takes this form of address. */
   private String addressKey(String given, String usual) {
     return switch (broker.prefix()) {
       case "sqs" -> "sqs.endpoint";
@@ -567,7 +571,7 @@ public final class InitCommand implements Callable<Integer> {
       return Map.of();
     }
     Map<String, String> worker = TextFile.read(workerConfig).properties();
-    // YAML would pass for properties, with its quotes and comments in the values.
+    // YAML would parse as properties, with its quotes and comments in the values.
     if (worker.containsKey("apiVersion")
         || !Stream.of("key.converter", "value.converter")
             .allMatch(key -> worker.getOrDefault(key, "").matches("[^\"'\\s]+\\s*"))) {

@@ -53,7 +53,9 @@ public final class NewFile {
     return file.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
-  /** Replaces what the file inherited from its folder. False on a drive without ACLs. */
+  /**
+   * Replaces the inherited ACL with one for the owner only. Returns false on a drive without ACLs.
+   */
   private static boolean restrictAcl(Path file) {
     AclFileAttributeView acl = Files.getFileAttributeView(file, AclFileAttributeView.class);
     if (acl == null) {

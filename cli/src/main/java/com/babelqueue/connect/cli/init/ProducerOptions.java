@@ -31,7 +31,10 @@ final class ProducerOptions {
   private static final String POLICY = "connector.client.config.override.policy";
   private static final String ALLOWLIST = "connector.client.config.override.allowlist";
 
-  /** No variable stands in for it: scripts that export one rely on init contacting no server. */
+  /**
+   * Kafka's address. It has no environment default: scripts that export one rely on init contacting
+   * no server.
+   */
   @Option(
       names = "--bootstrap-server",
       paramLabel = "HOST:PORT",
@@ -103,7 +106,7 @@ final class ProducerOptions {
       Set<String> chosen,
       Map<String, String> worker)
       throws InterruptedException {
-    // Compression could push a batch of the user's size over a topic's limit.
+    // Compression could push a batch of the user's chosen size over a topic's limit.
     if (chosen.contains(ProducerSettings.BATCH_SIZE)
         || chosen.contains(ProducerSettings.COMPRESSION)
         || !allows(worker, ProducerSettings.COMPRESSION)) {
@@ -119,7 +122,10 @@ final class ProducerOptions {
     }
   }
 
-  /** Leaves out what the user has chosen, and with a note what the worker forbids. */
+  /**
+   * Returns the advised overrides without those that the user has chosen or the worker forbids, and
+   * prints the forbidden ones.
+   */
   private static Map<String, String> writable(
       Terminal terminal,
       Map<String, String> advised,
@@ -156,7 +162,7 @@ final class ProducerOptions {
     }
   }
 
-  /** The name that Kafka's client has for an override. */
+  /** Returns an override's key without its prefix. */
   private static String ofClient(String override) {
     return override.substring(override.indexOf(OVERRIDE) + OVERRIDE.length());
   }

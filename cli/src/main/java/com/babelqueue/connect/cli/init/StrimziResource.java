@@ -35,7 +35,7 @@ final class StrimziResource {
   private final Node resource;
   private final List<Edit> edits = new ArrayList<>();
 
-  /** Takes a file that has one KafkaConnector, as YAML or JSON. */
+  /** Parses a YAML or JSON file that has one KafkaConnector. */
   StrimziResource(TextFile file) {
     this.file = file;
     this.text = file.text();
@@ -92,7 +92,9 @@ final class StrimziResource {
         .collect(Collectors.joining("\n", "", "\n"));
   }
 
-  /** An edit would change every alias of the value, or leave one without its anchor. */
+  /**
+   * Rejects YAML anchors, since an edit would change every alias or leave one without its anchor.
+   */
   private void refuseAnchors(Node node) {
     if (node.getAnchor() != null) {
       throw new CommandFailure(
@@ -107,9 +109,9 @@ final class StrimziResource {
   }
 
   /**
-   * The file with another connector in it.
+   * Returns the file's text with another connector in it.
    *
-   * @param cluster null keeps the file's
+   * @param cluster null keeps the file's cluster
    */
   String with(String name, Map<String, String> config, @Nullable String cluster) {
     Map<String, String> rest = new LinkedHashMap<>(config);
@@ -125,7 +127,7 @@ final class StrimziResource {
       rest.remove("tasks.max");
     }
     replaceConfig(rest);
-    // It is a copy of the old configuration with its secrets, and kubectl writes it again.
+    // This annotation copies the old configuration with its secrets; kubectl writes it again.
     Node applied =
         find(
             resource,
@@ -162,13 +164,13 @@ final class StrimziResource {
   private void replace(Node node, String value, String written) {
     if (!(node instanceof ScalarNode scalar && scalar.getValue().equals(value))) {
       int start = offset(node.getStartMark());
-      // A missing value has its place right behind the colon.
+      // A missing value is located right after the colon, so it needs a space.
       edits.add(
           new Edit(start, Math.max(start, end(node)), end(node) > start ? written : " " + written));
     }
   }
 
-  /** Without the line break that belongs to a block scalar. */
+  /** Returns a node's end, without a block scalar's line break. */
   private int end(Node node) {
     return text.substring(0, offset(node.getEndMark())).stripTrailing().length();
   }

@@ -55,10 +55,10 @@ final class LocalWorker {
   /** The place of the current sample among all; -1 before the first. */
   private long index = -1;
 
-  /** Its outcome if Connect fails the task, whatever the plugin makes of a refusal. */
+  /** The sample's outcome if Connect fails the task, whatever the plugin does with a refusal. */
   private @Nullable Map<String, Object> fatal;
 
-  /** Takes a source's sample or a sink's record, and gives its outcome. */
+  /** The plugin's mapping from a source's sample or a sink's record to its outcome. */
   private final Function<Object, Map<String, Object>> plugin;
 
   /**
@@ -106,7 +106,7 @@ final class LocalWorker {
     }
   }
 
-  @SuppressWarnings("unchecked") // Preview describes the boundary.
+  @SuppressWarnings("unchecked") // Preview documents these types.
   private Function<Object, Map<String, Object>> open(Class<?> type, Consumer<String> general)
       throws ReflectiveOperationException {
     ClassLoader loader = type.getClassLoader();
@@ -147,7 +147,7 @@ final class LocalWorker {
   }
 
   /**
-   * @param index its place among the samples, from 0
+   * @param index the sample's index, from 0
    * @throws IllegalArgumentException if this connector could never get such a sample
    */
   Map<String, Object> outcome(Sample sample, long index) {
@@ -177,7 +177,7 @@ final class LocalWorker {
   }
 
   /**
-   * What Connect does with a sink's errant record.
+   * Applies Connect's error handling to a sink's errant record.
    *
    * @param maySkip false where a task has no error reporter without a topic (CONNECT-9)
    */
@@ -193,7 +193,7 @@ final class LocalWorker {
   private Map<String, Object> produce(SourceRecord polled) {
     try {
       SourceRecord record = transform(polled);
-      // In Connect's order, by which the source knows how far its record has got (CONNECT-28).
+      // Reads the record in Connect's order, by which the source tracks its progress (CONNECT-28).
       List<Map.Entry<String, @Nullable Object>> written = new ArrayList<>();
       String generated = null;
       for (Header header : record.headers()) {

@@ -42,7 +42,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command {@code preview}. */
 @Command(
     name = "preview",
     description = "Show what a connector does with sample messages, without a worker or a broker.",
@@ -59,7 +58,7 @@ public final class PreviewCommand implements Callable<Integer> {
   private final Context context;
   private final Terminal terminal;
 
-  /** What the preview cannot know, each said once. */
+  /** The notes on what the preview cannot know. */
   private final Set<String> unknown = new LinkedHashSet<>();
 
   /** Those of them that say nothing about this file, and that only the JSON has. */
@@ -201,7 +200,10 @@ public final class PreviewCommand implements Callable<Integer> {
     return new ParameterException(Objects.requireNonNull(command).commandLine(), message);
   }
 
-  /** Empty if the problems keep it from running. With others, the samples show their effect. */
+  /**
+   * Starts the local worker; empty if the problems prevent that. Other problems show in the
+   * samples.
+   */
   private Optional<LocalWorker> start(
       OfflineConnector connector, ProducerLimits limits, List<Finding> problems) {
     boolean incomplete =
