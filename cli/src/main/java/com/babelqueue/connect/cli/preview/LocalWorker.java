@@ -315,10 +315,10 @@ final class LocalWorker {
     record
         .headers()
         .forEach(
-            one ->
+            header ->
                 all.add(
                     new AbstractMap.SimpleEntry<>(
-                        one.key(), RecordPart.typed(one.schema(), one.value()))));
+                        header.key(), RecordPart.typed(header.schema(), header.value()))));
     Map<String, Object> outcome = Preview.outcome("passed", null, null);
     outcome.put(
         "records",

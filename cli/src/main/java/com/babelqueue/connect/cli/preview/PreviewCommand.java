@@ -148,7 +148,7 @@ public final class PreviewCommand implements Callable<Integer> {
               .put("connector", state.name())
               .put("type", connector.isSource() ? "source" : "sink");
       ArrayNode listed = result.putArray("problems");
-      problems.forEach(one -> listed.add(FindingJson.of(one, terminal.secrets())));
+      problems.forEach(problem -> listed.add(FindingJson.of(problem, terminal.secrets())));
       ArrayNode results = result.putArray("results");
       if (pins.isEmpty()) {
         start(connector, new ProducerLimits(state.view()), problems)
@@ -255,9 +255,10 @@ public final class PreviewCommand implements Callable<Integer> {
       return;
     }
     OutcomeView view = new OutcomeView(terminal);
-    result.path("results").forEach(one -> view.print((ObjectNode) one));
+    result.path("results").forEach(outcome -> view.print((ObjectNode) outcome));
     unknown.removeAll(general);
     unknown.forEach(sentence -> terminal.note("note: " + sentence));
-    problems.forEach(one -> terminal.note("problem: " + one.setting() + ": " + one.line()));
+    problems.forEach(
+        problem -> terminal.note("problem: " + problem.setting() + ": " + problem.line()));
   }
 }

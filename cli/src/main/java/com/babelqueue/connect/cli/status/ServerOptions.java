@@ -25,7 +25,7 @@ public final class ServerOptions {
    */
   public Inspection open(Context context, Duration reuse) throws InterruptedException {
     Worker client = worker.client(context, common.timeout());
-    String cluster = client.greet();
+    String cluster = client.fetchClusterId();
     // Kafka's default address, on this machine, is assumed only with the default worker.
     boolean asksKafka = kafka.isGiven(context) || worker.isDefault(context);
     return new Inspection(

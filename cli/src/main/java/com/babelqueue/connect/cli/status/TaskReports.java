@@ -181,7 +181,7 @@ final class TaskReports implements AutoCloseable {
                 new FutureTask<>(
                     () -> {
                       Worker peer = given.peer(id, timeout.dividedBy(2));
-                      peer.greet();
+                      peer.fetchClusterId();
                       return peer;
                     }));
     greeting.run();

@@ -100,7 +100,7 @@ public final class Worker {
   }
 
   /** Makes sure that a worker is there, and returns the id of its Kafka cluster. */
-  public String greet() throws InterruptedException {
+  public String fetchClusterId() throws InterruptedException {
     Response response = find("/");
     if (!response.isOk() || !response.body().has("version")) {
       throw new CommandFailure(
