@@ -86,6 +86,14 @@ class ApplyWaitTest {
   }
 
   @Test
+  void aFirstMessageWithoutAnOutcomeFailsAtTheEndOfTheWait() throws IOException {
+    stages = List.of("PENDING");
+    write("in");
+
+    assertThat(apply("15s").exits(1).out()).contains("in: created, stalled");
+  }
+
+  @Test
   void pollsOnceForFiftyUnchangedFiles() throws IOException {
     stages = List.of("DEAD_LETTERED");
     for (int i = 0; i < 50; i++) {

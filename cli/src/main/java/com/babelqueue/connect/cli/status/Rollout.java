@@ -19,6 +19,9 @@ final class Rollout {
    */
   private static final int BACKLOG_POLLS = 5;
 
+  /** The polls in a row after which a first message without an outcome counts as a stall. */
+  private static final int PENDING_POLLS = 5;
+
   /** The polls in a row with a failed task that end the wait. */
   private static final int FAILED_POLLS = 4;
 
@@ -31,6 +34,7 @@ final class Rollout {
   private final Secrets secrets;
   private int healthyPolls;
   private int failedPolls;
+  private int pendingPolls;
 
   Rollout(String change, Secrets secrets) {
     this.change = change;
@@ -47,9 +51,15 @@ final class Rollout {
             .filter(ignored -> !unchanged && connector.isActive())
             .orElse(new TaskProgress(Stage.DELIVERED, ""));
     Stage stage = progress.stage();
+    // Under exactly-once, a message that a filter has dropped stays in flight (CONNECT-15).
+    boolean pending =
+        stage == Stage.PENDING && !(connector.isSource() && connector.mayAwaitTransaction());
+    pendingPolls = pending ? pendingPolls + 1 : 0;
     Flow seen = status.flow(connector);
     if (!seen.isStalled()
-        && (stage == Stage.REFUSED || (stage == Stage.DEAD_LETTERED && change.equals("created")))) {
+        && (stage == Stage.REFUSED
+            || pendingPolls >= PENDING_POLLS
+            || (stage == Stage.DEAD_LETTERED && change.equals("created")))) {
       seen = Flow.stalled(Remedy.after("its task " + progress.text()));
     }
     flow =
@@ -64,9 +74,6 @@ final class Rollout {
     boolean backlog = stage == Stage.NO_MESSAGE && status.mayHaveBacklog(connector);
     healthyPolls = healthy && !(backlog && status.isUnassigned(connector)) ? healthyPolls + 1 : 0;
     failedPolls = connector.hasFailed() ? failedPolls + 1 : 0;
-    // Under exactly-once, a message that a filter has dropped stays in flight (CONNECT-15).
-    boolean pending =
-        stage == Stage.PENDING && !(connector.isSource() && connector.mayAwaitTransaction());
     int needed = unchanged ? 1 : backlog ? BACKLOG_POLLS : HEALTHY_POLLS;
     return failedPolls >= FAILED_POLLS || (healthyPolls >= needed && !pending);
   }

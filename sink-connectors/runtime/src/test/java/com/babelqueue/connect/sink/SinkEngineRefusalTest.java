@@ -107,6 +107,18 @@ class SinkEngineRefusalTest {
     assertThat(walk.metrics.stall().text()).isEmpty();
   }
 
+  /** Artemis' client blocks for half a minute while an address is full. */
+  @Test
+  void reportsItsFirstMessageAsPendingWhileTheSendBlocks() {
+    SinkWalk walk = SinkWalk.reportingTo(this::report).open(ORDERS_0);
+    List<Stage> stages = new ArrayList<>();
+    walk.sender.onSend = labels -> stages.add(walk.metrics.progress().stage());
+
+    walk.put(Records.of(ORDERS_0, 0, "a"));
+
+    assertThat(stages).containsExactly(Stage.PENDING);
+  }
+
   @Test
   void onePlaceForAllThatDoesNotExistFailsTheTaskAndNamesItsSetting() {
     SinkWalk walk = SinkWalk.over(TestSinkConfig.DESTINATION, "typo").open(ORDERS_0);

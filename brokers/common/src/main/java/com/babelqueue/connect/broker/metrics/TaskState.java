@@ -250,8 +250,13 @@ public class TaskState implements TaskStateMXBean {
               + "; "
               + causeOfUndelivered());
     }
-    Stage stage = starting || oldestAt != null ? Stage.PENDING : Stage.NO_MESSAGE;
-    return new TaskProgress(filter.droppedAll ? Stage.FILTERED : stage, "");
+    // A sink whose send blocks has not updated its oldest record yet.
+    if (!filter.droppedAll && (starting || oldestAt != null || getInFlightMessages() > 0)) {
+      return new TaskProgress(
+          Stage.PENDING,
+          "is still connecting, or waits for its first confirmation; raise --wait, or run status for the cause");
+    }
+    return new TaskProgress(filter.droppedAll ? Stage.FILTERED : Stage.NO_MESSAGE, "");
   }
 
   /** The most urgent reason for which messages do not move. */
