@@ -59,7 +59,7 @@ public final class DroppedMembers {
   public void log(Schema root) {
     if (loggedPaths < paths.size() && warnings < MAX_WARNINGS) {
       LOG.warn(
-          "Members that the schema {} does not name are dropped: {}. Add them to it, or set"
+          "Members that the schema {} does not name are dropped: {}. Add them to the schema, or set"
               + " unknown.members=fail to refuse such records. Each is logged once, in at most {} warnings",
           root.name(),
           String.join(", ", paths.subList(loggedPaths, paths.size())),

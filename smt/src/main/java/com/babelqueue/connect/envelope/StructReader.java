@@ -132,7 +132,7 @@ final class StructReader {
                   + "; spell its properties as the body does, also in letter case, or remove its additionalProperties: false"
               : "has members that the schema does not name: "
                   + paths
-                  + "; add them, or set unknown.members=drop");
+                  + "; add them to the schema, or set unknown.members=drop");
     }
     if (renamed != null) {
       putRenamed(renamed, struct, present, at, unknown);

@@ -119,7 +119,8 @@ final class AvroSchema {
       case "" -> throw refusal(path, "has no valid type; check its type, items or values");
       case "null" ->
           throw refusal(
-              path, "can only be null; Connect has no such type, so make it a union with another");
+              path,
+              "can only be null; Connect has no such type, so make it a union with another type");
       case "boolean", "int", "long", "float", "double", "bytes", "string" ->
           AvroScalarSchemas.primitive(type, json, path);
       case "array" -> SchemaBuilder.array(type(json.path("items"), namespace, path + "/*")).build();
@@ -277,7 +278,7 @@ final class AvroSchema {
 
   private void count(int more) {
     nodes += more;
-    BodySchema.checkSize(nodes, "use a schema with fewer");
+    BodySchema.checkSize(nodes, "use a schema with fewer fields");
   }
 
   /**

@@ -31,7 +31,7 @@ final class BodySchema {
       List.of("object", "array", "string", "integer", "number", "boolean", "null");
 
   static final String NO_PROPERTIES =
-      "describes no object with properties; add them, or remove unknown.members and all schema.* settings to get a map."
+      "describes no object with properties; add properties, or remove unknown.members and all schema.* settings to get a map."
           + " In an OpenAPI document, add \"$ref\": \"#/components/schemas/NAME\" at the top. From a registry's response, save the schema alone";
 
   static final String FEWER_FIELDS =

@@ -57,7 +57,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
               ConfigDef.LambdaValidator.with(ContentMatches::checkContent, () -> "a template"))
           .high(
               "What is compared: ${body.PATH}, ${header.NAME}, ${property.NAME}, ${key} or"
-                  + " ${key.PATH}, or text with several of them.");
+                  + " ${key.PATH}, or text with several variables.");
 
   private static final Setting<List<String>> VALUES =
       Setting.list(
@@ -71,8 +71,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
   private static final Setting<Boolean> INVERT =
       Setting.flag("invert", false)
           .high(
-              "Makes the predicate true for the records that do not match, so that Filter keeps only"
-                  + " those that do. Unlike a transform's negate, it stays false for dead letters.");
+              "Makes the predicate true for the records that do not match, so that Filter keeps only matching records. Unlike a transform's negate, it stays false for dead letters.");
 
   private static final Setting<Outcome> MISSING =
       Setting.oneOf("missing", Outcome.NO_MATCH)

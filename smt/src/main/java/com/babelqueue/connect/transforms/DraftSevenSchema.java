@@ -104,7 +104,8 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
     } catch (RuntimeException | StackOverflowError e) {
       // Untrusted input must not fail the task, whether a pattern runs too long on it or a $ref
       // recurses too deeply.
-      return SchemaViolation.unplaced("it cannot be judged to its end");
+      return SchemaViolation.unplaced(
+          "it cannot be judged to its end (a pattern takes too long, or a $ref recurses too deeply)");
     }
     if (errors.isEmpty()) {
       return null;

@@ -63,8 +63,7 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<Format> FORMAT =
       Setting.oneOf("format", Format.TEXT)
           .high(
-              "What the value becomes: text and bytes are the JSON of data as it was written, map is"
-                  + " a map without schema, struct is a Struct by the schema of the URN.");
+              "What the value becomes: text and bytes are the envelope's data as unchanged JSON; map is a schemaless map; struct is a Struct with the URN's schema.");
 
   private static final Setting<Boolean> HEADERS =
       Setting.flag("headers", true)
@@ -74,7 +73,7 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<String> DIRECTORY =
       Setting.text(PayloadSchemas.DIRECTORY, null, new PayloadSchemas.Validator())
           .high(
-              "The directory of payload schemas for format=struct, as for ValidatePayload. Typed properties become fields, optional if the type includes null. Untyped ones become JSON text, and those marked x-gdpr-sensitive become text, since they are encrypted.");
+              "The directory of payload schemas for format=struct, as for ValidatePayload. Typed properties become fields, optional if the type includes null. Untyped properties become JSON text, and properties marked x-gdpr-sensitive become text, since they are encrypted.");
 
   private static final Setting<NoSchema> NO_SCHEMA =
       Setting.oneOf("no.schema", NoSchema.FAIL)
@@ -86,7 +85,7 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
       Setting.oneOf("unknown.members", UnknownMembers.DROP)
           .medium(
               "What happens with format=struct to a member of data that the schema does not name:"
-                  + " drop leaves it out, so that a producer may add members, fail raises an error.");
+                  + " drop leaves it out, so that a producer may add members; fail raises an error.");
 
   private static final Setting<InexactNumbers> INEXACT_NUMBERS =
       Setting.oneOf("inexact.numbers", InexactNumbers.FAIL)

@@ -52,7 +52,7 @@ final class MeshSettings {
   private static final Setting<Key> KEY =
       Setting.oneOf("key", Key.NONE)
           .medium(
-              "The record key of a created event, with the type in header.type: none, keep (the existing key), event-id, or module (keeps each module's events in order).");
+              "The record key of a created event: none, keep (the existing key), event-id, or module (keeps each module's events in order). header.type decides whether a new key is a string or bytes.");
 
   private static final Setting<String> NODE =
       Setting.text("node")

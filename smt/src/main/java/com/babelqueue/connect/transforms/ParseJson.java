@@ -76,8 +76,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private static final Setting<String> SCHEMA_FILE =
       Setting.optionalText("schema.file")
           .high(
-              "A JSON Schema or Avro schema (.avsc) of the body, on every worker. With it the value becomes a Struct,"
-                  + " which Avro and Protobuf converters need; without it, a schemaless map. It checks types and"
+              "A JSON Schema or Avro schema (.avsc) of the body, on every worker. With a schema the value becomes a Struct,"
+                  + " which Avro and Protobuf converters need; otherwise it becomes a schemaless map. ParseJson checks types and"
                   + " most required properties, but is not a full validator. See docs/parse-json.md.");
 
   private static final Setting<String> SCHEMA_JSON =
@@ -88,19 +88,18 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       Setting.oneOf("schema.types", SchemaTypes.BASIC)
           .high(
               "The Struct's types: full gives decimals, timestamps, dates, maps, defaults, unions and stable record names; use it for new Avro topics. basic gives only strings,"
-                  + " booleans, 64-bit integers, doubles, arrays and Structs, and a string of JSON for"
-                  + " a property without a single such type. The two schemas are not compatible."
+                  + " booleans, 64-bit integers, doubles, arrays and Structs, and JSON text for any other or mixed type. Schemas from basic and full are not compatible."
                   + " Ignored for an Avro schema.");
 
   private static final Setting<Unions> SCHEMA_UNIONS =
       Setting.oneOf("schema.unions", Unions.CONFLUENT)
           .low(
-              "The converter for which schema.types=full marks unions: confluent, which suits Apicurio's too, or glue.");
+              "The Avro converter whose union naming schema.types=full uses: confluent (also for Apicurio) or glue.");
 
   private static final Setting<String> SCHEMA_NAME =
       Setting.optionalText("schema.name")
           .medium(
-              "The Struct's name, such as com.example.Order, which becomes that of the Avro record or"
+              "The Struct's name, such as com.example.Order, which also names the Avro record or"
                   + " Protobuf message. By default the schema's title, or else the file's name."
                   + " Ignored for an Avro schema.");
 
@@ -122,12 +121,12 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
                   + " fail refuses the record, text gives its digits (in a Struct all number fields are"
                   + " then strings), round gives the nearest double. With schema.types=full,"
                   + " round also fits a decimal to its scale and cuts a timestamp to milliseconds, and"
-                  + " text leaves timestamps strings.");
+                  + " text leaves timestamps as strings.");
 
   private static final Setting<Integer> MAX_INFLATED_BYTES =
       Setting.integer("max.inflated.bytes", 1_000_000, ConfigDef.Range.between(1, 1 << 30))
           .low(
-              "The most bytes that a gzip body may inflate to; a larger one is refused as"
+              "The most bytes that a gzip body may inflate to; a larger body is refused as"
                   + " record_too_large. Before you raise it, raise the producer's max.request.size"
                   + " and the topic's max.message.bytes, or the converted record fails the task.");
 

@@ -43,13 +43,13 @@ public final class ReconcileAttempts<R extends ConnectRecord<R>> extends Envelop
   private static final Setting<String> RULE =
       Setting.text("rule", ConfigDef.NO_DEFAULT_VALUE, RULE_SETTING)
           .high(
-              "How to combine the broker's count with the body's counter. kafka: the header, even if lower. sqs, servicebus, artemis-jms: the larger of the counter and the count minus one. pulsar, artemis (AMQP), rabbitmq: the larger of both. none: the counter alone.");
+              "How to combine the broker's count with the body's counter. kafka: the header, even if lower. sqs, servicebus, artemis-jms: the larger of the counter and the count minus one. pulsar, artemis (AMQP), rabbitmq: the larger of the counter and the count. none: the counter alone.");
 
   private static final Setting<String> COUNT_HEADER =
       Setting.text("count.header")
           .medium(
               "Header that carries the broker's delivery count; the last one counts when it is"
-                  + " repeated. By default the rule's own: "
+                  + " repeated. The default depends on rule: "
                   + defaultHeaders()
                   + ".");
 

@@ -40,7 +40,7 @@ final class RefusedRecords {
               TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC,
               new TopicTemplate.Validator(UrnRoute.OWN_VARIABLES))
           .medium(
-              "The topic for routed records, which must differ from their own. ${topic} stands for the record's topic.");
+              "The topic for routed records, which must differ from their original topic. ${topic} stands for the record's topic.");
 
   private final Behavior behavior;
   private final TopicTemplate routeTopic;
@@ -98,7 +98,7 @@ final class RefusedRecords {
     }
     if (reported.add(code)) {
       LOG.warn(
-          "A refused record was routed to {} with reason {}; further ones with this reason are not logged",
+          "A refused record was routed to {} with reason {}; further records with this reason are not logged",
           topic,
           code);
     }

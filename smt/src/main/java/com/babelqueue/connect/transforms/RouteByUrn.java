@@ -47,7 +47,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
           .high(
               "URN patterns and the topics of their messages, each written pattern=topic; the first"
                   + " that matches wins. In a pattern * stands for any text. A topic may hold"
-                  + " ${topic} (the record's own), ${urn}, ${urn.context} and ${urn.name} (the parts of"
+                  + " ${topic} (the record's topic), ${urn}, ${urn.context} and ${urn.name} (the parts of"
                   + " urn:babel:context:name) and ${meta.queue}; a route is skipped if one of its variables has no value. Every variable except ${topic} is controlled by the message's producer, and needs topics.allowed.");
 
   private static final Setting<List<String>> ALLOWED =
@@ -80,7 +80,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
   private static final Setting<String> DEFAULT_TOPIC =
       Setting.text("default.topic", null, new TopicTemplate.Validator(UrnRoute.VARIABLES))
           .medium(
-              "The topic for unmatched messages with no.match=default. It takes the variables of routes; if one has no value, the message goes to dead.letter.topic.");
+              "The topic for unmatched messages with no.match=default. It takes the variables of routes. If a variable has no value, a source sends the message to dead.letter.topic, and a sink raises an error.");
 
   private static final Setting<IllegalTopic> ILLEGAL_TOPIC =
       Setting.oneOf("illegal.topic", IllegalTopic.LEGALIZE)

@@ -47,19 +47,18 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
                   (setting, value) -> valuePartsOf(value), () -> "at least one field for the body"))
           .high(
               "The fields in order, each as NAME:TYPE=body, NAME:TYPE=header.HEADER or NAME:TYPE=text.CONSTANT. TYPE is string, bytes, int32,"
-                  + " int64, float64 or boolean; int64 takes a time as milliseconds. A missing header gives null, and a"
-                  + " value that is not of its type refuses the record. The headers stay.");
+                  + " int64, float64 or boolean; int64 takes a time as milliseconds. A missing header gives null. A record is refused if a value does not match its field's TYPE. The record keeps its headers.");
 
   private static final Setting<String> SCHEMA_NAME =
       Setting.text("schema.name", "Message")
-          .medium("The Struct's name, which becomes that of the Avro record.");
+          .medium("The Struct's name, which also names the Avro record.");
 
   private static final Setting<List<String>> KEY_FIELDS =
       Setting.list(
               "key.fields",
               List.of(),
               ConfigDef.LambdaValidator.with(ToStruct::partsOf, () -> "as for fields"))
-          .low("The fields of a Struct that replaces the key. Without any, the key stays.");
+          .low("The fields of a Struct that replaces the key. If empty, the key is unchanged.");
 
   private static final Setting<String> KEY_SCHEMA_NAME =
       Setting.text("key.schema.name", "MessageKey").low("The name of the key's Struct.");

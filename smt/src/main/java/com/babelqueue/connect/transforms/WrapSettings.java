@@ -59,7 +59,7 @@ final class WrapSettings {
           .high(
               "Where meta.id is taken from."
                   + SOURCES
-                  + " coordinates, also the fallback, derives a stable UUID from topic, partition and offset. For a source record it uses the source partition and offset, key and value, and is random without a source offset.");
+                  + " The keyword coordinates, which is also the fallback, derives a stable UUID from topic, partition and offset. For a source record it uses the source partition and offset, key and value, and is random without a source offset.");
 
   private static final Setting<String> ID_SPACE =
       Setting.text("id.space", "")
@@ -77,7 +77,7 @@ final class WrapSettings {
   private static final Setting<String> DATA_FROM =
       Setting.text("data.from", VALUE, RecordSource.validator(DATA_WORDS))
           .medium(
-              "What becomes data: value, or a part of the record as in urn.from. A Map or Struct is"
+              "What becomes the envelope's data: value, or a part of the record as in urn.from. A Map or Struct is"
                   + " encoded; text or bytes that hold a JSON object are copied unchanged.");
 
   private static final Setting<String> WRAP_FIELD =
@@ -100,8 +100,8 @@ final class WrapSettings {
       Setting.oneOf("envelopes", Envelopes.PASS)
           .low(
               "What happens to a record whose value is an acceptable envelope already: pass leaves"
-                  + " it as it is, wrap makes it the data of another. With pass, if the field that"
-                  + " data.from names holds an envelope, that becomes the record's value.");
+                  + " it as it is, wrap makes it the data of a new envelope. With pass, if the field that"
+                  + " data.from names holds an envelope, that envelope becomes the record's value.");
 
   private static final Setting<Output> OUTPUT =
       Setting.oneOf("output", Output.AUTO)

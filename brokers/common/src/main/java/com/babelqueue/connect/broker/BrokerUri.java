@@ -62,7 +62,7 @@ public final class BrokerUri {
     }
     String host = authority.substring(authority.indexOf('@') + 1);
     if (host.contains(",") || host.contains(";")) {
-      return "it has several hosts, but takes one";
+      return "it has several hosts, but the setting takes only one";
     }
     return underscoreInHost(text).orElse("its host or port is missing or malformed");
   }

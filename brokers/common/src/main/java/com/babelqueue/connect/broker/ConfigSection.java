@@ -103,7 +103,7 @@ public final class ConfigSection {
               key.name
                   + " has no effect with the current "
                   + String.join(" and ", switches)
-                  + "; change that, or remove "
+                  + "; change that setting, or remove "
                   + key.name);
         }
       }

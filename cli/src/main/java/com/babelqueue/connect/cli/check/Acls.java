@@ -87,7 +87,7 @@ final class Acls {
       }
     }
     if (connector.mayRoute()) {
-      notes.add("A transform may choose other topics. Grant the same on those.");
+      notes.add("A transform may choose other topics. Grant the same on those topics.");
     }
     if (connector.view().isExactlyOnceSource()) {
       notes.add(

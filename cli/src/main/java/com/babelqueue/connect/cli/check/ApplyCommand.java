@@ -60,7 +60,7 @@ public final class ApplyCommand implements Callable<Integer> {
   @Option(
       names = "--no-check",
       order = 1,
-      description = "Skip the check. The worker still validates, but finds less.")
+      description = "Skip the check. The worker still validates, but finds fewer problems.")
   boolean unchecked;
 
   @Option(

@@ -177,7 +177,7 @@ final class ChangeRules {
               .orElse("waiting messages");
       return Stream.of(
           new Consequence(
-              "For the new selector Artemis recreates the subscription %s of %s, and drops its %s. To keep them, stop the producers and drain it first."
+              "For the new selector Artemis recreates the subscription %s of %s, and drops its %s. To keep them, stop the producers and drain the subscription first."
                   .formatted(subscription, queue.name, count),
               List.of()));
     }

@@ -258,7 +258,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
                 ? null
                 : subscription.state == State.CREATED
                     ? "new, " + start(subscription, queue)
-                    : "made again for the new selector, which drops what waits",
+                    : "made again for the new selector, which drops the waiting messages",
             subscription.type,
             subscription.hasSessions() ? "sessions" : null,
             subscription.waiting == null

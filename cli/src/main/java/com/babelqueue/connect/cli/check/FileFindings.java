@@ -324,7 +324,7 @@ final class FileFindings {
         "The worker has no plugin " + type,
         nearest != null
             ? "Write " + nearest + "."
-            : "Unpack its archive below the worker's plugin.path and restart the worker. It has: "
+            : "Unpack the plugin's archive below the worker's plugin.path and restart the worker. It has: "
                 + installed.stream()
                     .map(c -> c.replaceFirst(".*\\.", ""))
                     .collect(Collectors.joining(", "))

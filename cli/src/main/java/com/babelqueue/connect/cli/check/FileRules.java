@@ -65,14 +65,14 @@ final class FileRules {
       problems.add(
           Finding.problem(
                   key,
-                  "The value has quotes, which in a .properties file are part of it",
+                  "The value has quotes, which in a .properties file are part of the value",
                   "Remove them.")
               .warningIf(possible && !connector.setting(Keys.CLASS).matches("[\"'].*")));
     } else if (MisreadValues.hasComment(value)) {
       problems.add(
           Finding.problem(
                   key,
-                  "The value has a #, and in a .properties file what follows is part of it",
+                  "The value has a #, and in a .properties file what follows is part of the value",
                   "Move the comment to a line of its own.")
               .warningIf(possible));
     }

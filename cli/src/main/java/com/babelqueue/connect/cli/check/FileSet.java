@@ -130,7 +130,7 @@ final class FileSet {
           .forEach(
               report ->
                   report.addUnchecked(
-                      "Whether another connector creates its topics or uses its queues is unknown. "
+                      "Whether another connector creates this file's topics or uses its queues is unknown. "
                           + e.getMessage()));
     }
     topology = new Topology(Objects.requireNonNullElse(deployed, List.of()), planned());

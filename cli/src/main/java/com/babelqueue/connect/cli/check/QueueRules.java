@@ -68,7 +68,7 @@ final class QueueRules {
                 + (counts.size() > MAX_PER_KIND
                     ? ", like " + Terminal.count(counts.size() - MAX_PER_KIND, "more queue")
                     : "")
-                + ". Each message goes to one consumer only, so the others no longer get those that the source takes",
+                + ". Each message goes to one consumer only, so the other consumers no longer get the messages that the source takes",
             SourceQueue.remedyForSharing(connector, "Stop the other consumers")));
   }
 
@@ -143,7 +143,7 @@ final class QueueRules {
                                         queue.name,
                                         Description.start(own, queue),
                                         old.name),
-                                "To continue where that one stopped, set %s=%s."
+                                "To continue where that source stopped, set %s=%s."
                                     .formatted(broker.subscriptionKey(), old.name))));
   }
 

@@ -170,7 +170,7 @@ final class BacklogRules {
         : Optional.of(
             Finding.warning(
                 Keys.ERRORS_TOPIC,
-                ("Dead letters can be lost: Connect gives each the time of its record, and topic %s keeps records for %s."
+                ("Dead letters can be lost: Connect gives each dead letter the time of its record, and topic %s keeps records for %s."
                         + " For about %s that the sink has yet to send, that time is over or nearly over")
                     .formatted(
                         topic,

@@ -116,7 +116,8 @@ public final class ClusterTopicRules {
         && connector.topicsRead(existing).isEmpty()
         && connector.topicsRead(toBeCreated).isEmpty()) {
       problems.add(
-          Finding.warning(Keys.TOPICS_REGEX, "No topic matches topics.regex", "Check it."));
+          Finding.warning(
+              Keys.TOPICS_REGEX, "No topic matches topics.regex", "Check the pattern."));
     }
     return problems;
   }

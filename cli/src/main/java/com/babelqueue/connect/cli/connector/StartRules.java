@@ -107,7 +107,8 @@ public final class StartRules {
         if (meant.isPresent()) {
           warnUnknown(key, "did you mean " + meant.get() + "?");
         } else if (groups.keySet().stream().anyMatch(key::startsWith)) {
-          warnUnknown(key, "Unless the brokers know it, the task cannot create a topic.");
+          warnUnknown(
+              key, "Unless the brokers know this topic setting, the task cannot create a topic.");
         }
       }
     }
@@ -231,7 +232,7 @@ public final class StartRules {
             Finding.problem(
                     KafkaDefinitions.PRODUCER + "delivery.timeout.ms",
                     "The producer cannot start with a delivery.timeout.ms below linger.ms plus request.timeout.ms",
-                    "Set at least " + withDefaults + ", or lower those.")
+                    "Set at least " + withDefaults + ", or lower those two settings.")
                 .warningIf(timeout >= written));
   }
 

@@ -129,7 +129,7 @@ public final class ValidationFindings {
   /** Returns a remedy for Connect's own messages, which say only what is wrong; may be empty. */
   private static String remedy(Optional<String> provider, String message, String doc) {
     if (provider.isPresent()) {
-      return "The value refers to the config provider %s. Check that the worker's config.providers has it, and that it has this entry."
+      return "The value refers to the config provider %s. Check that the worker's config.providers has it, and that the provider has this entry."
           .formatted(provider.get());
     }
     String purpose = doc.split("(?<=\\.) ", 2)[0];

@@ -33,7 +33,7 @@ public record TextFile(Path file, String text, boolean portable) {
       throw new CommandFailure("Cannot read " + file + ": " + cause + ".", e);
     }
     if (bytes.length > MAX_BYTES) {
-      throw new CommandFailure(file + " is larger than 4 MiB, so it is no configuration file.");
+      throw new CommandFailure(file + " is larger than 4 MiB, so it is not a configuration file.");
     }
     try {
       return new TextFile(file, TextEncoding.decode(bytes), TextEncoding.explain(bytes).isEmpty());

@@ -55,10 +55,10 @@ final class ListCommand extends TopicCommand {
       names = "--limit",
       order = 10,
       paramLabel = "N",
-      description = "How many of the newest to list. Default: ${DEFAULT-VALUE}.")
+      description = "How many of the newest dead letters to list. Default: ${DEFAULT-VALUE}.")
   int limit = 5;
 
-  @Option(names = "--all", order = 11, description = "Include those that were redriven.")
+  @Option(names = "--all", order = 11, description = "Include dead letters that were redriven.")
   boolean all;
 
   private long redriven;

@@ -102,7 +102,7 @@ final class RedriveCommand extends TopicCommand {
       order = 14,
       paramLabel = "FORMAT",
       description =
-          "auto (default): all, with envelopes reset; raw: all, unchanged; babelqueue: only envelopes.")
+          "auto (default): all messages, with envelopes reset; raw: all messages, unchanged; babelqueue: only envelopes.")
   MessageFormat format = MessageFormat.AUTO;
 
   @Option(
@@ -112,7 +112,10 @@ final class RedriveCommand extends TopicCommand {
       description = "A redriven envelope's timestamp: created (default) or now.")
   Timestamp timestamp = Timestamp.created;
 
-  @Option(names = "--again", order = 16, description = "Include those that were redriven before.")
+  @Option(
+      names = "--again",
+      order = 16,
+      description = "Include dead letters that were redriven before.")
   boolean again;
 
   @Option(

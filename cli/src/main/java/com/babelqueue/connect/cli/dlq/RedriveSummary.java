@@ -110,11 +110,11 @@ final class RedriveSummary {
                   + ", or name one with --to."
               : "Name a topic with --to.";
       case TYPED ->
-          "It has to pass its source again: name with --to a topic that a sink returns to the queue. See docs/avro.md.";
+          "The message has to pass its source again: name with --to a topic that a sink returns to the queue. See docs/avro.md.";
       case NO_SINK -> "Start that sink, or name another with --sink; --sink '*' is for every sink.";
       case INCOMPLETE -> "dlq show says where its message may be.";
       case TOO_LARGE ->
-          "Raise max.message.bytes of the target topic, or save it with dlq show --body.";
+          "Raise max.message.bytes of the target topic, or save the message with dlq show --body.";
     };
   }
 

@@ -37,7 +37,8 @@ final class ShowCommand extends TopicCommand {
   @Parameters(
       index = "1",
       paramLabel = "PARTITION:OFFSET",
-      description = "The position that dlq list shows, or that of any part.")
+      description =
+          "The position that dlq list shows, or that of any record of a split dead letter.")
   String position = "";
 
   @Option(
@@ -125,7 +126,7 @@ final class ShowCommand extends TopicCommand {
         read -> found.isEmpty() && (read < offset || joiner.firstOpenOffset() <= offset));
     if (found.isEmpty()) {
       throw new CommandFailure(
-          "Topic %s has no record %s: it was deleted, or belongs to a transaction's marker or an aborted one."
+          "Topic %s has no record %s: it was deleted, or belongs to a transaction's marker or an aborted transaction."
               .formatted(topic, position));
     }
     return found.get(0);

@@ -42,7 +42,7 @@ final class Assumptions {
                   .formatted(subscription, broker.subscriptionKey()));
     } else if (source.has(broker.subscriptionKey())) {
       lines.add(
-          "The source reads in the consumer group %s. Keep %s if you rename the source; a source in another Connect cluster needs its own."
+          "The source reads in the consumer group %s. Keep %s if you rename the source; a source in another Connect cluster needs its own group."
               .formatted(broker.subscriptionOf(source), broker.subscriptionKey()));
     }
     if (!topicChosen && (source.queues().size() > 1 || queues.contains("*"))) {

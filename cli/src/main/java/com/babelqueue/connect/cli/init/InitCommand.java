@@ -144,7 +144,8 @@ public final class InitCommand implements Callable<Integer> {
       names = "--accept",
       split = ",",
       paramLabel = "WHAT",
-      description = "With --from: convert although this differs: ${COMPLETION-CANDIDATES}.")
+      description =
+          "With --from: convert even if these parts differ from the old connector: ${COMPLETION-CANDIDATES}.")
   Set<Difference> accepted = new LinkedHashSet<>();
 
   @Option(
@@ -268,7 +269,7 @@ public final class InitCommand implements Callable<Integer> {
     String subject = topicName.contains("${") ? shortName(queueName) : topicName;
     if (name == null && queue != null && topic != null && !queue.equals(topic)) {
       terminal.note(
-          "The connector is named after its topic. Give a second one for that topic its own --name.");
+          "The connector is named after its topic. Give a second connector for that topic its own --name.");
     }
     String connector =
         name != null
@@ -440,7 +441,7 @@ public final class InitCommand implements Callable<Integer> {
     config.put(Keys.IDENTICAL_MESSAGES, uniqueIds == Answer.yes ? "may-lose" : "may-duplicate");
     if (uniqueIds == null) {
       terminal.note(
-          "Does every message have an id of its own? Then add --unique-ids yes. Without that, a crash can duplicate messages, and loses none.");
+          "Does every message have an id of its own? Then add --unique-ids yes. Without that, a crash can duplicate messages, but loses none.");
     }
   }
 
@@ -537,7 +538,8 @@ public final class InitCommand implements Callable<Integer> {
     // Unwrapped, so that a flag can be copied.
     terminal.note(migration.notes());
     if (isResource && !edits) {
-      terminal.note("The output is no KafkaConnector resource. To keep that, use --format strimzi");
+      terminal.note(
+          "The output is no KafkaConnector resource. To keep it a resource, use --format strimzi");
     } else if (chosenFormat() == ConfigFormat.properties && !theirs.initialState().isEmpty()) {
       terminal.note("Properties have no initial_state, so the connector starts at once.");
     }
@@ -577,8 +579,8 @@ public final class InitCommand implements Callable<Integer> {
             .allMatch(key -> worker.getOrDefault(key, "").matches("[^\"'\\s]+\\s*"))) {
       throw new CommandFailure(
           workerConfig
-              + " is no properties file with key.converter and value.converter. "
-              + (from == null ? "Leave it out." : "Name them with --set instead."));
+              + " is not a properties file with key.converter and value.converter. "
+              + (from == null ? "Leave out --worker-config." : "Name them with --set instead."));
     }
     return worker;
   }

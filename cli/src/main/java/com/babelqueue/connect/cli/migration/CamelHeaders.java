@@ -77,11 +77,11 @@ final class CamelHeaders {
   /** Maps Camel's headers to message properties, and returns a note on those that are lost. */
   private static String keepProperties(Conversion conversion) {
     if (conversion.isSqs()) {
-      return "Camel's own headers no longer set a delay. For one in seconds, add --set 'message.delay.ms=${header.CamelHeader.NAME}000'";
+      return "Camel's own headers no longer set a delay. For a delay in seconds, add --set 'message.delay.ms=${header.CamelHeader.NAME}000'";
     }
     if (conversion.broker() == Conversion.Broker.SERVICE_BUS) {
       conversion.set("message.correlation.id", variable(header(conversion, "CorrelationId")));
-      return "Of Camel's own headers, only that for the correlation id sets a property; others depend on its release, and are not verified."
+      return "Of Camel's own headers, only the header for the correlation id sets a property; others depend on its release, and are not verified."
           + " For another property, adapt and add --set 'message.content.type=${header.CamelHeader.NAME}'";
     }
     StringJoiner renames = new StringJoiner(",");
@@ -142,7 +142,7 @@ final class CamelHeaders {
     }
     String change = "Camel's headers no longer choose the exchange or routing key.";
     String remedy =
-        " If every record has its routing key in one, add --set '%1$s=%2$s' --set %1$s.allowed=NAMES"
+        " If every record has its routing key in a header, add --set '%1$s=%2$s' --set %1$s.allowed=NAMES"
             .formatted(setting, variable(key));
     // Any producer may write the header, but the conversion stops only if the file names it.
     if (!conversion.old.mentions(key)) {

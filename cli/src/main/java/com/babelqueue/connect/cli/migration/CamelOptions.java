@@ -58,7 +58,7 @@ final class CamelOptions {
         String value = old.peek(key).replaceFirst("^RAW[({](.*)[)}]$", "$1");
         if (value.matches("#(bean|class|type|property):.*|.*\\{\\{.*}}.*")) {
           conversion.ask(
-              "%1$s refers to a property or bean of Camel's. Add --set %1$s=VALUE, or the same without a value to go without it."
+              "%1$s refers to a property or bean of Camel's. Add --set %1$s=VALUE, or the same flag with an empty value to omit the setting."
                   .formatted(key));
         }
         if (!value.isEmpty()) {

@@ -237,7 +237,7 @@ final class Confluent implements Vendor {
               + SinkRecords.typesHint(conversion));
     }
     conversion.note(
-        "A message has the content type of its record's header mq_content_type, or none. Confluent's is not verified; to set one, add --set message.content.type=TYPE");
+        "A message has the content type of its record's header mq_content_type, or none. Confluent's content type is not verified; to set one, add --set message.content.type=TYPE");
     destinations(conversion);
     SinkRecords.keepBytes(conversion);
   }
@@ -319,7 +319,7 @@ final class Confluent implements Vendor {
     }
     if (!valid) {
       conversion.ask(
-          "%1$s is no JSON object of names. Add --set %1$s='{\"FROM\":\"TO\"}'.".formatted(key));
+          "%1$s is not a JSON object of names. Add --set %1$s='{\"FROM\":\"TO\"}'.".formatted(key));
     }
     return names;
   }

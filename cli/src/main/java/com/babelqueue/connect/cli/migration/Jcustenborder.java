@@ -76,7 +76,7 @@ final class Jcustenborder implements Vendor {
     if (!allowed.equals(topic)) {
       conversion.set("kafka.topic.allowed", allowed);
       conversion.note(
-          "Messages choose their topic. Narrow kafka.topic.allowed to those that you expect, and set kafka.bootstrap.servers, or one missing topic stalls all messages.");
+          "Messages choose their topic. Narrow kafka.topic.allowed to the topics that you expect, and set kafka.bootstrap.servers, or one missing topic stalls all messages.");
     }
   }
 
@@ -149,7 +149,7 @@ final class Jcustenborder implements Vendor {
         pairs.put(pair[0].strip(), pair[1].strip());
       } else {
         conversion.ask(
-            "%1$s is no list of pairs. Add --set %1$s=NAME:VALUE,NAME:VALUE.".formatted(key));
+            "%1$s is not a list of pairs. Add --set %1$s=NAME:VALUE,NAME:VALUE.".formatted(key));
       }
     }
     return pairs;

@@ -123,7 +123,7 @@ public record Migration(
       conversion.note(
           "Under its new name this connector does not replace "
               + former
-              + ". Stop that one first, unless this is a trial with another queue.");
+              + ". Stop the old connector first, unless this is a trial with another queue.");
       if (!conversion.source
           && !conversion.old.isFlag(GROUP)
           && !(managedSink && conversion.get(GROUP).isEmpty())) {

@@ -30,7 +30,7 @@ final class SinkRecords {
     if (!conversion.old.isFlag(Keys.ISOLATION)
         && conversion.ours.putIfAbsent(Keys.ISOLATION, "read_committed") == null) {
       conversion.note(
-          "Records of aborted transactions are not sent. For the worker's own rule, add --set "
+          "Records of aborted transactions are not sent. For the worker's own isolation level, add --set "
               + Keys.ISOLATION
               + "=");
     }

@@ -34,7 +34,7 @@ final class SourceRecords {
     conversion.note(
         "Records have the broker's metadata as headers, and properties such as the content type in mq_ headers. "
             + (fields.contains("=header.")
-                ? "The transform formerRecord reads some, so leave them out with a DropHeaders transform behind it, not with headers.exclude."
+                ? "The transform formerRecord reads some of these headers, so leave them out with a DropHeaders transform behind it, not with headers.exclude."
                 : "To leave some out, add --set 'headers.exclude=mq_*' or other names."));
   }
 

@@ -83,7 +83,7 @@ public final class OfflineConnector {
     }
     if (!standIns.keys().isEmpty()) {
       unchecked.add(
-          "Only a worker resolves config providers, so made-up values stand for those in "
+          "Only a worker resolves config providers, so made-up values stand for the placeholders in "
               + String.join(", ", standIns.keys())
               + ".");
     }

@@ -83,7 +83,7 @@ public final class TransformSteps {
               "There is no predicate to negate",
               "Remove it, or add " + prefix + "predicate."));
     } else if (!settings.is(key, "true", "false")) {
-      refusals.add(Finding.problem(key, "The value is no boolean", "Set it to true or false."));
+      refusals.add(Finding.problem(key, "The value is not a boolean", "Set it to true or false."));
     }
   }
 

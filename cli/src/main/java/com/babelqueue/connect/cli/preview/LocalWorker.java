@@ -80,7 +80,7 @@ final class LocalWorker {
     Class<?> type = settings.isReinjector() ? null : connector.type().orElse(null);
     Consumer<String> both = unknown.andThen(general);
     both.accept(
-        "This ran %sthe transforms and converters of Kafka %s. A worker of another version may ignore settings of its transforms, which check with that worker finds."
+        "This ran %sthe transforms and converters of Kafka %s. A worker of another version may ignore settings of its transforms, which the check command finds with that worker."
             .formatted(
                 type == null
                     ? ""

@@ -63,7 +63,7 @@ final class RecordPart {
     String instead =
         connector.isSource()
             ? ". The typed data that it would get is shown."
-            : ". The sample is read as JSON that stands for its result.";
+            : ". The sample is read as JSON that stands for the converter's result.";
     this.notRun = () -> unknown.accept(cause + instead);
   }
 

@@ -186,7 +186,7 @@ public final class StatusCommand implements Callable<Integer> {
     terminal.say(
         source.name()
             + " is limited by Connect's producer."
-            + (tip.settings().isEmpty() ? "" : " Set these, in place of any that it has:"));
+            + (tip.settings().isEmpty() ? "" : " Set these, replacing any existing values:"));
     tip.lines().forEach(terminal::verbatim);
     terminal.say(tip.remark());
   }

@@ -199,7 +199,7 @@ final class Validations implements AutoCloseable {
       attempt.result().cancel(true);
       attempts.remove(connector.config());
       return Result.unknown(
-          "the worker did not try its broker in time. Run status with its name, or raise --timeout.");
+          "the worker did not try its broker in time. Run status with the connector's name, or raise --timeout.");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof CommandFailure failure) {
         return Result.unknown("the worker did not validate it. " + failure.getMessage());

@@ -104,7 +104,7 @@ public final class Worker {
     Response response = find("/");
     if (!response.isOk() || !response.body().has("version")) {
       throw new CommandFailure(
-          "%s is no Kafka Connect worker (HTTP status %d). Check --worker."
+          "%s is not a Kafka Connect worker (HTTP status %d). Check --worker."
               .formatted(base, response.status()));
     }
     return response.body().path("kafka_cluster_id").asText();
@@ -239,7 +239,8 @@ public final class Worker {
     Optional<TlsFault> tls = TlsFault.in(failure);
     if (tls.isPresent()) {
       return switch (tls.get().kind()) {
-        case UNTRUSTED -> "its certificate is not trusted. Give its authority with --truststore.";
+        case UNTRUSTED ->
+            "its certificate is not trusted. Give its certificate authority with --truststore.";
         case OTHER_HOST -> "its certificate names another host. Use that name in --worker.";
         case CLIENT_CERTIFICATE ->
             "it demands a valid client certificate. Give one with --keystore.";
@@ -275,7 +276,7 @@ public final class Worker {
               null);
       return new Worker(http, address.toString(), credentials, limit);
     } catch (URISyntaxException | IllegalArgumentException | IndexOutOfBoundsException e) {
-      throw new CommandFailure("Its id is no address.", e);
+      throw new CommandFailure("The worker's id is not an address.", e);
     }
   }
 }

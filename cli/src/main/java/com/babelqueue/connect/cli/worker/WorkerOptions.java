@@ -96,7 +96,7 @@ public final class WorkerOptions {
   private static URI parse(String address) {
     // The address is not quoted, since it may hold a password in an unexpected place.
     String malformed =
-        "The worker's address is no HTTP URL. Use the form --worker http://host:8083.";
+        "The worker's address is not an HTTP URL. Use the form --worker http://host:8083.";
     try {
       URI uri = new URI(address);
       if (uri.getHost() == null

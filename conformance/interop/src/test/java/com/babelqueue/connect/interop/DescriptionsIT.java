@@ -155,7 +155,8 @@ class DescriptionsIT {
       site.fill("keyed", Duration.ZERO, 30, i -> new byte[] {'k'}, i -> "{}");
 
       assertThat(site.describe(site.init("source", bus, "jobs", "orders")))
-          .contains(" jobs exists\n", "Not seen: what waits (needs servicebus.management.url).\n");
+          .contains(
+              " jobs exists\n", "Not seen: message counts (needs servicebus.management.url).\n");
       assertThat(site.describe(site.init("source", bus, "jobs", "orders", management)))
           .contains(" jobs 7 waiting\n")
           .doesNotContain("Not seen");

@@ -195,7 +195,7 @@ class PreviewPageIT {
 
     assertThat(report.path("files").size()).isGreaterThan(20);
     assertThat(report.toString())
-        .contains("made-up values stand for those in rabbitmq.uri")
+        .contains("made-up values stand for the placeholders in rabbitmq.uri")
         .doesNotContain("further checks may depend");
   }
 

@@ -147,7 +147,7 @@ public abstract class BridgeSinkTask extends SinkTask {
     if (!tolerant && !engine.hasFailed() && errors > 0) {
       throw ConnectErrors.fatal(
           "Connect skipped a record after a retriable error, such as a schema registry's timeout. No"
-              + " offset has passed it. Restart the task, and raise errors.retry.timeout");
+              + " offset has passed that record. Restart the task, and raise errors.retry.timeout");
     }
   }
 

@@ -30,7 +30,9 @@ final class DeliveryRules {
     if (wanted.compareTo(strongest) > 0) {
       problems.add(
           SinkConfig.DELIVERY.key(),
-          "can be " + EnumSetting.text(strongest) + " at most on this broker");
+          "can be "
+              + EnumSetting.text(strongest)
+              + " at most on this broker; choose a weaker guarantee");
       return;
     }
     if (!parsed.deduplicatesById() && !parsed.kafka().isPresent()) {

@@ -48,7 +48,7 @@ public abstract class SinkConfig extends BridgeConfig {
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
           "The limit of unconfirmed messages per task, and so of duplicates after a lost"
-              + " connection. A crash also repeats those confirmed since the last offset commit. A"
+              + " connection. A crash also repeats the messages confirmed since the last offset commit. A"
               + " task commits after this many records, or 5000/tasks.max if that is more. "
               + "The default is 10000 on Service Bus, Pulsar and Redis.");
 
@@ -81,10 +81,9 @@ public abstract class SinkConfig extends BridgeConfig {
               "Refusal timeout",
               "How long in ms a queue, exchange or topic may refuse every message. After that, each"
                   + " record that was routed there dynamically gets one more attempt and is then "
-                  + "dead-lettered. A fixed destination may stay full or busy indefinitely; one that does"
-                  + " not exist fails the task after this time. Other destinations continue until the backlog is"
+                  + "dead-lettered. A fixed destination may stay full or busy indefinitely; a missing fixed destination fails the task after this time. Other destinations continue until the backlog is"
                   + " full (20000 records by default); then the partition waits. If one message keeps breaking the"
-                  + " connection for this long, a later one is tried first; see docs/delivery.md.");
+                  + " connection for this long, a later message is tried first; see docs/delivery.md.");
 
   public static final Setting<Delivery> DELIVERY =
       Setting.oneOf(Keys.DELIVERY, Delivery.AT_LEAST_ONCE)
@@ -130,7 +129,7 @@ public abstract class SinkConfig extends BridgeConfig {
               "Retry tiers",
               "The delays after which a delivery that the broker refused is retried, such as "
                   + "5s,30s,5m,30m. The record waits in <topic>.retry.<n>, where 1 is the shortest, and "
-                  + "the re-injection connector, with the same list, brings it back. If empty, it is resent "
+                  + "the re-injection connector, with the same list, brings it back. If empty, the message is resent "
                   + "at once, before anything else to its destination. Needs kafka.bootstrap.servers.");
 
   public static final Setting<Integer> MAX_ATTEMPTS =
@@ -170,8 +169,7 @@ public abstract class SinkConfig extends BridgeConfig {
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       excludedHeadersSetting(
           "Record headers not to copy, as names in which * stands for any text. Overrides "
-              + "headers.include. With mq_* a message gets no headers for properties and types that "
-              + "its broker has no field for; native fields are still set.");
+              + "headers.include. Excluding mq_* drops the headers that carry properties and types for which the broker has no field; native fields are still set.");
 
   /** The template variable for the envelope's logical queue. */
   public static final String VARIABLE_QUEUE = TemplateVariables.QUEUE;
@@ -263,8 +261,7 @@ public abstract class SinkConfig extends BridgeConfig {
     KafkaSettings.addTo(
         retries,
         "",
-        "to which the connector itself writes retries and dead letters; if empty, it"
-            + " writes none, and Connect's errors.* settings handle unsendable records");
+        "to which the connector itself writes retries and dead letters; if empty, the connector writes neither, and Connect's errors.* settings handle unsendable records");
   }
 
   /**

@@ -210,7 +210,7 @@ class RawMessageMapperTest {
 
   @ParameterizedTest
   @CsvSource({
-    "${property.typ},is no property",
+    "${property.typ},is not a message property",
     "${meta.queue},${body.meta.queue}",
     "${body.a..b},empty name"
   })

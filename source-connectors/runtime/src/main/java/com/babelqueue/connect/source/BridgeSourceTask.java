@@ -189,8 +189,7 @@ public abstract class BridgeSourceTask extends SourceTask {
       LOG.warn(
           "Task {} of {} waited {} s for the worker to read its offsets topic. After a crash that is"
               + " normal: the open transaction has to time out first, which a lower"
-              + " producer.override.transaction.timeout.ms shortens. If every start is slow and that"
-              + " topic is large, set its segment.bytes to a few MiB",
+              + " producer.override.transaction.timeout.ms shortens. If every start is slow and the offsets topic is large, set its segment.bytes to a few MiB",
           config.taskId(),
           config.connectorName(),
           taken.toSeconds());

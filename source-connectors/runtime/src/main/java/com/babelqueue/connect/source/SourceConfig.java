@@ -106,7 +106,7 @@ public abstract class SourceConfig extends BridgeConfig {
           .high(
               "Record key",
               "What becomes the record key: none, id (the message id; an envelope's meta.id), "
-                  + "trace_id (an envelope's, otherwise the correlation id), group (message group, "
+                  + "trace_id (an envelope's trace_id, otherwise the correlation id), group (message group, "
                   + "session, routing or partition key), queue (the queue's name), property:NAME, header:NAME, body.PATH (a "
                   + "value in a JSON body, such as body.customer.id) or data.PATH (the same in an "
                   + "envelope's data). A message that lacks the value gets a null key. On several partitions only records with the same key keep their order.");
@@ -125,7 +125,7 @@ public abstract class SourceConfig extends BridgeConfig {
               "Record timestamp",
               "A record's timestamp: created_at (an envelope's meta.created_at, and now for other messages),"
                   + " received (now; for backlogs older than the topic's retention) or message (like created_at, but"
-                  + " other messages get their own timestamp, or else the broker's, unless it is too far ahead).");
+                  + " other messages get the message's timestamp, or else the broker's, unless that timestamp is too far in the future).");
 
   public static final Setting<Boolean> TOPIC_SANITIZE =
       Setting.flag(Keys.TOPIC_SANITIZE, false)
@@ -143,7 +143,7 @@ public abstract class SourceConfig extends BridgeConfig {
           .low(
               "Timestamp limit",
               "How far ahead of this machine's clock, in ms, a record timestamp may be. Kafka 4"
-                  + " refuses later ones (message.timestamp.after.max.ms), so such a message is "
+                  + " refuses later timestamps (message.timestamp.after.max.ms), so such a message is "
                   + "handled according to poison.policy.");
 
   /** The record size limit. Its default is that of the producer's {@code max.request.size}. */
@@ -165,10 +165,8 @@ public abstract class SourceConfig extends BridgeConfig {
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
-          "The most unacknowledged messages in one task. A crash "
-              + "duplicates those. While a queue waits at a refused record, the task may exceed "
-              + "this and max.in.flight.bytes by a tenth. With many queues, one more message "
-              + "may arrive from each that was empty. The default is 4000 on Artemis, and "
+          "The most unacknowledged messages in one task. A crash duplicates these messages. While a queue waits at a refused record, the task may exceed "
+              + "this and max.in.flight.bytes by a tenth. With many queues, one more message may arrive from each queue that was empty. The default is 4000 on Artemis, and "
               + "10000 on Pulsar and Redis or with exactly.once.support=required.");
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
@@ -181,8 +179,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.integer("max.batch.records", 500, Range.between(1, 10_000))
           .low(
               "Records per poll",
-              "The most records that one poll returns to Connect. The task reads as many ahead, "
-                  + "or what Connect takes in 200 ms if that is more. With "
+              "The most records that one poll returns to Connect. The task reads ahead this many records, or as many as Connect takes in 200 ms if that is more. With "
                   + "exactly.once.support=required the default is half of max.in.flight.messages, "
                   + "since each poll is a transaction.");
 
@@ -205,7 +202,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "properties and headers, and adds the reason), reject (the broker's own dead-letter"
                   + " mechanism), fail (stop the task) or forward (write body and headers to the "
                   + "topic). It also applies to a refused record with errors.tolerance=all; forward "
-                  + "then writes a dead letter. So does fail if a waiting message nears its "
+                  + "then writes a dead letter. Even fail writes a dead letter if a waiting message nears its "
                   + "queue's delivery limit. For ordinary messages set message.format instead.");
 
   public static final Setting<String> DEAD_LETTER_TOPIC =
@@ -242,8 +239,8 @@ public abstract class SourceConfig extends BridgeConfig {
               "Dropped records",
               "What happens to a message whose record a transform filtered out: settle "
                   + "(acknowledge it), reject (the broker's own dead-letter mechanism) or release "
-                  + "(requeue it after 1 s, doubling up to 5 minutes). The last two also apply to a "
-                  + "failure that errors.tolerance=all ignores. With settle such a message is kept or "
+                  + "(requeue it after 1 s, doubling up to 5 minutes). The values reject and release also apply to a "
+                  + "failure that errors.tolerance=all ignores. With settle a failed message is kept or "
                   + "dead-lettered; see docs/delivery.md.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
@@ -255,8 +252,7 @@ public abstract class SourceConfig extends BridgeConfig {
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       excludedHeadersSetting(
           "Message headers not to copy; * matches any text. Overrides "
-              + "headers.include. Also applies to the mq_ headers of properties and to those that"
-              + " headers.metadata adds, but not to dead letters.");
+              + "headers.include. Also applies to the mq_ headers of properties and to the headers that headers.metadata adds, but not to dead letters.");
 
   public static final Setting<Boolean> HEADERS_METADATA =
       Setting.flag(Keys.HEADERS_METADATA, false)
@@ -272,13 +268,13 @@ public abstract class SourceConfig extends BridgeConfig {
               "The type of the header values given to the header converter: text (for"
                   + " StringConverter and SimpleHeaderConverter), bytes (for"
                   + " ByteArrayConverter), typed (the broker's types, for JsonConverter) or auto"
-                  + " (chosen by this connector's header.converter; text where it has none).");
+                  + " (chosen by this connector's header.converter; text if that is not set).");
 
   public static final Setting<AttemptsWrite> ATTEMPTS_WRITE =
       Setting.oneOf("attempts.write", AttemptsWrite.HEADER)
           .low(
               "Attempts written to",
-              "Where the attempt count is written if the broker's is higher than the envelope's:"
+              "Where the attempt count is written if the broker's count is higher than the envelope's:"
                   + " header (only bq-attempts; the body is unchanged) or both (also the body's counter).");
 
   /**

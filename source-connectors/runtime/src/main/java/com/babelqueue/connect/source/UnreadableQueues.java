@@ -32,7 +32,7 @@ public final class UnreadableQueues {
         (queue, failure) -> causes.merge(queue, failure, UnreadableQueues::longerLasting));
     if (!added.isEmpty()) {
       LOG.warn(
-          "Queue {} cannot be read and is skipped until it can{}: {}",
+          "Queue {} cannot be read and is skipped until it can be read{}: {}",
           added.get(0),
           added.size() == 1 ? "" : ", as are " + added.subList(1, added.size()),
           Objects.requireNonNull(failures.get(added.get(0))).getMessage());

@@ -60,7 +60,10 @@ public final class WildcardRules {
     } else {
       problems.accept(
           EXCLUDE.key(),
-          entry + " is also named in " + config.queuesSetting() + "; remove it from one of them");
+          entry
+              + " is also named in "
+              + config.queuesSetting()
+              + "; remove it from one of the two settings");
     }
   }
 

@@ -40,8 +40,7 @@ public final class ArtemisSettings {
   public static final Setting<String> CLIENT_SETTINGS =
       Setting.text(CLIENT_PREFIX + "*")
           .low(
-              "Qpid JMS options under their URI names, such as artemis.client.amqp.idleTimeout. The URI's own"
-                  + " options override them. Credentials, stores, prefetch and redelivery options are refused.");
+              "Qpid JMS options under their URI names, such as artemis.client.amqp.idleTimeout. Options in artemis.uri take precedence. Credentials, TLS stores, prefetch and redelivery options are refused.");
 
   public static final Setting<Password> URI =
       Setting.secret("artemis.uri", NO_DEFAULT_VALUE, ArtemisUri.VALIDATOR)
@@ -52,10 +51,11 @@ public final class ArtemisSettings {
 
   static final Setting<String> USERNAME =
       Setting.optionalText("artemis.username")
-          .high("User", "The user name. By default the URI's, or anonymous.");
+          .high("User", "The user name. Defaults to the user in artemis.uri, or else anonymous.");
 
   static final Setting<Password> PASSWORD =
-      Setting.secret("artemis.password").high("Password", "The password. By default the URI's.");
+      Setting.secret("artemis.password")
+          .high("Password", "The password. Defaults to the password in artemis.uri.");
 
   private static final Setting<Integer> CONNECT_TIMEOUT =
       Setting.integer("artemis.connect.timeout.ms", 4_000, Range.between(100, 600_000))
@@ -114,7 +114,7 @@ public final class ArtemisSettings {
               + URI
               + " ask for TLS; set "
               + TLS.enabled
-              + "=true to use it for all");
+              + "=true to use TLS for all addresses");
     }
   }
 

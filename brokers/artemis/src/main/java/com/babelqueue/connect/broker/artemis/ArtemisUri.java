@@ -102,11 +102,11 @@ final class ArtemisUri {
   private static URI uri(String setting, String text) {
     if (text.regionMatches(true, 0, "tcp://", 0, "tcp://".length())) {
       throw new IllegalArgumentException(
-          "the connector speaks AMQP, so write amqp:// for tcp:// (port 61616 takes both by default)");
+          "the connector speaks AMQP, so write amqp:// for tcp:// (port 61616 also accepts AMQP by default)");
     }
     if (text.regionMatches(true, 0, "ssl://", 0, "ssl://".length())) {
       throw new IllegalArgumentException(
-          "ssl:// is OpenWire's endpoint; use that of AMQP (on Amazon MQ amqp+ssl://, port 5671)");
+          "ssl:// is OpenWire's endpoint; use the AMQP endpoint (on Amazon MQ amqp+ssl://, port 5671)");
     }
     // amqp+ssl is ActiveMQ Classic's scheme for TLS, which Amazon MQ's console shows.
     String address = text.replaceFirst("(?i)^amqp\\+ssl://", "amqps://");

@@ -231,9 +231,9 @@ public final class ManagementLookup implements AutoCloseable {
         : Optional.of(
             Finding.warning(
                 setting,
-                "The broker has "
+                "The broker has a destination literally named "
                     + resolved.name()
-                    + " with the prefix in its name, so that is used",
+                    + " with the prefix in its name, so the connector uses that destination",
                 "If you mean " + parsed.name() + ", leave out the prefix."));
   }
 

@@ -101,7 +101,7 @@ public final class OutboundHeaders implements OutboundHeadersMXBean {
   private void set(Message message, String name, NativeHeader header, Set<String> used)
       throws JMSException {
     if (!used.add(name)) {
-      drop(header, "property " + name + " is taken");
+      drop(header, "property " + name + " is taken by another header or envelope field");
     } else {
       Object value = AmqpValues.STANDARD.amqp(header.value());
       MessageSections.of(message)

@@ -28,7 +28,7 @@ public final class IdempotencySettings {
           .medium(
               "Deduplication store",
               "Where the ids of delivered messages (for envelopes, meta.id) are kept for deduplication. memory is per task and lost when it stops; redis is shared by all tasks. An id is "
-                  + "stored only after success; messages without one are never deduplicated. Two tasks "
+                  + "stored only after success; messages without an id are never deduplicated. Two tasks "
                   + "that get the same message at the same moment may both deliver it. While the store "
                   + "is unavailable, the task waits.");
 
@@ -56,7 +56,7 @@ public final class IdempotencySettings {
               "Namespace",
               "The namespace in the Redis keys "
                   + "babelqueue:idempotency:<namespace>:<id>; by default the connector's name. "
-                  + "Connectors that share it deduplicate each other's messages.");
+                  + "Connectors that share a namespace deduplicate each other's messages.");
 
   private static final String PREFIX = "idempotency.";
   private static final String REDIS_PREFIX = PREFIX + "redis.";
@@ -84,7 +84,7 @@ public final class IdempotencySettings {
       throw new ConfigException(
           STORE.key(),
           STORE.of(config),
-          "this plugin was packed without babelqueue-connect-broker-redis");
+          "this plugin does not include the Redis store (babelqueue-connect-broker-redis); use memory, or a plugin that includes it");
     }
   }
 

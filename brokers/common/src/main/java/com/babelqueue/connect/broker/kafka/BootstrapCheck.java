@@ -139,7 +139,7 @@ final class BootstrapCheck {
       return new Result(
           address,
           BrokerException.outage(
-              "Kafka at " + address + " accepts no connection; start it, or correct the address",
+              "Kafka at " + address + " accepts no connection; start Kafka, or correct the address",
               e));
     }
   }

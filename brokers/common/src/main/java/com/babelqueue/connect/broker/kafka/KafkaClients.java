@@ -159,7 +159,7 @@ final class KafkaClients {
       setting = "ssl.*";
       advice = "a trust store or key store cannot be loaded; check its location, type and password";
     } else {
-      advice = "check them (" + Causes.last(failure).getClass().getSimpleName() + ")";
+      advice = "check those settings (" + Causes.last(failure).getClass().getSimpleName() + ")";
     }
     return BrokerException.misconfigured(
         KafkaSettings.CLIENT_PREFIX + setting,

@@ -44,7 +44,7 @@ final class KafkaFailures {
         || failure instanceof RecordBatchTooLargeException) {
       return BrokerException.misconfigured(
           KafkaSettings.CLIENT_PREFIX + "max.request.size",
-          message + "; raise it, or the topic's max.message.bytes",
+          message + "; raise this setting, or the topic's max.message.bytes",
           failure);
     }
     Optional<TlsFault> tls = TlsFault.in(failure);

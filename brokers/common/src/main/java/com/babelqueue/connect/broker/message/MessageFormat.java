@@ -68,7 +68,7 @@ public enum MessageFormat {
   private @Nullable String faultOf(String variable) {
     if (variable.startsWith(MessageProperty.VARIABLE)
         && MessageProperty.withKey(variable.substring(MessageProperty.VARIABLE.length())) == null) {
-      return " is no property; use one of " + MessageProperty.keys();
+      return " is not a message property; use one of " + MessageProperty.keys();
     }
     if (variable.startsWith(BodyPath.VARIABLE) && BodyPath.of(variable).steps().contains("")) {
       return " has an empty name; write a path such as ${body.customer.id}";

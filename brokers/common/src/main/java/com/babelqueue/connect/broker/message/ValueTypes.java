@@ -177,7 +177,7 @@ final class ValueTypes {
 
   private static void require(boolean condition) {
     if (!condition) {
-      throw new IllegalArgumentException("the value is not of its type");
+      throw new IllegalArgumentException("the value does not match its declared type");
     }
   }
 }

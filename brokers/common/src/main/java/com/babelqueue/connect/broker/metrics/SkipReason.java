@@ -15,7 +15,7 @@ public enum SkipReason {
       "named like the dead-letter topic for the messages that this source rejects; read it with"
           + " another source"),
   UNCHECKED(
-      "the broker refused the check for dead letters; grant the permission for it (on SQS, GetQueueUrl"
+      "the broker refused the check for dead letters; grant the permission for that check (on SQS, GetQueueUrl"
           + " and ListDeadLetterSourceQueues), list the queue by name, or set queues.include.dead.letters=true"),
   EXCLUDED("excluded by queues.exclude"),
   INTERNAL(

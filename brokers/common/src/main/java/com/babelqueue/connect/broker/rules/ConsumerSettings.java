@@ -109,12 +109,13 @@ public final class ConsumerSettings {
     if (!settings.has(FETCH)) {
       sentences.add(
           obstacle.isEmpty()
-              ? "The fetch assumes that a task reads %s, and takes up to %s of its heap. Lower it when you add partitions or topics, or reduce tasks.max."
+              ? "The fetch assumes that a task reads %s, and takes up to %s of its heap. Lower the fetch size when you add partitions or topics, or reduce tasks.max."
                   .formatted(Amounts.partitions(partitions), Amounts.bytes(2L * TASK_FETCH_BYTES))
               : "The fetch keeps its size, since " + obstacle + ".");
     }
     if (!settings.has(RECEIVE_BUFFER)) {
-      sentences.add("A worker with consumer.receive.buffer.bytes=-1 needs no override of it.");
+      sentences.add(
+          "A worker with consumer.receive.buffer.bytes=-1 needs no override of the receive buffer.");
     }
     return String.join(" ", sentences);
   }

@@ -88,7 +88,7 @@ public final class ConverterRules {
           refusal(
               VALUE,
               "ByteArrayConverter fails on the text that the transforms make",
-              "have them write bytes, or use StringConverter"));
+              "have the transforms write bytes, or use StringConverter"));
     } else if (value == Value.MAP && uses(settings, VALUE, "ProtobufConverter")) {
       problems.add(
           refusal(
@@ -213,7 +213,7 @@ public final class ConverterRules {
         warnings.add(
             warning(
                 Keys.TOLERANCE,
-                "errors.tolerance=all skips each record on which a converter or transform fails, as all do while a schema registry is unavailable",
+                "errors.tolerance=all skips each record on which a converter or transform fails, as all records do while a schema registry is unavailable",
                 "set errors.deadletterqueue.topic.name, or errors.tolerance=none"));
       }
     } else if (settings.toleratesErrors()
@@ -253,7 +253,7 @@ public final class ConverterRules {
           warning(
               prefix + "type",
               prefix + "type also discards the dead letters that its predicate matches",
-              "To keep them, put it before the transform with behavior=route"));
+              "To keep them, put the Filter before the transform with behavior=route"));
     }
     return warnings;
   }
@@ -333,7 +333,7 @@ public final class ConverterRules {
         warnings.add(
             warning(
                 setting,
-                "AWS Glue's converter writes a union as a record, and fails on a second one",
+                "AWS Glue's converter writes a union as a record, and fails on a second union",
                 "set " + setting + "=glue"));
       }
       if (settings.has(VALUE + ".schemaName")) {

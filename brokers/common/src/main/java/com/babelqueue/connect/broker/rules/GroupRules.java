@@ -173,7 +173,7 @@ public final class GroupRules {
         : Optional.of(
             Finding.warning(
                 setting,
-                "%s, and %d of %d recent records would get none"
+                "%s, and %d of %d recent records would get no session id"
                     .formatted(refuses, refused, sample.size()),
                 remedy));
   }

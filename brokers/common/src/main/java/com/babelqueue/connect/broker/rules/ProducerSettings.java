@@ -262,11 +262,11 @@ public final class ProducerSettings {
   /** Describes what the {@link #overrides} assume, in sentences. */
   public String assumptions() {
     if (settings.toleratesErrors() || !fallbackReason.isEmpty()) {
-      return "The batch is at most the examples', since "
+      return "The batch is at most the examples' batch size, since "
           + (settings.toleratesErrors() ? RESENT_ALONE : fallbackReason)
           + ".";
     }
-    return "These assume that every topic of the source takes batches of "
+    return "These settings assume that every topic of the source takes batches of "
         + Amounts.bytes(limit())
         + (topics.stream().allMatch(TopicLimits::exists) ? "" : " (also those not yet created)")
         + (spread
@@ -308,7 +308,7 @@ public final class ProducerSettings {
                         + topic.maxBytes()
                         + " of topic "
                         + topic.topic()
-                        + ", which stalls a worker before Kafka 4.2 and slows a later one",
+                        + ", which stalls a worker before Kafka 4.2 and slows a later worker",
                     "Set "
                         + BATCH_SIZE
                         + "="

@@ -112,7 +112,7 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
           Keys.HEADERS_EXCLUDE,
           name,
           "headers.exclude removes",
-          "keep it there, and remove it with DropHeaders after the Filter");
+          "do not exclude the header, and remove it with DropHeaders after the Filter");
     }
     if (MetadataHeaders.isOf(settings.broker().prefix(), origin)) {
       if (origin.startsWith("sns.") && settings.is("sqs.unwrap.sns", "false")) {

@@ -41,7 +41,7 @@ public final class SourceSettingRules {
               "topic.creation.groups",
               "A router gives dead letters topics such as %s, which Connect would create compacted, so they keep only the last dead letter of each key"
                   .formatted(compacted.get()),
-              "Put them into a group with cleanup.policy=delete"));
+              "Put those topics into a group with cleanup.policy=delete"));
     }
     if (settings.isExactlyOnceSource()
         && !settings.is(Keys.BOUNDARY, "connector")
@@ -50,7 +50,7 @@ public final class SourceSettingRules {
           Finding.warning(
               Keys.BOUNDARY,
               "Exactly-once cannot update the offset of a quiet queue without transaction.boundary=connector."
-                  + " After a crash, messages without an id can arrive twice, and one that reuses an id can be lost",
+                  + " After a crash, messages without an id can arrive twice, and a message that reuses an id can be lost",
               "Set transaction.boundary=connector"));
     }
     settings.queues().stream()
@@ -73,7 +73,9 @@ public final class SourceSettingRules {
     String remedy =
         core == null
             ? "Select by a property that the producers set"
-            : "Write " + core + ". Changing the selector drops what waits in the subscription";
+            : "Write "
+                + core
+                + ". Changing the selector drops the messages that wait in the subscription";
     return Optional.of(Finding.warning("artemis.selector", cause.formatted(name), remedy));
   }
 
@@ -167,7 +169,7 @@ public final class SourceSettingRules {
                 + " fails looks like a filtered one. "
                 + (settings.is(Keys.DROPPED_RECORDS, "settle")
                     ? "With dropped.records=settle its message is lost"
-                    : "The task fails at the first of either kind"),
+                    : "The task fails at the first failed or filtered record"),
             "Add org.apache.kafka.common.metrics.JmxReporter to the worker's metric.reporters, or set errors.tolerance=none"));
   }
 }

@@ -159,7 +159,8 @@ public final class TopicRules {
                   ? "Create it."
                   : "Create it, or set topic.creation.default.partitions and topic.creation.default.replication.factor.");
       case ILLEGAL ->
-          finding.apply("Kafka refuses the name of topic " + target.topic(), "Choose another.");
+          finding.apply(
+              "Kafka refuses the name of topic " + target.topic(), "Choose another name.");
       case FORBIDDEN ->
           finding.apply(
               "The user of kafka.client.* may not write topic " + target.topic(),
@@ -187,9 +188,10 @@ public final class TopicRules {
           && settings.is("kafka.key.fallback", "", Keys.NO_KEY)
           && !settings.transforms().maySetKey()) {
         String cause =
-            "keeps only the last message of each group or key, and refuses those without one";
+            "keeps only the last message of each group or key, and refuses messages without one";
         return Optional.of(
-            Finding.note(Keys.KAFKA_KEY, fact + cause, "For those, set kafka.key.fallback."));
+            Finding.note(
+                Keys.KAFKA_KEY, fact + cause, "For those messages, set kafka.key.fallback."));
       }
       Severity severity = facts.exists() ? target.severity() : Severity.WARNING;
       return source.areKeyless()
@@ -226,7 +228,7 @@ public final class TopicRules {
     return Optional.of(
         warning(
             Keys.MAX_RECORD_BYTES,
-            "%s takes %d bytes, so a message between that and %d %s"
+            "%s takes %d bytes, so a message whose size is between that and %d %s"
                 .formatted(subject(target, facts), limit, largest, outcome),
             "Set %s=%d, or raise the topic's max.message.bytes."
                 .formatted(Keys.MAX_RECORD_BYTES, limit)));
@@ -291,7 +293,7 @@ public final class TopicRules {
             topic ->
                 "Topic "
                     + topic.getKey()
-                    + " is compacted, so the redrive would stop at the first dead letter without a key. Leave those out with a filter, or send them to another topic.")
+                    + " is compacted, so the redrive would stop at the first dead letter without a key. Leave keyless dead letters out with a filter, or send them to another topic.")
         .toList();
   }
 }

@@ -31,8 +31,7 @@ public final class TlsSettings {
         Setting.flag(prefix + "ssl.enabled", false)
             .medium(
                 "Use TLS",
-                "Whether the connection uses TLS. A URI with a TLS scheme enables it too; without "
-                    + "either, the other TLS settings are refused.");
+                "Whether the connection uses TLS. A URI with a TLS scheme enables TLS too; if TLS is off, the other TLS settings are refused.");
     verify =
         Setting.flag(prefix + "ssl.verify.hostname", true)
             .low("Verify host name", "Whether the broker's certificate must match its host name.");

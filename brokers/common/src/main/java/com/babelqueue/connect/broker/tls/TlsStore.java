@@ -194,7 +194,8 @@ public final class TlsStore {
    */
   private BrokerException lacks(String what, @Nullable Exception cause) {
     return password() == null
-        ? BrokerException.misconfigured(passwordKey(), "without it the store has no " + what, cause)
+        ? BrokerException.misconfigured(
+            passwordKey(), "without this password the store has no " + what, cause)
         : BrokerException.misconfigured(locationKey(), "the store has no " + what, cause);
   }
 }

@@ -154,7 +154,7 @@ public final class ConnectionCheck {
                 addressSetting,
                 "the worker was still loading classes after "
                     + COLD_LIMIT.toSeconds()
-                    + " s; try again, or give it more CPU",
+                    + " s; try again, or give the worker more CPU",
                 Code.TIMEOUT));
       }
       return failure.map(this::describe);

@@ -106,7 +106,11 @@ public final class EncryptionKeys implements CryptoKeyReader {
     for (String name : files.keySet()) {
       if (key(name).length == 0) {
         throw BrokerException.misconfigured(
-            setting, "the file of " + name + " holds no such key, or cannot be read", null);
+            setting,
+            "the file of "
+                + name
+                + " holds no such key, or cannot be read; check the path and that the file is PEM",
+            null);
       }
     }
   }

@@ -111,7 +111,8 @@ public final class PulsarFailures {
           ? Optional.of(BrokerException.outage(doing + ": the subscription is taken", failure))
           : blame(
               subscriptionTypeKey,
-              doing + ": the subscription is in use in a way that this type does not allow",
+              doing
+                  + ": the subscription is in use in a way that this subscription type does not allow",
               failure);
     }
     return Optional.empty();
@@ -126,7 +127,7 @@ public final class PulsarFailures {
     String key = settings.credentialKey();
     if (message.startsWith("Unable to read private key")) {
       // The rest of the text may quote the key.
-      return blame(key, "its privateKey cannot be read; check the URL and its JSON", null);
+      return blame(key, "the OAuth 2 privateKey cannot be read; check the URL and its JSON", null);
     }
     if (!message.startsWith("Unable to obtain an access token")
         && !message.startsWith("Unable to retrieve OAuth 2.0")) {

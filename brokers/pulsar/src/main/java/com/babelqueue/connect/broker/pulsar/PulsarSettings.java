@@ -44,7 +44,7 @@ public final class PulsarSettings {
   public static final Setting<String> CLIENT_SETTINGS =
       Setting.text(PassThrough.CLIENT.prefix() + "*")
           .low(
-              "Settings of Pulsar's client, such as operationTimeoutMs, listenerName or proxyServiceUrl. Validation refuses unsupported names and lists the others.");
+              "Settings of Pulsar's client, such as operationTimeoutMs, listenerName or proxyServiceUrl. Validation refuses unsupported names and lists the supported names.");
 
   static final Setting<Password> AUTH_TOKEN =
       Setting.secret("pulsar.auth.token")

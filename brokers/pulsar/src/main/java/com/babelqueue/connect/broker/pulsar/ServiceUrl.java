@@ -56,7 +56,7 @@ final class ServiceUrl {
           setting
               + " has parameters, which would be ignored; use pulsar+ssl:// for TLS and "
               + PassThrough.CLIENT.prefix()
-              + "* for others");
+              + "* for other options");
     }
     if (scheme(url).startsWith("pulsar") && url.matches(".*://.*/.+")) {
       throw new ConfigException(

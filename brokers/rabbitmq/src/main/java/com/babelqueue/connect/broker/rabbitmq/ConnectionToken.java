@@ -89,7 +89,9 @@ final class ConnectionToken implements CredentialsProvider, CredentialsRefreshSe
         return;
       } catch (Exception e) {
         // The client's text may hold the token.
-        LOG.debug("A connection waits for a new token ({})", e.getClass().getSimpleName());
+        LOG.debug(
+            "Token renewal failed; the connection waits for a new token ({})",
+            e.getClass().getSimpleName());
       }
     }
   }

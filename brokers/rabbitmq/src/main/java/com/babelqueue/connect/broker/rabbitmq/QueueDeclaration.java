@@ -35,15 +35,14 @@ public final class QueueDeclaration {
       Setting.oneOf("rabbitmq.queue.declare", Mode.PASSIVE)
           .medium(
               "Queue declaration",
-              "How queues are declared at the start: passive (they must exist), active (created "
-                  + "if missing, with the settings below) or none (for users without the permission to "
+              "How queues are declared at startup: passive (they must exist), active (created if missing, with the other rabbitmq.queue.* settings) or none (for users without the permission to "
                   + "check).");
 
   private static final Setting<QueueType> TYPE =
       Setting.oneOf("rabbitmq.queue.type", QueueType.DEFAULT)
           .low(
               "Queue type",
-              "The type of actively declared queues; default leaves it to the virtual host.");
+              "The type of actively declared queues; default uses the virtual host's default queue type.");
 
   static final Setting<Boolean> DURABLE =
       Setting.flag("rabbitmq.queue.durable", true)
@@ -257,7 +256,7 @@ public final class QueueDeclaration {
   public void describe(
       Connection connection, QueueFacts queue, RabbitMqFailures failures, QueueSurvey survey) {
     survey.attempt(
-        "what waits, and the consumers (needs a permission on the queue)",
+        "message and consumer counts (needs a permission on the queue)",
         () -> {
           try (Channel channel = failures.channelOf(connection)) {
             Optional<QueueCounts> counts = QueueCounts.of(channel, queue.name, System::nanoTime);

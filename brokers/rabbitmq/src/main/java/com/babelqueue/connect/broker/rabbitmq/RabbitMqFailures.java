@@ -161,7 +161,7 @@ public final class RabbitMqFailures {
     }
     return BrokerException.outage(
         judged.getMessage()
-            + ". RabbitMQ's log has the cause; if this repeats, it may be a message that was"
+            + ". RabbitMQ's log has the cause; if this repeats, the cause may be a message that was"
             + " published over AMQP 1.0 with a uuid or char property, which RabbitMQ cannot"
             + " deliver over AMQP 0-9-1",
         judged.getCause());
@@ -337,7 +337,7 @@ public final class RabbitMqFailures {
   public Channel channelOf(Connection connection) throws IOException, BrokerException {
     Channel channel = connection.createChannel();
     if (channel == null) {
-      throw inUse("the broker allows no further channel", null);
+      throw inUse("the broker allows no further channel (channel_max is reached)", null);
     }
     return channel;
   }

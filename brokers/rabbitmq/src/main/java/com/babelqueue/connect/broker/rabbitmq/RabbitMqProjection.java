@@ -87,7 +87,10 @@ public final class RabbitMqProjection {
       String urn = envelope.urn();
       if (isTooLong(urn)) {
         throw new UnfitMessageException(
-            ILLEGAL, "the URN is longer than the " + MAX_SHORT_STRING_BYTES + " bytes of type");
+            ILLEGAL,
+            "the URN is longer than the "
+                + MAX_SHORT_STRING_BYTES
+                + " bytes of AMQP's type property");
       }
       properties
           .type(urn)

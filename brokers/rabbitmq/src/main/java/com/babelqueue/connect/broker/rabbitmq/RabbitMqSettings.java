@@ -52,7 +52,7 @@ public final class RabbitMqSettings {
           .high(
               "Broker URI",
               "The broker's URI; hidden in logs. Set this or rabbitmq.addresses. The settings for "
-                  + "user, password and virtual host override it. No path, / and // mean the default "
+                  + "user, password and virtual host override the URI. A path that is empty, / or // means the default "
                   + "virtual host. Supported parameters: heartbeat, connection_timeout, channel_max.");
 
   public static final Setting<List<String>> ADDRESSES =
@@ -63,11 +63,11 @@ public final class RabbitMqSettings {
 
   public static final Setting<String> USERNAME =
       Setting.optionalText("rabbitmq.username")
-          .high("User", "The user name. By default the URI's, or guest.");
+          .high("User", "The user name. Defaults to the user in the URI, or guest.");
 
   private static final Setting<Password> PASSWORD =
       Setting.secret("rabbitmq.password")
-          .high("Password", "The password. By default the URI's, or guest.");
+          .high("Password", "The password. Defaults to the password in the URI, or guest.");
 
   static final Setting<Login> LOGIN =
       Setting.oneOf("rabbitmq.login", Login.PASSWORD)
@@ -79,7 +79,7 @@ public final class RabbitMqSettings {
 
   private static final Setting<String> VIRTUAL_HOST =
       Setting.optionalText("rabbitmq.virtual.host")
-          .medium("Virtual host", "The virtual host. By default the URI's, or /.");
+          .medium("Virtual host", "The virtual host. Defaults to the URI's virtual host, or /.");
 
   private static final Setting<Integer> HEARTBEAT =
       Setting.integer("rabbitmq.heartbeat.seconds", 30, Range.between(0, 65_535))

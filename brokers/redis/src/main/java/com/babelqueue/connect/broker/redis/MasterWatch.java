@@ -81,7 +81,7 @@ public final class MasterWatch implements AutoCloseable {
     try {
       reported = sentinels.poll(open);
     } catch (JedisException | BrokerException e) {
-      LOG.debug("No sentinel names the master now", e);
+      LOG.debug("No sentinel names the master now; assuming that the master is unchanged", e);
     }
     if (closed) {
       close();

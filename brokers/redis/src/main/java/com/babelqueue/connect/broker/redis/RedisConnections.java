@@ -257,7 +257,9 @@ public final class RedisConnections {
         last = e;
       }
     }
-    throw last == null ? new JedisException("no address is set") : last;
+    throw last == null
+        ? new JedisException("no address is set; set redis.uri or redis.host.and.ports")
+        : last;
   }
 
   private HostAndPort master() throws BrokerException {

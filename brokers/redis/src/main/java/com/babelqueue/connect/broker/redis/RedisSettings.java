@@ -344,10 +344,11 @@ public final class RedisSettings {
       username =
           Setting.optionalText(prefix + "redis.username")
               .high(
-                  "User", "The ACL user name. By default the URI's, or the server's default user.");
+                  "User",
+                  "The ACL user name. Defaults to the URI's user, or the server's default user.");
       password =
           Setting.secret(prefix + "redis.password")
-              .high("Password", "The password. By default the URI's, or none.");
+              .high("Password", "The password. Defaults to the password in the URI, if any.");
       login =
           Setting.oneOf(prefix + "redis.login", RedisTokens.Login.PASSWORD)
               .medium(
@@ -365,7 +366,7 @@ public final class RedisSettings {
           Setting.integer(prefix + "redis.database", URI_DECIDES, Range.atLeast(URI_DECIDES))
               .medium(
                   "Database",
-                  "The database number; -1 uses the URI's, or 0. A cluster has database 0 only.");
+                  "The database number; -1 uses the URI's database, or 0. A cluster has database 0 only.");
       sentinelMaster =
           Setting.text(prefix + "redis.sentinel.master")
               .medium(

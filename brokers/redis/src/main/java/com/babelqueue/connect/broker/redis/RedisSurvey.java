@@ -61,7 +61,7 @@ public final class RedisSurvey {
           QueueFacts queue = new QueueFacts(name, null);
           queue.kind = EnumSetting.text(type);
           if (type == RedisQueueType.LIST) {
-            survey.attempt("what waits (needs +llen on a list)", () -> list(redis, queue));
+            survey.attempt("message counts (needs +llen on a list)", () -> list(redis, queue));
           } else {
             survey.attempt(
                 "a stream's length (needs +xlen)", () -> queue.entries = redis.xlen(name));

@@ -91,7 +91,7 @@ final class RedisTokens {
     try {
       return ticker.getAsLong() - refreshAt < 0 ? latest : fresh();
     } catch (BrokerException e) {
-      LOG.debug("There is no new token: {}", e.getMessage());
+      LOG.debug("There is no new token, so the old token stays in use: {}", e.getMessage());
       return latest;
     }
   }

@@ -58,7 +58,7 @@ public final class DeliveryLimits {
                     .doOnError(
                         failure ->
                             LOG.info(
-                                "The maximum delivery count of {} cannot be read ({}), so {} is assumed for it and further entities. Grant the Manage permission if the limit is lower",
+                                "The maximum delivery count of {} cannot be read ({}), so {} is assumed for this and further entities. Grant the Manage permission if the limit is lower",
                                 entity,
                                 failure.getClass().getSimpleName(),
                                 DEFAULT))

@@ -64,7 +64,7 @@ public final class EntityCounts {
    */
   public static void describe(
       ServiceBusSettings settings, List<String> names, boolean mayBeTopics, QueueSurvey survey) {
-    String what = mayBeTopics ? "what waits, and a topic's subscriptions" : "what waits";
+    String what = mayBeTopics ? "message counts, and a topic's subscriptions" : "message counts";
     if (!settings.hasManagement()) {
       survey.unseen(what + " (needs servicebus.management.url)");
       return;

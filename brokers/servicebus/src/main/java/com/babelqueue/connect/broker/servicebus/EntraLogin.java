@@ -35,7 +35,7 @@ final class EntraLogin {
       Setting.text("servicebus.client.id")
           .medium(
               "Application",
-              "The application (client) id to authenticate as, with servicebus.client.secret or servicebus.client.certificate.location. Without it Azure's default credential chain is used.");
+              "The application (client) id to authenticate as, with servicebus.client.secret or servicebus.client.certificate.location. If unset, Azure's default credential chain is used.");
 
   static final Setting<Password> SECRET =
       Setting.secret("servicebus.client.secret")

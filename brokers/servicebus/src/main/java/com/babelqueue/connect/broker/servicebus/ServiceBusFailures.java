@@ -103,7 +103,7 @@ public final class ServiceBusFailures {
     String message = attempted + " failed: " + describe(failure);
     if (status(failure) == HttpURLConnection.HTTP_PROXY_AUTH) {
       return HttpProxy.refusedLogin(
-          ", and start the worker with -Djdk.http.auth.tunneling.disabledSchemes= so that Java sends them",
+          ", and start the worker with -Djdk.http.auth.tunneling.disabledSchemes= so that Java sends the credentials",
           failure);
     }
     // Only the default credential chain wraps Entra's response in the SDK's exception.

@@ -152,7 +152,7 @@ public record ServiceBusProjection(
     }
     OffsetDateTime at = fields.now().plus(delay).atOffset(ZoneOffset.UTC);
     if (at.getYear() > LAST_YEAR) {
-      return new Unfit("delay", "it would end after the year " + LAST_YEAR);
+      return new Unfit("delay", "the delay would end after the year " + LAST_YEAR);
     }
     message.setScheduledEnqueueTime(at);
     message.getApplicationProperties().put(ContractHeaders.DELAY, delay.toMillis());

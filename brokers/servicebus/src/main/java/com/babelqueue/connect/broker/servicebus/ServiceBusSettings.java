@@ -48,7 +48,7 @@ public final class ServiceBusSettings {
               ValueCheck.ofText("a host name", ServiceBusSettings::checkHost))
           .high(
               "Namespace",
-              "The namespace's host name, such as shop.servicebus.windows.net. It authenticates as servicebus.client.id, or else with Azure's default chain: environment variables, workload identity, managed identity, Azure CLI.");
+              "The namespace's host name, such as shop.servicebus.windows.net. The connector authenticates as servicebus.client.id, or else with Azure's default chain: environment variables, workload identity, managed identity, Azure CLI.");
 
   private static final Setting<Transport> TRANSPORT =
       Setting.oneOf("servicebus.transport", Transport.AMQP)
@@ -71,7 +71,7 @@ public final class ServiceBusSettings {
       Setting.integer("servicebus.operation.timeout.ms", 5_000, Range.between(1_000, 120_000))
           .low(
               "Operation timeout",
-              "Timeout in ms for connecting, settling a message and renewing a lock. Settling and renewing wait longer while messages keep arriving: up to 36 s by default. Sends use send.timeout.ms, and Service Bus times out waits for a session.");
+              "Timeout in ms for connecting, settling a message and renewing a lock. Settling and renewing wait longer while messages keep arriving: up to 36 s by default. Sends use send.timeout.ms, and Service Bus itself limits the wait for a session.");
 
   private final AbstractConfig config;
   private final @Nullable ConnectionString connectionString;

@@ -211,7 +211,7 @@ public final class SqsClients implements AutoCloseable {
         "sqs-look-up",
         name -> {
           survey.attempt(
-              "what waits (needs sqs:GetQueueAttributes)",
+              "message counts (needs sqs:GetQueueAttributes)",
               () -> {
                 SqsQueue queue = SqsQueue.parse(setting, name);
                 Map<QueueAttributeName, String> counts = counts(queue);
@@ -417,7 +417,7 @@ public final class SqsClients implements AutoCloseable {
       throw BrokerException.outage(
           "no region: neither "
               + SqsSettings.REGION
-              + " nor a queue's URL or ARN gives one, and the AWS SDK's default chain finds none; set it",
+              + " nor a queue's URL or ARN gives one, and the AWS SDK's default chain finds none; set sqs.region",
           e);
     }
   }

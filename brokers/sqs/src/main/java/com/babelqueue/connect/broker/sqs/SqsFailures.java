@@ -249,7 +249,7 @@ public final class SqsFailures {
               setting,
               message
                   + detail(response)
-                  + "; check that the queue's KMS key is enabled, and grant kms:Decrypt on it, for a sink also kms:GenerateDataKey",
+                  + "; check that the queue's KMS key is enabled, and grant kms:Decrypt on the key, for a sink also kms:GenerateDataKey",
               response)
           .onlyWithMessages();
     }

@@ -87,7 +87,8 @@ public record SqsQueue(
     String path = uri.getPath();
     String name = path.substring(path.lastIndexOf('/') + 1);
     if (!isName(name)) {
-      throw new ConfigException(setting + ": the path of a queue URL ends with the queue's name");
+      throw new ConfigException(
+          setting + ": the path of a queue URL must end with the queue's name");
     }
     return new SqsQueue(name, reference, regionOf(uri.getHost()), null);
   }

@@ -55,7 +55,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
       Setting.integer("artemis.priority", Message.DEFAULT_PRIORITY, Range.between(0, 9))
           .low(
               "Priority",
-              "The priority of all messages; higher ones are delivered first. If set, it"
+              "The priority of all messages; higher priorities are delivered first. If set, it"
                   + " overrides the message's own priority. Leaving it out is not the"
                   + " same as 4: only messages without a priority then get 4.");
 
@@ -63,7 +63,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
       Setting.number("artemis.time.to.live.ms", 0, Range.atLeast(0))
           .low(
               "Time to live",
-              "The time in ms after its delay until an unconsumed message expires; 0 for never. The broker then moves it to"
+              "The time to live in ms, counted from the send or the end of a delivery delay; 0 for no expiry. The broker moves an expired message to"
                   + " the expiry-address, or drops it if there is none. If set, it overrides the message's own"
                   + " time to live. Leaving it out is not the same as 0: each message then keeps its own, if any.");
 

@@ -102,7 +102,7 @@ final class RouteRules {
     }
     if (named != null) {
       throw refusal(
-          "%s is a subscription of the topic %s; write %s for it alone, or topic://%2$s for all"
+          "%s is a subscription of the topic %s; write %s for that subscription alone, or topic://%2$s for all"
               .formatted(named.name(), named.address(), named.qualifiedName()));
     }
     if (!lookup.queuesOf(name.address()).isEmpty()
@@ -197,7 +197,7 @@ final class RouteRules {
             SETTING,
             "The address %s also routes messages to queues other than %s"
                 .formatted(name.address(), named.name()),
-            "If that queue is to get them all, write " + named.qualifiedName() + "."));
+            "To send every message to that queue, write " + named.qualifiedName() + "."));
   }
 
   private static BrokerException refusal(String why) {

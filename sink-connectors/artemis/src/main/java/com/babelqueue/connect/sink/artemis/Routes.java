@@ -176,7 +176,7 @@ final class Routes {
             "The sink cannot check that its queue gets what the broker confirms, since "
                 + ManagementClient.explain(failure),
             "If a permission is missing, grant it. Or write a queue whose address has another name"
-                + " as address::queue, and set artemis.routing.type to the queue's."));
+                + " as address::queue, and set artemis.routing.type to the queue's routing type."));
   }
 
   /**
@@ -192,7 +192,7 @@ final class Routes {
     findings.accept(
         Finding.warning(
             SETTING,
-            "Unless its acceptor has that prefix, the broker takes all of "
+            "Unless the acceptor defines that prefix, the broker takes all of "
                 + written
                 + " for the name",
             "If you mean " + name.name() + ", leave out the prefix."));

@@ -218,7 +218,7 @@ final class SendingConnection {
     if (message.destination().contains(",") && !config.destination().isFixed() && classic) {
       send.rejected(
           "destination",
-          "the queue name has a comma, which ActiveMQ Classic takes for a list of queues");
+          "the queue name has a comma, which ActiveMQ Classic treats as a list of queues");
       return false;
     }
     if (message.delay() != null && message.delay().compareTo(MAX_DELAY) > 0) {

@@ -52,7 +52,7 @@ public final class PulsarSinkConfig extends SinkConfig {
               "Whether a missing topic is created, if the cluster allows that. A new topic keeps no messages"
                   + " until it has a subscription; "
                   + PassThrough.PRODUCER.prefix()
-                  + "initialSubscriptionName creates one with it. If false, a missing topic fails the task, or"
+                  + "initialSubscriptionName creates a subscription with the topic. If false, a missing topic fails the task, or"
                   + " dead-letters the record if "
                   + TOPIC
                   + " is a template.");

@@ -328,7 +328,8 @@ final class TopicProducer {
                   + " bytes, with its key and properties, exceeds the size limit of topic "
                   + topic);
       case DELAY -> reject(send, "delay", "topic " + topic + " does not allow so long a delay");
-      default -> reject(send, "not_allowed", "the policies of topic " + topic + " forbid it");
+      default ->
+          reject(send, "not_allowed", "the policies of topic " + topic + " forbid the message");
     }
   }
 

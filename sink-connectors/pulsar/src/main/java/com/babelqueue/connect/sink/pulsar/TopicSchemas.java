@@ -150,7 +150,8 @@ final class TopicSchemas {
             .getProperties();
     for (String name : ENCODING_PROPERTIES) {
       if (!Objects.equals(properties.get(name), info.getProperties().get(name))) {
-        return Choice.refused(refused + "it has one with another " + name + "; use another topic");
+        return Choice.refused(
+            refused + "the topic has a schema with another " + name + "; use another topic");
       }
     }
     return new Choice(

@@ -73,7 +73,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.oneOf("rabbitmq.delay", DelayMode.NONE)
           .medium(
               "Delays",
-              "How messages are delayed. none refuses a delayed record with the reason delay. exchange uses the x-delayed-message plugin. queue uses a durable queue <queue>.delay.<ms> whose messages expire into the destination. quorum uses a quorum queue <queue>.quorum.delay.<ms>, which also keeps them while the destination is full or missing.");
+              "How messages are delayed. none refuses a delayed record with the reason delay. exchange uses the x-delayed-message plugin. queue uses a durable queue <queue>.delay.<ms> whose messages expire into the destination. quorum uses a quorum queue <queue>.quorum.delay.<ms>, which also keeps messages while the destination is full or missing.");
 
   static final Setting<String> DELAY_EXCHANGE =
       Setting.text("rabbitmq.delay.exchange", null, new ConfigDef.NonEmptyString())
@@ -85,9 +85,8 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.integer("rabbitmq.delay.queues.max", 100, Range.between(1, 10_000))
           .low(
               "Delay queues",
-              "The maximum number of delay queues per task. A record that needs another "
-                  + "is refused with the reason delay. An unused queue deletes itself after its "
-                  + "delay plus about two hours, except with quorum.");
+              "The maximum number of delay queues per task. A record that needs one more queue is refused with the reason delay. An unused queue deletes itself after its "
+                  + "delay plus about two hours, except with rabbitmq.delay=quorum.");
 
   /**
    * The largest body to send. The default is RabbitMQ's own before version 4, which lowered it to
@@ -102,7 +101,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
               "Largest message",
               "The largest body in bytes to send; a larger one is rejected with too_large. The "
                   + "broker's own max_message_size cannot be queried: if it is smaller, the first "
-                  + "larger message costs a reconnect, from which the sink learns the limit.");
+                  + "larger message causes a reconnect, from which the sink learns the limit.");
 
   /** All settings, for validation and for the generated reference. */
   public static final ConfigDef CONFIG_DEF = define();
@@ -206,7 +205,9 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     if (toExchange() && declaration.declares()) {
       problems.add(
           QueueDeclaration.DECLARE.key(),
-          "Queues are declared for " + QUEUE + " only; an exchange's owner binds them");
+          "Queues are declared for "
+              + QUEUE
+              + " only; with an exchange, declare and bind the queues yourself");
     }
     if (destination.isFixed() && RabbitMqProjection.isTooLong(getString(destinationSetting()))) {
       problems.add(destinationSetting(), "A name has at most 255 bytes");
@@ -234,7 +235,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
           this,
           Finding.warning(
               DELAY.key(),
-              "Delayed messages can be lost: CloudAMQP's shared plans delete a queue that had no consumer for 28 days, and those of %s=%s have none"
+              "Delayed messages can be lost: CloudAMQP's shared plans delete a queue that had no consumer for 28 days, and the delay queues of %s=%s have no consumer"
                   .formatted(DELAY, text(delayMode)),
               "Keep delays shorter, or use a dedicated plan"));
     }

@@ -59,7 +59,7 @@ public final class RabbitMqSinkConnector extends BridgeSinkConnector {
         exchange.kind = "exchange";
         survey.add(exchange);
       }
-      survey.unseen("the exchange's bindings (AMQP does not tell them)");
+      survey.unseen("the exchange's bindings (AMQP cannot list them)");
       return;
     }
     new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")

@@ -224,7 +224,7 @@ final class OffsetAudit implements LossDetection {
     OptionalLong from = query.confirmed.lost(query.queue, gap.stored);
     if (from.isEmpty()) {
       LOG.warn(
-          "Redis no longer has the offsets of {} for queue {}: it was emptied or replaced. Nothing"
+          "Redis no longer has the offsets of {} for queue {}: Redis was emptied or replaced. Nothing"
               + " is sent again; to replay records, reset the connector's offsets",
           query.partition,
           query.queue);

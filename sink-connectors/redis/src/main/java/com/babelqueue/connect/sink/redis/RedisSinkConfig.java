@@ -36,8 +36,7 @@ public final class RedisSinkConfig extends SinkConfig {
       Setting.flag("redis.frame.enabled", true)
           .medium(
               "Write frames",
-              "Whether a message with headers is pushed inside a __bq_frame, the only way a list can"
-                  + " carry them; otherwise the headers are dropped. A message without headers is"
+              "Whether a message with headers is pushed inside a __bq_frame, the only way a list can carry headers; otherwise the headers are dropped. A message without headers is"
                   + " never framed. Leaving it out is not the same as true: envelopes are then"
                   + " framed, and ordinary messages (message.format raw or auto) are not.");
 
@@ -46,7 +45,7 @@ public final class RedisSinkConfig extends SinkConfig {
       Setting.integer("redis.max.element.bytes", 512 * 1024 * 1024, Range.atLeast(1024))
           .low(
               "Largest element",
-              "The largest element in bytes; set it to the server's proto-max-bulk-len. A larger one is"
+              "The largest element in bytes; set it to the server's proto-max-bulk-len. A larger element is"
                   + " dead-lettered as too_large, since the server would close the connection.");
 
   static final Setting<Long> STREAM_MAX_LENGTH =
@@ -54,7 +53,7 @@ public final class RedisSinkConfig extends SinkConfig {
           .medium(
               "Length of streams",
               "Trims the stream to about this many entries (XADD MAXLEN ~), deleting the oldest even if"
-                  + " nobody has read them. 0 keeps all.");
+                  + " nobody has read them. 0 keeps all entries.");
 
   private static final String OFFSETS = ":kafka-offsets:";
 
@@ -64,7 +63,7 @@ public final class RedisSinkConfig extends SinkConfig {
               "Laravel",
               "Whether the queue belongs to Laravel's Redis driver. redis.queue is then the full key, such"
                   + " as laravel_database_queues:default. Set message.format to raw or auto for Laravel's own"
-                  + " jobs. Records may be delayed; headers are dropped.");
+                  + " jobs. Delayed delivery is supported; headers are dropped.");
 
   /**
    * The default of {@code max.in.flight.messages}. With one push at a time, it covers a latency of

@@ -31,7 +31,7 @@ final class RequestLimit {
       enforced = true;
       LOG.info(
           "A large batch for queue {} failed. In case the server limits its requests, as ElastiCache"
-              + " Serverless does, this task now sends at most {} arguments in each",
+              + " Serverless does, this task now sends at most {} arguments in each request",
           push.list(),
           ServerRules.MAX_ARGUMENTS);
     }

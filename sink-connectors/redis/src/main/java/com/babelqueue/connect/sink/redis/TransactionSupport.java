@@ -113,7 +113,7 @@ final class TransactionSupport {
     if (bytes > largest && !limited) {
       limited = true;
       LOG.info(
-          "The connection was lost during a transaction for stream {}. In case it exceeded the"
+          "The connection was lost during a transaction for stream {}. In case the transaction exceeded the"
               + " server's client-query-buffer-limit, this task now writes batches of more than {}"
               + " bytes with a script",
           stream,

@@ -131,7 +131,7 @@ class ListSenderTest {
 
     assertThat(outcome(wrong).kind()).isEqualTo(Kind.UNROUTABLE);
     assertThat(outcome(wrong).reason()).isEqualTo("no_list");
-    assertThat(outcome(wrong).detail()).contains("list text", "something else than a list");
+    assertThat(outcome(wrong).detail()).contains("list text", "something other than a list");
     assertSent(good);
     assertThat(broker.list("a")).containsExactly(envelope(2));
   }

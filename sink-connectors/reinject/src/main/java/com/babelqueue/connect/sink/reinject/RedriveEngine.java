@@ -201,7 +201,8 @@ final class RedriveEngine implements TaskEngine {
     if (newer > 0) {
       text.append(". It continued an earlier run of this connector and left ")
           .append(newer)
-          .append(" newer records; to redrive them, use another name or reset its offsets");
+          .append(
+              " newer records; to redrive them, use another connector name or reset its offsets");
     }
     return text.toString();
   }
@@ -213,9 +214,11 @@ final class RedriveEngine implements TaskEngine {
           " (set "
               + ReinjectConfig.REDRIVE_TOPIC
               + " to a topic that a sink returns to the queue; see docs/avro.md)";
-      case NO_TARGET -> " (add it to " + ReinjectConfig.WORK_TOPICS + ")";
+      case NO_TARGET -> " (add that topic to " + ReinjectConfig.WORK_TOPICS + ")";
       case NO_SINK ->
-          " (start it and restart this connector, or set " + ReinjectConfig.REDRIVE_SINK + ")";
+          " (start that sink and restart this connector, or set "
+              + ReinjectConfig.REDRIVE_SINK
+              + ")";
       case TOO_LARGE -> " (raise the topic's max.message.bytes)";
       case ALREADY_REDRIVEN, NOT_SELECTED, INCOMPLETE -> "";
     };

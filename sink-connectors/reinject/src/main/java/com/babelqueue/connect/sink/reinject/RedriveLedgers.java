@@ -178,7 +178,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       }
       // The permissions that release 1.0.0 asked for must keep working.
       LOG.warn(
-          "Kafka denies access to topic {}, so this redrive copies what it skips to the end of {},"
+          "Kafka denies access to topic {}, so this redrive copies skipped dead letters to the end of {},"
               + " and another redrive returns the same dead letters again. Grant Create, Read and"
               + " Write on that topic to the user of {}*",
           TopicLedger.topicOf(range.topic()),

@@ -47,7 +47,7 @@ final class ReinjectConfig extends RotatableConfig {
       Setting.list("work.topics", List.of())
           .low(
               "Work topics",
-              "Further topics that a record may return to when it names one as its origin."
+              "Further topics that a record may return to if the record names that topic as its origin."
                   + " Without this, a record returns only to the topic that its retry or dead-letter"
                   + " topic is named after.");
 
@@ -55,8 +55,7 @@ final class ReinjectConfig extends RotatableConfig {
       Setting.list("retry.tiers", List.of(), new RetryTiers.Validator())
           .high(
               "Retry tiers",
-              "How long the retry topics hold a record, the same list as in every connector and"
-                  + " consumer that writes to them: the shortest is <topic>.retry.1. Required in mode"
+              "The delay of each retry topic. Use the same list in every connector and consumer that writes to retry topics. The shortest delay belongs to <topic>.retry.1. Required in mode"
                   + " retry.");
 
   static final Setting<Boolean> CREATE_TOPICS =
@@ -76,7 +75,7 @@ final class ReinjectConfig extends RotatableConfig {
               "Reasons",
               "Redrives only dead letters with one of these reasons: a code such as"
                   + " missing_urn, or one of the broader failed, unknown_urn and poison. Empty for"
-                  + " all. The others stay in the topic for a later redrive.");
+                  + " all. Other dead letters stay in the topic for a later redrive.");
 
   private static final Setting<List<String>> REDRIVE_URNS =
       Setting.list("redrive.urns", List.of("*"))
@@ -137,8 +136,7 @@ final class ReinjectConfig extends RotatableConfig {
       Setting.text("redrive.topic", "")
           .medium(
               "Target topic",
-              "The topic for all redriven records. If empty, each returns to the topic it"
-                  + " came from, provided that work.topics lists it or the dead-letter topic is"
+              "The topic for all redriven records. If empty, each record returns to its original topic, provided that work.topics lists that topic or the dead-letter topic is"
                   + " named after it.");
 
   static final Setting<String> REDRIVE_SINK =

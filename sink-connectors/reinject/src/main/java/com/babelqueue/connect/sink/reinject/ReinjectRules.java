@@ -90,7 +90,7 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
           Keys.TOPICS,
           "lacks "
               + String.join(", ", expected)
-              + ": records that wait there would never be retried");
+              + ": records that wait there would never be retried; add the missing topics");
     }
   }
 
@@ -105,7 +105,8 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
     String target = parsed.redriveTarget().topic();
     if (parsed.topics().contains(target)) {
       problems.add(
-          ReinjectConfig.REDRIVE_TOPIC.key(), "is one of " + Keys.TOPICS + ": nothing would move");
+          ReinjectConfig.REDRIVE_TOPIC.key(),
+          "is one of " + Keys.TOPICS + ": nothing would move; choose another topic");
     }
     for (String topic : parsed.topics()) {
       if (target.isEmpty()

@@ -80,7 +80,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
       missing.add(Keys.ERRORS_TOPIC);
     }
     return missing.isEmpty()
-        ? "Connect could not dead-letter it; see the worker's log"
+        ? "Connect could not dead-letter the record; see the worker's log"
         : "To dead-letter such records and go on, set " + String.join(" and ", missing);
   }
 
@@ -112,7 +112,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
       warnedOfAge = true;
       LOG.warn(
           "Task {}: dead letters can be lost. The record at {} is {} days old, and Connect gives its dead letter the same time,"
-              + " so Kafka soon deletes it if its topic has the default settings. This is logged once. {}",
+              + " so Kafka soon deletes the dead letter if its topic has the default settings. This is logged once. {}",
           task,
           errant.origin(),
           age.toDays(),

@@ -80,7 +80,7 @@ final class ConsumedRecords implements ErrantRecordHandler {
       throw ConnectErrors.fatal(
           "The record at "
               + errant.origin()
-              + " cannot go to a retry or dead-letter topic, since this worker does not show it as it"
+              + " cannot go to a retry or dead-letter topic, since this worker does not expose the record as it"
               + " was before the transforms. Remove kafka.bootstrap.servers, and use"
               + " errors.deadletterqueue.topic.name",
           e);

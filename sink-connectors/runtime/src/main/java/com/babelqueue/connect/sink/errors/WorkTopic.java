@@ -51,7 +51,10 @@ public record WorkTopic(String name, String consumed) {
     }
     if (target.equals(consumed)) {
       throw noTarget(
-          origin, target, SinkConfig.DEAD_LETTER_TOPIC.key(), "the one it was read from");
+          origin,
+          target,
+          SinkConfig.DEAD_LETTER_TOPIC.key(),
+          "the topic that the record was read from");
     }
     return target;
   }

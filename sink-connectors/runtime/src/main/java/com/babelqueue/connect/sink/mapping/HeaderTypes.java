@@ -31,7 +31,7 @@ public final class HeaderTypes {
           .low(
               "Types of headers",
               "Headers to send as numbers or booleans, such as total:double,express:boolean. A "
-                  + "record with a value of another type is dead-lettered. Not needed for headers that "
+                  + "record is dead-lettered if a header does not match its type. Not needed for headers that "
                   + "came through a source with message.format raw or auto, whose types are restored.");
 
   private static final Pattern DECIMAL =

@@ -245,7 +245,7 @@ public final class SendPipeline {
           unconfirmed.get(0),
           new RecordError(
               RecordError.ENDS_CONNECTION,
-              "the connection ended each time that it was sent: " + cause.getMessage()));
+              "the connection ended each time that the message was sent: " + cause.getMessage()));
     }
     return count;
   }

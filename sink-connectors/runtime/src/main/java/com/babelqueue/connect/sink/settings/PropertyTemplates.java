@@ -58,7 +58,7 @@ public final class PropertyTemplates {
       case CORRELATION_ID -> "The correlation id, such as ${header.request-id}.";
       case REPLY_TO -> "The queue or address for replies.";
       case TYPE -> "The type or subject, such as ${body.event}.";
-      case TIMESTAMP -> "The timestamp; ${timestamp} is the record's.";
+      case TIMESTAMP -> "The timestamp; ${timestamp} is the record's timestamp.";
       case PRIORITY -> "The priority.";
       case TTL_MS -> "The time to live in ms, counted from the send or the end of a delay.";
       case APP_ID -> "The application id.";

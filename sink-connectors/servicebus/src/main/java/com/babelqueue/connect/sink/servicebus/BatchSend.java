@@ -124,7 +124,7 @@ final class BatchSend {
       }
       group.remove();
       if (fit == Fit.NEVER) {
-        next.send().rejected("invalid_message", "the SDK cannot encode it");
+        next.send().rejected("invalid_message", "the SDK cannot encode the message");
         continue;
       }
       messages.add(next);

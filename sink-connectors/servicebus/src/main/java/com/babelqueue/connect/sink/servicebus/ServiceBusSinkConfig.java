@@ -47,7 +47,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
           .medium(
               "Session",
               "The session id of each message, usually ${key}. Entities with sessions require"
-                  + " one and keep the order within it. If a variable has no value,"
+                  + " a session id and keep the order within a session. If a variable has no value,"
                   + " the message keeps its own group (mq_group), if any.");
 
   static final Setting<String> PARTITION_KEY =
@@ -63,7 +63,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
           .low(
               "Time to live",
               "The time in ms until an unreceived message expires: a number, or a template such as ${header.ttl}. If a"
-                  + " variable has no value, the message keeps its own. The entity's limit applies if shorter. "
+                  + " variable has no value, the message keeps its own time to live. The entity's limit applies if shorter. "
                   + "An expired message is lost unless the entity dead-letters on expiration.");
 
   static final Setting<String> TO =

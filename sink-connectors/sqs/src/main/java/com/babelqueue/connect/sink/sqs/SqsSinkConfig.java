@@ -43,7 +43,7 @@ public final class SqsSinkConfig extends SinkConfig {
           .medium(
               "Message group",
               "A template for the message group. A FIFO queue keeps the order within a group, so ${key} keeps the order of "
-                  + "each key. Without a value, the group is the message's own (message.group), or else the name of the FIFO queue. "
+                  + "each key. If the template has no value, the message keeps its own group (message.group), or else gets the FIFO queue's name as its group. "
                   + "On a standard queue, groups only keep one tenant from delaying the others (fair queues). A group that SQS "
                   + "refuses, such as one with a space, is replaced by its SHA-256 digest.");
 
@@ -55,7 +55,7 @@ public final class SqsSinkConfig extends SinkConfig {
           .medium(
               "Deduplication id",
               "On FIFO queues, a template for the deduplication id, such as ${header.event-id}. SQS drops a message whose id "
-                  + "it has seen in the last five minutes, so different messages need different ids. Without a value, the id is an "
+                  + "it has seen in the last five minutes, so different messages need different ids. If the template has no value, the id is an "
                   + "envelope's meta.id, or else a digest of the body and the record's offset. An id that SQS refuses is replaced "
                   + "by its SHA-256 digest.");
 
@@ -64,15 +64,14 @@ public final class SqsSinkConfig extends SinkConfig {
           .low(
               "Content-based deduplication",
               "On FIFO queues, whether SQS derives the deduplication id from the body, and so drops an equal body"
-                  + " within five minutes. The queue must allow it. Otherwise sqs.message.deduplication.id applies.");
+                  + " within five minutes. The queue must have content-based deduplication enabled. Otherwise sqs.message.deduplication.id applies.");
 
   static final Setting<Boolean> PACK =
       Setting.flag("sqs.pack", false)
           .low(
               "Pack what does not fit",
               "Whether to carry what SQS refuses: more than ten attributes, empty values, illegal names and characters, and "
-                  + "binary bodies, which are sent as Base64. The attribute bq-packed describes them, and this project's SQS "
-                  + "source restores them; other consumers do not. With false, such headers are dropped and such bodies become "
+                  + "binary bodies, which are sent as Base64. The attribute bq-packed describes the packed data, which this project's SQS source restores; other consumers do not. With false, such headers are dropped and such bodies become "
                   + "dead letters. Leaving it out is not the same as false: ordinary messages"
                   + " (message.format raw or auto) are then packed where needed, and envelopes are not.");
 
@@ -89,8 +88,7 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.integer("sqs.send.threads", 64, Range.between(1, 256))
           .low(
               "Send threads",
-              "The limit of concurrent batches, which a low sqs.max.connections"
-                  + " reduces. A FIFO message group is in only one batch at a time.");
+              "The limit of concurrent batches; a low sqs.max.connections lowers this limit. A FIFO message group is in only one batch at a time.");
 
   /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();

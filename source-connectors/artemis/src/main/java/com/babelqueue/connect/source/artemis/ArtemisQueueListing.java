@@ -64,7 +64,9 @@ final class ArtemisQueueListing implements SelectiveListing {
 
   private static BrokerException topicsHaveNoWildcard() {
     return BrokerException.misconfigured(
-        ArtemisSourceConfig.QUEUES.key(), "topics have to be named one by one", null);
+        ArtemisSourceConfig.QUEUES.key(),
+        "topics have to be named one by one, without a wildcard",
+        null);
   }
 
   /**

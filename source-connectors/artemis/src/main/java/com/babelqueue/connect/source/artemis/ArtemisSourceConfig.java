@@ -23,8 +23,7 @@ public final class ArtemisSourceConfig extends SourceConfig {
               "The anycast queues to read, or fully qualified ones as address::queue, assigned to "
                   + "at most tasks.max tasks. A wildcard such as orders-* also matches queues created "
                   + "later, but by default not the broker's dead-letter or expiry queues. With auto-create-queues, the broker's "
-                  + "default, a mistyped name creates a queue. A redelivery-delay on the address also "
-                  + "delays what a paused or stopped connector releases, so later messages overtake it.");
+                  + "default, a mistyped name creates a queue. A redelivery-delay on the address also delays messages that a paused or stopped connector releases, so later messages overtake them.");
 
   static final Setting<String> SUBSCRIPTION =
       Setting.text("artemis.subscription", null, new NonEmptyString())
@@ -32,8 +31,7 @@ public final class ArtemisSourceConfig extends SourceConfig {
               "Subscription",
               "Reads topics (multicast addresses), named in artemis.queues, through this shared "
                   + "durable subscription; its queue is named like to-kafka.prices:global. Other consumers of "
-                  + "the subscription share its messages. It is created at the first start and outlives the "
-                  + "connector: delete its queue with the connector, or it keeps growing.");
+                  + "the subscription share its messages. The subscription is created at the first start and outlives the connector: delete its queue with the connector, or the queue keeps growing.");
 
   static final Setting<String> SELECTOR =
       Setting.text("artemis.selector", null, new NonEmptyString())

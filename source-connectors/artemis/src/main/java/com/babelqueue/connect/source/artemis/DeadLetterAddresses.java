@@ -55,7 +55,7 @@ final class DeadLetterAddresses {
               Keys.POISON_POLICY,
               "The dead-letter addresses of %s are unknown, since %s"
                   .formatted(queues, ManagementClient.explain(e)),
-              "without one, Artemis drops rejected messages"));
+              "without a dead-letter address, Artemis drops rejected messages"));
       LOG.debug("The lookup of the dead-letter addresses failed", e);
     }
   }

@@ -47,8 +47,8 @@ final class DeliveryLimits {
       queues.forEach(queue -> limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false, true)));
       LOG.info(
           "Cannot look up max-delivery-attempts of {} through {}, so {} is assumed. Every lost"
-              + " connection counts as an attempt; make sure that they have a dead-letter-address"
-              + " with a queue, or Artemis drops a message after the last",
+              + " connection counts as an attempt; make sure that these queues have a dead-letter-address"
+              + " with a queue, or Artemis drops a message after the last attempt",
           named(queues),
           ManagementClient.ADDRESS,
           DEFAULT_ATTEMPTS);

@@ -82,9 +82,9 @@ final class Prefixes {
           config,
           Finding.warning(
               SETTING,
-              "The prefixes of %s are sent unchanged, since %s. Unless its acceptor defines them, the broker treats them as part of the name"
+              "The prefixes of %s are sent unchanged, since %s. The broker treats a prefix as part of the name unless the acceptor defines that prefix"
                   .formatted(prefixed, ManagementClient.explain(e)),
-              "In that case leave them out, and set "
+              "In that case leave the prefixes out, and set "
                   + ArtemisSourceConfig.SUBSCRIPTION
                   + " for topics."));
       return attachment;
@@ -106,7 +106,7 @@ final class Prefixes {
     if (name.type() == RoutingType.ANYCAST && attachment.toTopics()) {
       throw BrokerException.unusable(
           SETTING,
-          "the prefix makes %s a queue, but %s reads topics; remove one of them"
+          "the prefix makes %s a queue, but %s reads topics; remove the prefix or that setting"
               .formatted(name.name(), ArtemisSourceConfig.SUBSCRIPTION),
           null);
     }

@@ -91,7 +91,7 @@ final class TrialConsumerCheck {
       }
       note(
           "It is unknown whether the queues exist, since " + ManagementClient.explain(e),
-          "if the broker lets this user create queues, this check has created any that were"
+          "if the broker lets this user create queues, this check has created any queues that were"
               + " missing");
       return names;
     }

@@ -21,7 +21,7 @@ final class DeadLetterNames {
               "pulsar.dead.letter.topic", "${queue}.dlq", new NameTemplate.Validator(VARIABLES))
           .low(
               "Topic of rejected messages",
-              "The topic that rejected messages are copied to, in their original namespace. Pulsar's clients name theirs "
+              "The topic that rejected messages are copied to, in their original namespace. Pulsar's clients name their dead-letter topics "
                   + "${queue}-${subscription}-DLQ.");
 
   static final Setting<String> SUBSCRIPTION =

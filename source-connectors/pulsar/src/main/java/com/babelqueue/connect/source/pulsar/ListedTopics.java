@@ -31,8 +31,7 @@ final class ListedTopics {
       Setting.oneOf("pulsar.missing.topics", Missing.FAIL)
           .medium(
               "Missing topics",
-              "What happens when a topic of pulsar.topics does not exist: fail (validation refuses it), await (the others "
-                  + "are read, and this one once it exists) or create (if the cluster auto-creates topics).");
+              "What happens when a topic of pulsar.topics does not exist: fail (validation refuses it), await (the other topics are read, and the missing topic once it exists) or create (if the cluster auto-creates topics).");
 
   static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 

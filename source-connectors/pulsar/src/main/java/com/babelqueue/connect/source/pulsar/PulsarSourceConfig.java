@@ -48,8 +48,7 @@ public final class PulsarSourceConfig extends SourceConfig {
               "Topics",
               "The topics to read, partitioned or not, as orders, tenant/namespace/orders or "
                   + "persistent://tenant/namespace/orders, assigned to at most tasks.max tasks. In "
-                  + "templates, ${queue} is the last part of the name. Each partition needs three of "
-                  + "max.in.flight.messages. With ten or more topics per task, each topic may exceed "
+                  + "templates, ${queue} is the last part of the name. max.in.flight.messages must allow three messages per partition. With ten or more topics per task, each topic may exceed "
                   + "that limit by two messages and each partition by three. Set this or "
                   + "pulsar.topics.pattern.");
 
@@ -80,8 +79,7 @@ public final class PulsarSourceConfig extends SourceConfig {
               "Subscription type",
               "How consumers share the subscription: Shared (round-robin), Key_Shared (one consumer per key), "
                   + "Failover (one active, others stand by) or Exclusive (only one). Only Shared and Key_Shared let several tasks share a topic, "
-                  + "but their redeliveries are out of order. With exactly.once.support=required it "
-                  + "is Exclusive unless set to Failover.");
+                  + "but their redeliveries are out of order. With exactly.once.support=required the type is Exclusive unless set to Failover.");
 
   private static final Setting<String> INITIAL_POSITION =
       Setting.text("pulsar.subscription.initial.position", "earliest", POSITIONS)
@@ -97,8 +95,7 @@ public final class PulsarSourceConfig extends SourceConfig {
               "Broker's limit of unsettled messages",
               "The cluster's maxUnackedMessagesPerConsumer; 0 is unlimited. "
                   + "max.in.flight.messages must be lower, or the cluster would stop delivering first. "
-                  + "Prefetched messages count towards both; only a producer's last batch, which "
-                  + "arrives whole, may exceed them.");
+                  + "Prefetched messages count towards both limits; only a producer's last batch, which arrives whole, may exceed the limits.");
 
   /**
    * The default of {@code max.in.flight.messages}. A few producer batches, which arrive whole,
@@ -206,7 +203,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     if (pattern != null) {
       problems.accept(
           TOPICS_PATTERN.key(),
-          "cannot be used with exactly.once.support=required: offsets are kept by topic, so name them in "
+          "cannot be used with exactly.once.support=required: offsets are kept by topic, so name the topics in "
               + TOPICS);
     }
   }

@@ -49,7 +49,7 @@ final class BrokerLimits {
       unacknowledged = Integer.parseInt(refusal.group(1));
       LOG.warn(
           "The broker closed the connection for more than {} unacknowledged messages, and the task now"
-              + " stays within that. Set {} lower to avoid this reconnect after each start",
+              + " stays within that limit. Set {} lower to avoid this reconnect after each start",
           unacknowledged,
           RabbitMqSourceConfig.MAX_IN_FLIGHT_MESSAGES);
     }

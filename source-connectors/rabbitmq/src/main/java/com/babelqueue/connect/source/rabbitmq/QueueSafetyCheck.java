@@ -365,11 +365,11 @@ final class QueueSafetyCheck {
         config.rejectingSetting(),
         "queue "
             + queue
-            + " has no dead-letter exchange, so RabbitMQ would drop rejected messages. Give it "
+            + " has no dead-letter exchange, so RabbitMQ would drop rejected messages. Give the queue "
             + DEAD_LETTER_EXCHANGE
             + ", or set "
             + RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY
-            + "=true if a policy gives it one",
+            + "=true if a policy sets a dead-letter exchange",
         null);
   }
 

@@ -79,7 +79,7 @@ final class RabbitMqQueueListing implements SelectiveListing {
   @Override
   public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {
     survey.attempt(
-        "the matches' types, and whose dead letters they get",
+        "the matching queues' types, and which queues dead-letter into them",
         () -> {
           ManagementApi management = open(config);
           List<JsonNode> all = management.queues("");

@@ -27,14 +27,14 @@ public final class RabbitMqSourceConfig extends SourceConfig {
               "Queues",
               "The queues to read, assigned to at most tasks.max tasks. A wildcard such as "
                   + "orders-* matches the queues of the virtual host, including those created later, "
-                  + "but by default not the broker's dead-letter queues; it needs rabbitmq.management.url.");
+                  + "but by default not the broker's dead-letter queues. A wildcard needs rabbitmq.management.url.");
 
   static final Setting<String> MANAGEMENT_URL =
       Setting.text("rabbitmq.management.url", null, new HttpAddress())
           .low(
               "Management plugin",
               "The URL of the management plugin, such as http://localhost:15672, which lists the "
-                  + "queues for wildcards. It is called as the same user; with certificate "
+                  + "queues for wildcards. The plugin is called as the AMQP connection's user; with certificate "
                   + "authentication, as rabbitmq.username.");
 
   static final Setting<Boolean> VERSION_GATE =
@@ -48,7 +48,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.flag("rabbitmq.dead.letters.by.policy", false)
           .low(
               "Dead letters by policy",
-              "Whether a policy, which clients cannot see, gives the queues a dead-letter exchange. Without one, RabbitMQ drops rejected messages. If false and "
+              "Whether a policy, which clients cannot see, gives the queues a dead-letter exchange. Without such an exchange, RabbitMQ drops rejected messages. If false and "
                   + POISON_POLICY
                   + ", "
                   + OVERSIZE_POLICY

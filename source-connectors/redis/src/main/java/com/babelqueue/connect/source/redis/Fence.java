@@ -166,7 +166,7 @@ final class Fence {
   static BrokerException replaced(String doing, Throwable refusal) {
     return BrokerException.outage(
         doing
-            + ": this task was replaced by a newer one and leaves the queue to it. If this lasts,"
+            + ": this task was replaced by a newer one and leaves the queue to it. If this error persists,"
             + " another connector of the same name reads the queue; rename one of them",
         refusal);
   }

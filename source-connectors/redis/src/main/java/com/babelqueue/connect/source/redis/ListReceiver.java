@@ -247,7 +247,7 @@ final class ListReceiver extends RedisReceiver {
                 delivery,
                 SkippedValue.is(UnacknowledgedElements.element(delivery))
                     ? "it is too large to be moved without a script and stays in its processing list"
-                    : "it was not in its processing list any more"));
+                    : "the message was not in its processing list any more"));
       }
     }
     return missing;

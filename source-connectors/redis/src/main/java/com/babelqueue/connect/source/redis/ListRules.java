@@ -53,7 +53,9 @@ final class ListRules {
       if (queues.contains(lists.deadLetter()) || processing.contains(lists.deadLetter())) {
         problems.accept(
             RedisSourceConfig.DEAD_LETTER_LIST.key(),
-            "List " + lists.deadLetter() + " is read by this connector; dead letters would circle");
+            "List "
+                + lists.deadLetter()
+                + " is read by this connector; dead letters would circle; choose another list");
         return;
       }
     }

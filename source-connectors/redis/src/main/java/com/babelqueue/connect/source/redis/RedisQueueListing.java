@@ -100,7 +100,7 @@ final class RedisQueueListing implements SelectiveListing {
         "it is a %1$s; to read it, set redis.queue.type=%1$s".formatted(EnumSetting.text(other));
     for (String pattern : patterns) {
       survey.attempt(
-          "matches of the other type",
+          "matching keys of the other queue type",
           () ->
               connections.queues(glob(pattern), other, RedisSurvey.MAX_SCANNED_KEYS).stream()
                   .sorted()

@@ -44,9 +44,7 @@ public final class RedisSourceConfig extends SourceConfig {
               ListTemplate.VALIDATOR)
           .low(
               "Processing list",
-              "The list that holds a queue's messages in flight; ${reader} numbers the queue's readers from 0. Nobody else "
-                  + "may use it: a starting task requeues its content, and that of former readers. In a "
-                  + "cluster it must be in the queue's hash slot, as "
+              "The list that holds a queue's messages in flight; ${reader} numbers the queue's readers from 0. Nobody else may use the list: a starting task requeues its messages, and those of former readers' lists. In a cluster the list must be in the queue's hash slot, as "
                   + "{${queue}}:processing:${connector}-${reader} is.");
 
   static final Setting<String> DEAD_LETTER_LIST =
@@ -55,13 +53,13 @@ public final class RedisSourceConfig extends SourceConfig {
               "Dead-letter list",
               "The list for messages that poison.policy, oversize.policy or dropped.records "
                   + "rejects. Elements are moved "
-                  + "unchanged. In a cluster it must be in the queue's hash slot, as {${queue}}.dlq is.");
+                  + "unchanged. In a cluster the list must be in the queue's hash slot, as {${queue}}.dlq is.");
 
   private static final Setting<String> STREAM_GROUP =
       Setting.text("redis.stream.group", "")
           .medium(
               "Consumer group",
-              "The consumer group for streams; by default the connector's name. It is created if "
+              "The consumer group for streams; by default the connector's name. The group is created if "
                   + "missing. Other consumers of the group share the entries.");
 
   private static final Setting<StreamOffset> STREAM_OFFSET =
@@ -81,8 +79,7 @@ public final class RedisSourceConfig extends SourceConfig {
           .medium(
               "Delete acknowledged entries",
               "Whether acknowledged entries are deleted, so that a stream used as a queue does not grow. An entry stays until every other consumer group has"
-                  + " acknowledged it too; readers without a group, and groups created later, miss"
-                  + " it.");
+                  + " acknowledged it too; readers without a group, and groups created later, miss deleted entries.");
 
   static final Setting<Boolean> FRAME_ENABLED =
       Setting.flag("redis.frame.enabled", true)

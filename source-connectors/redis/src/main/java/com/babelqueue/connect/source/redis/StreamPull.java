@@ -229,7 +229,7 @@ final class StreamPull {
       if (reached != null) {
         String stream = commands.keys().queue();
         LOG.warn(
-            "The group of stream {} was deleted; the new one begins after {}", stream, reached);
+            "The group of stream {} was deleted; the new group begins after {}", stream, reached);
       }
     } catch (JedisDataException e) {
       // A full server refuses the command without checking whether a named stream's group exists.

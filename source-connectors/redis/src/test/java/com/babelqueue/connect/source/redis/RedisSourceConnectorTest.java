@@ -70,7 +70,7 @@ class RedisSourceConnectorTest {
     assertThat(
             errors("redis.queues", "text", "redis.username", "untyped", "redis.password", "secret")
                 .get("redis.queues"))
-        .anyMatch(message -> message.contains("text: the key holds something else than a list"));
+        .anyMatch(message -> message.contains("text: the key holds something other than a list"));
   }
 
   @ParameterizedTest

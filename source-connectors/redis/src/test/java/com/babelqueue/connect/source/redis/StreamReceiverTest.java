@@ -200,7 +200,7 @@ class StreamReceiverTest {
       broker.redis().run(Command.XADD, "rejected", "*", "other", "field");
       List<Delivery> stays = receiver.receive(1);
       assertThatThrownBy(() -> receiver.get().reject(stays, "reason"))
-          .hasMessageContaining("something else than a stream");
+          .hasMessageContaining("something other than a stream");
       assertThat(broker.unsettled("rejected")).isEqualTo(1);
     }
   }

@@ -309,7 +309,7 @@ final class DeliveryProcessor {
   String refusalAdvice() {
     return mapper.hasMaxDeliveries()
         ? ""
-        : ". While its topic takes no record, each refused message waits "
+        : ". While the topic accepts no record, each refused message waits "
             + HOLD.toMinutes()
             + " minutes in turn; set max.deliveries to give up sooner";
   }
@@ -475,7 +475,7 @@ final class DeliveryProcessor {
     if (message.overtaken) {
       warnings.warn(
           "overtaken",
-          "Task {}: later messages of its group no longer wait for {}, since other groups need the capacity; fix what holds it, or raise max.in.flight.messages and max.in.flight.bytes",
+          "Task {}: later messages of its group no longer wait for {}, since other groups need the capacity; fix why the message is held, or raise max.in.flight.messages and max.in.flight.bytes",
           name,
           message);
     }
@@ -498,7 +498,7 @@ final class DeliveryProcessor {
       message.mapped(inParts.records(), "");
       tracking.record(message, "");
       mapped.add(message);
-      countDeadLetter(message, inParts.poison(), "goes in parts to topic ");
+      countDeadLetter(message, inParts.poison(), "is dead-lettered as several records to topic ");
     } else if (result instanceof RecordMappingResult.Reject reject) {
       warnOfDeadLetter(message, reject.poison(), "is rejected");
       settlements.reject(message, reject.poison().code());

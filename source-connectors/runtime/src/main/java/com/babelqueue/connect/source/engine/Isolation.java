@@ -95,7 +95,7 @@ final class Isolation {
       // Only INFO, since the outage was logged as a warning.
       LOG.info(
           "Task {} lost {} connections in a row while receiving and now takes one message at a time."
-              + " If this continues, the client cannot receive a queue's first message; move it to another queue. Cause: {}",
+              + " If this continues, the client cannot receive a queue's first message; move that message to another queue. Cause: {}",
           task,
           losses,
           cause.getMessage());

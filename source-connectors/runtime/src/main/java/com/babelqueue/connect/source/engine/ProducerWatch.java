@@ -42,8 +42,7 @@ final class ProducerWatch {
   static final String BATCH_REMEDY =
       "Set max.record.bytes and "
           + BATCH_SIZE
-          + " (or the worker's producer.batch.size) to the topic's max.message.bytes or less,"
-          + " and with compression a tenth less";
+          + " (or the worker's producer.batch.size) to the topic's max.message.bytes or less, and with compression a tenth less than that limit";
 
   private static final EscapingLogger LOG = EscapingLogger.of(ProducerWatch.class);
 
@@ -100,9 +99,10 @@ final class ProducerWatch {
               .formatted(BATCH_SIZE, ProducerSettings.EXAMPLE_BATCH));
     }
     if (!advice.isEmpty() || !settings.has(ProducerSettings.COMPRESSION)) {
-      advice.add("babelqueue-connect status prints the fastest settings for its topics.");
       advice.add(
-          "Where the worker forbids overrides, use the prefix producer. in its configuration.");
+          "babelqueue-connect status prints the fastest settings for the connector's topics.");
+      advice.add(
+          "Where the worker forbids overrides, use the prefix producer. in the worker's configuration.");
     }
     boolean oldWorker = WorkerVersion.isBefore42(WorkerVersion.current());
     if (!oldWorker) {

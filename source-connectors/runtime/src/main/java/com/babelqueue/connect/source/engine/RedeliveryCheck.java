@@ -78,7 +78,7 @@ final class RedeliveryCheck {
       warnings.warn(
           "assumed",
           "Task {} skips {} as a redelivery on its content alone: Kafka has an equal message, and"
-              + " this queue has never had two equal ones. If equal messages can occur, set"
+              + " this queue has never had two equal messages. If equal messages can occur, set"
               + " identical.messages=may-duplicate",
           task,
           message);

@@ -365,7 +365,7 @@ public final class SourceEngine {
     settlements.dropClosed();
     deduplication.dropClosed();
     LOG.debug(
-        "Task {} gives up {} messages of the lost session; the broker delivers them again",
+        "Task {} gives up {} messages of the lost connection; the broker delivers them again",
         name,
         stale.size());
   }

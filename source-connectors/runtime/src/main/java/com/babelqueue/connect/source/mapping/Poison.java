@@ -47,7 +47,8 @@ public record Poison(String code, String detail) {
 
   /** Returns the reason for a message that made the connector or its client throw. */
   public static Poison of(Throwable fault) {
-    return new Poison(INTERNAL, "The connector cannot handle it: " + fault.getClass().getName());
+    return new Poison(
+        INTERNAL, "The connector cannot handle the message: " + fault.getClass().getName());
   }
 
   public boolean isGateRefusal() {

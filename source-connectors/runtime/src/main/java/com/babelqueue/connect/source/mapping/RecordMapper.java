@@ -211,7 +211,7 @@ public final class RecordMapper implements RecordOrigin {
             + SourceConfig.MAX_RECEIVE_BYTES
             + "="
             + largestMessage
-            + "; raise that and the worker's heap, or remove the message";
+            + "; raise that setting and the worker's heap, or remove the message";
     Poison tooLarge = new Poison(Poison.TOO_LARGE, detail);
     if (oversizePolicy == OversizePolicy.FAIL) {
       return new RecordMappingResult.Fail(tooLarge);
@@ -234,7 +234,7 @@ public final class RecordMapper implements RecordOrigin {
     Poison limit =
         new Poison(
             Poison.DELIVERY_LIMIT,
-            "Its record was dropped on delivery "
+            "The message's record was dropped on delivery "
                 + delivery.deliveryCount()
                 + ", and the broker allows "
                 + delivery.deliveryLimit());

@@ -50,7 +50,7 @@ public final class SourceTopicRules {
           SourceConfig.TOPIC_ALLOWED,
           "must name the topics that a message may choose, since "
               + SourceConfig.TOPIC
-              + " takes part of the name from it: names, or patterns such as orders.*");
+              + " takes part of the name from the message: names, or patterns such as orders.*");
     }
     if (config.poisonPolicy() == PoisonPolicy.FAIL) {
       problems.accept(
@@ -178,7 +178,7 @@ public final class SourceTopicRules {
               setting.getKey(),
               "lets messages choose a topic that differs from the existing "
                   + blocking.get()
-                  + " in . and _ only, which Kafka refuses to create; allow only names that cannot collide with it",
+                  + " in . and _ only, which Kafka refuses to create; allow only names that cannot collide with that topic",
               null);
         }
       }

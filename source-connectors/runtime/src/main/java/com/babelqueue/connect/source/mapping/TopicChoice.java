@@ -195,7 +195,7 @@ final class TopicChoice {
       case MISSING -> new Poison(Poison.TOPIC_MISSING, topic + " does not exist");
       case ILLEGAL -> new Poison(Poison.TOPIC, topic + " has a name that Kafka refuses");
       case FORBIDDEN ->
-          new Poison(Poison.TOPIC_FORBIDDEN, topic + " may not be written by this user");
+          new Poison(Poison.TOPIC_FORBIDDEN, topic + " may not be written by this Kafka user");
       default -> null;
     };
   }

@@ -25,7 +25,7 @@ public final class ExactlyOnce {
           SourceConfig.CONSUMERS_PER_QUEUE.key(),
           "must be 1"
               + with
-              + "if a message's lock expired in one task, another would write it again");
+              + "if a message's lock expired in one task, another task would write the message again");
     }
     if (config.droppedRecords() != DroppedRecords.SETTLE) {
       problems.accept(

@@ -24,9 +24,8 @@ public final class ExactlyOnceSettings {
           .low(
               "Identical messages",
               "What exactly-once does after a crash with a redelivery that equals a message in Kafka,"
-                  + " on RabbitMQ queues, Redis lists and Artemis. may-lose skips it, which can lose the"
-                  + " second of two equal messages; use it if every message has a unique id."
-                  + " may-duplicate writes it again and loses nothing.");
+                  + " on RabbitMQ queues, Redis lists and Artemis. may-lose skips the redelivery, which can lose the"
+                  + " second of two equal messages; use may-lose if every message has a unique id. may-duplicate writes the redelivery again and loses nothing.");
 
   public static final String REQUIRED = "required";
 

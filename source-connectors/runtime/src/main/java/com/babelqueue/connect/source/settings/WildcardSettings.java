@@ -17,8 +17,7 @@ public final class WildcardSettings {
           .low(
               "Include dead-letter queues",
               "Whether a wildcard also reads queues that look like dead-letter"
-                  + " queues, such as a work queue to which a retry queue returns messages. List the"
-                  + " real ones in queues.exclude. Not allowed if the source rejects messages.");
+                  + " queues, such as a work queue to which a retry queue returns messages. List the real dead-letter queues in queues.exclude. Not allowed if the source rejects messages.");
 
   private WildcardSettings() {}
 }

@@ -162,7 +162,7 @@ public final class RecordWatch {
     if (metadata != null && own.progress().isHidden()) {
       stop(
           own,
-          "a transform fails on its dead letter. Let dead letters pass it, with the predicate HasHeaderKey for bq-error-reason");
+          "a transform fails on its dead letter. Let dead letters bypass that transform, with the predicate HasHeaderKey for bq-error-reason");
       return false;
     }
     if (metadata != null) {
@@ -238,7 +238,7 @@ public final class RecordWatch {
     } else if (errorsSeen.isEmpty()) {
       stop(
           record,
-          "on a worker without JMX metrics a failed record looks like a filtered one. Set"
+          "on a worker without JMX metrics a failed record looks like a filtered record. Set"
               + " errors.tolerance=none, or add JmxReporter to the worker's metric.reporters");
     }
   }

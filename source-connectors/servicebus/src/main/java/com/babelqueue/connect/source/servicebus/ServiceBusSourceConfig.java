@@ -27,7 +27,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .high(
               "Queues",
               "The queues to read, and subscriptions as TOPIC/subscriptions/NAME; append"
-                  + " /$DeadLetterQueue to read dead letters. Each of up to tasks.max tasks reads at most 2,400. A wildcard such as orders-* also matches queues created later, and needs the Manage permission on the namespace.");
+                  + " /$DeadLetterQueue to read dead letters. Each of up to tasks.max tasks reads at most 2,400 queues and subscriptions. A wildcard such as orders-* also matches queues created later, and needs the Manage permission on the namespace.");
 
   /** The SDK's prefetch. Its maximum leaves half of the SDK's buffer for requested messages. */
   static final Setting<Integer> PREFETCH =
@@ -43,7 +43,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .as(Duration::ofMillis)
           .low(
               "Lock duration",
-              "The entity's lock duration in ms. 0 reads it from the messages, which needs a"
+              "The entity's lock duration in ms. 0 reads the duration from the messages, which needs a"
                   + " roughly correct clock on the worker. Locks are renewed until the message is"
                   + " settled.");
 
@@ -73,7 +73,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .as(Duration::ofMillis)
           .low(
               "Session idle timeout",
-              "How long in ms an idle session without unsettled messages stays locked. Keep it below the lock duration. Leaving it out is not the same as 5000: a session is then released after 100 ms if another one waits.");
+              "How long in ms an idle session without unsettled messages stays locked. Keep it below the lock duration. Leaving it out is not the same as 5000: a session is then released after 100 ms if another session waits.");
 
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();

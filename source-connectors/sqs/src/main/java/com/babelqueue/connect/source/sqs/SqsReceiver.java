@@ -225,7 +225,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
       LOG.warn(
           "Rejected messages stay in queue {} until its redrive policy moves them{}",
           queue.name(),
-          queue.redrives() ? "" : "; it has none, so they are redelivered for ever");
+          queue.redrives() ? "" : "; it has no redrive policy, so they are redelivered for ever");
     }
     return List.of();
   }

@@ -27,7 +27,7 @@ public final class SqsSourceConfig extends SourceConfig {
       Setting.list("sqs.queues", NO_DEFAULT_VALUE, SqsQueue.LIST)
           .high(
               "Queues",
-              "The queues to read, by name, URL or ARN. Each is assigned to one of at most tasks.max tasks. A wildcard such as"
+              "The queues to read, by name, URL or ARN. Each queue is assigned to one of at most tasks.max tasks. A wildcard such as"
                   + " orders-* matches the queues of the account and region, including those created later, but by default no dead-letter queues.");
 
   static final Setting<Duration> WAIT =
@@ -37,7 +37,7 @@ public final class SqsSourceConfig extends SourceConfig {
               "Long polling",
               "The longest wait of a long poll, in seconds. AWS charges for empty polls too. The wait starts at one second and doubles"
                   + " after each empty response, unless a task reads more than 16 queues. A message that SQS gives to the long poll of a"
-                  + " stopped task stays invisible for the visibility timeout; 1 avoids that.");
+                  + " stopped task stays invisible for the visibility timeout; a value of 1 avoids that.");
 
   /** The visibility timeout, at most SQS's limit of 12 hours. */
   static final Setting<Duration> VISIBILITY_TIMEOUT =
@@ -45,7 +45,7 @@ public final class SqsSourceConfig extends SourceConfig {
           .as(Duration::ofSeconds)
           .low(
               "Visibility timeout",
-              "How long a received message stays invisible to others, in seconds; 0 uses the queue's attribute. It is renewed until the message is settled, so it need only cover a lost renewal. After a crash, messages are redelivered when it expires.");
+              "How long a received message stays invisible to others, in seconds; 0 uses the queue's attribute. The timeout is renewed until the message is settled, so it need only cover a lost renewal. After a crash, messages are redelivered when it expires.");
 
   static final Setting<Boolean> UNWRAP_SNS =
       Setting.flag("sqs.unwrap.sns", true)
@@ -62,7 +62,7 @@ public final class SqsSourceConfig extends SourceConfig {
           .low(
               "Settlement threads",
               "How many batches of ten messages are deleted, renewed or released in"
-                  + " parallel. A low sqs.max.connections reduces it.");
+                  + " parallel. A low sqs.max.connections reduces this number.");
 
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();

@@ -122,7 +122,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
             config,
             Finding.warning(
                 config.queuesSetting(),
-                "SQS denies changing the visibility of messages in queue %s, so those that wait for Kafka are delivered twice, and the task may fail"
+                "SQS denies changing the visibility of messages in queue %s, so messages that wait for Kafka are delivered twice, and the task may fail"
                     .formatted(queue.name()),
                 "Grant sqs:ChangeMessageVisibility"));
       }

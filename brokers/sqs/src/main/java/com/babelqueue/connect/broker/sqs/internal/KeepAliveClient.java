@@ -200,7 +200,7 @@ public final class KeepAliveClient implements SdkHttpClient {
     private void acquirePermit() throws IOException {
       try {
         if (!permits.tryAcquire(poolMillis, TimeUnit.MILLISECONDS)) {
-          throw new IOException("all connections are in use");
+          throw new IOException("all connections are in use; raise sqs.max.connections");
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

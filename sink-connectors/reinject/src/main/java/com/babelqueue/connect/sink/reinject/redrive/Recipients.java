@@ -100,7 +100,7 @@ public final class Recipients {
       if (!e.isRetriable() && chosen.isEmpty()) {
         // The permissions that earlier releases asked for must keep working.
         warnings.add(
-            "Kafka denies access to group %s, so its dead letters reach every sink of topic %s. Grant Describe on that group."
+            "Kafka denies access to group %s, so that sink's dead letters reach every sink of topic %s. Grant Describe on that group."
                 .formatted(named.group(), named.topic()));
         return named.topic().equals(work) ? EVERYONE : new Recipient(named, false);
       }
