@@ -50,8 +50,8 @@ import picocli.CommandLine.ScopeType;
     })
 public final class Main {
   /**
-   * The environment variable that gives each option its default. The address options read their own
-   * variables, since they have other sources too.
+   * The environment variable that gives each option its default. The address options are absent,
+   * since they resolve their defaults from several sources.
    */
   private static final Map<String, String> VARIABLES =
       Map.of(

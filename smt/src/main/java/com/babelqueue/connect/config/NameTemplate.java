@@ -75,7 +75,7 @@ public final class NameTemplate {
     return IntStream.range(0, parts.size() / 2).mapToObj(i -> parts.get(2 * i + 1)).toList();
   }
 
-  /** Whether it has no variable, so that every message gets the same name. */
+  /** Whether the template has no variable, so that every message gets the same name. */
   public boolean isFixed() {
     return parts.size() == 1;
   }
@@ -140,11 +140,6 @@ public final class NameTemplate {
   public static final class Validator implements ConfigDef.Validator {
     private final Set<String> variables;
 
-    /**
-     * Creates a validator.
-     *
-     * @param variables the variables that the template may use
-     */
     public Validator(Set<String> variables) {
       this.variables = Set.copyOf(variables);
     }

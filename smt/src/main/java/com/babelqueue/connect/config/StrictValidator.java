@@ -3,8 +3,8 @@ package com.babelqueue.connect.config;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * A validator that also knows values which can be parsed but do not do what they say. Validation
- * refuses those; a connector that already runs with one keeps running, with a warning.
+ * A validator that also detects values that parse but would not work as intended. Validation
+ * refuses such a value; a connector that already uses it keeps running, with a warning.
  */
 public interface StrictValidator extends ConfigDef.Validator {
 

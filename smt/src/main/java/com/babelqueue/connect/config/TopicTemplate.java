@@ -58,7 +58,7 @@ public final class TopicTemplate {
     return name.render(value);
   }
 
-  /** Whether it has no variable, so that every record goes to the same topic. */
+  /** Whether the template has no variable, so that every record goes to the same topic. */
   public boolean isFixed() {
     return name.isFixed();
   }
@@ -101,11 +101,6 @@ public final class TopicTemplate {
   public static final class Validator implements ConfigDef.Validator {
     private final Set<String> variables;
 
-    /**
-     * Creates a validator.
-     *
-     * @param variables the variables that the template may use
-     */
     public Validator(Set<String> variables) {
       this.variables = Set.copyOf(variables);
     }

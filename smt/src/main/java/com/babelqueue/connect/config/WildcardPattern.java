@@ -9,11 +9,6 @@ import java.util.Objects;
 public final class WildcardPattern {
   private final String pattern;
 
-  /**
-   * Creates a pattern.
-   *
-   * @param pattern literal text with stars
-   */
   public WildcardPattern(String pattern) {
     this.pattern = Objects.requireNonNull(pattern, "pattern");
   }
@@ -48,7 +43,6 @@ public final class WildcardPattern {
     return p == pattern.length();
   }
 
-  /** The pattern as written. */
   @Override
   public String toString() {
     return pattern;

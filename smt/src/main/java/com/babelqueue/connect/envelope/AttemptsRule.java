@@ -15,17 +15,17 @@ public enum AttemptsRule {
    * (KFK-4).
    */
   KAFKA("bq-attempts", 0),
-  /** The larger of body and {@code ApproximateReceiveCount} - 1 (SQS-5). */
+  /** The larger of the body's counter and {@code ApproximateReceiveCount} - 1 (SQS-5). */
   SQS("sqs.approximate.receive.count", 1),
-  /** The larger of body and {@code DeliveryCount} - 1 (ASB-3). */
+  /** The larger of the body's counter and {@code DeliveryCount} - 1 (ASB-3). */
   SERVICEBUS("servicebus.delivery.count", 1),
-  /** The larger of body and {@code RedeliveryCount} (PUL-3). */
+  /** The larger of the body's counter and {@code RedeliveryCount} (PUL-3). */
   PULSAR("pulsar.redelivery.count", 0),
-  /** The larger of body and AMQP's 0-based {@code delivery-count} (ART-3). */
+  /** The larger of the body's counter and AMQP's 0-based {@code delivery-count} (ART-3). */
   ARTEMIS("artemis.delivery.count", 0),
-  /** The larger of body and JMS's 1-based {@code JMSXDeliveryCount} - 1 (ART-3). */
+  /** The larger of the body's counter and JMS's 1-based {@code JMSXDeliveryCount} - 1 (ART-3). */
   ARTEMIS_JMS("JMSXDeliveryCount", 1),
-  /** The larger of body and {@code x-attempts} (RMQ-4). */
+  /** The larger of the body's counter and {@code x-attempts} (RMQ-4). */
   RABBITMQ("x-attempts", 0),
   /** Only the body's counter (RED-5). */
   NONE("", 0);

@@ -13,7 +13,7 @@ import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses the names of an object's members to decide which branches of an Avro union it can be.
+ * Uses a JSON object's member names to find the branches of an Avro union that it can match.
  * Stateless.
  */
 final class AvroUnions {
@@ -21,8 +21,8 @@ final class AvroUnions {
   private AvroUnions() {}
 
   /**
-   * Returns the branches that have all of the object's members that any branch knows. They are
-   * grouped by how many members they have under the exact name, the most first.
+   * Returns the branches that have a field for each of the object's members, ignoring members that
+   * no branch knows. The branches are grouped by their number of exact name matches, highest first.
    *
    * @param branches records and maps
    * @param names null to match by field names only, and never to throw
@@ -60,7 +60,7 @@ final class AvroUnions {
 
   /**
    * Refuses Avro's JSON encoding of a union: an object whose only member is named after a branch.
-   * It is accepted only if it is also plain JSON whose member the union would keep.
+   * Such an object is accepted only if a branch would also keep that member as ordinary data.
    *
    * @param opened a reader that has just opened the object; it is not advanced
    */

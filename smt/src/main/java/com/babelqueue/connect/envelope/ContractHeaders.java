@@ -65,8 +65,8 @@ public final class ContractHeaders {
   private ContractHeaders() {}
 
   /**
-   * Removes every {@code bq-} header except {@link #SINK}. They do not apply to a new message,
-   * whose counter begins at 0 and which has no failure or original topic.
+   * Removes every {@code bq-} header except {@link #SINK}. The removed headers do not apply to a
+   * new message, which has no attempts, failure or original topic.
    */
   public static void removeAll(Headers headers) {
     Header owner = headers.lastWithName(SINK);

@@ -55,8 +55,8 @@ public final class DeadLetterHeaders {
   public static final String TOPIC = "bq-error-topic";
 
   /**
-   * A unique id that all parts share. Set only if the source may have generated keys, as for a
-   * compacted topic. A key that contains this id is not the message's.
+   * A unique id that all parts of a dead letter share. Set only if the source may have generated
+   * record keys, as for a compacted topic. A key that contains this id was generated.
    */
   public static final String ID = "bq-error-id";
 

@@ -10,8 +10,9 @@ import java.util.Set;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * Collects the members that a transform leaves out of its Structs, and logs each once. Producers
- * choose the names, so both memory and log are limited. Used only by the transform's thread.
+ * Collects the JSON members that a transform leaves out of its Structs, and logs each once.
+ * Producers choose the names, so the numbers of names and warnings are limited. Used only by the
+ * transform's thread.
  */
 public final class DroppedMembers {
   static final int MAX_NAMES = 100;
@@ -69,7 +70,7 @@ public final class DroppedMembers {
     }
   }
 
-  /** Returns the members' paths and forgets them, so that the next body's are all new. */
+  /** Returns and clears the dropped members' paths, so that the next body is reported in full. */
   public List<String> drain() {
     List<String> all = List.copyOf(paths);
     paths.clear();

@@ -82,8 +82,8 @@ public final class Envelope {
   }
 
   /**
-   * {@code meta.schema_version}; 0 when it is missing, negative or no integer token, {@link
-   * Integer#MAX_VALUE} when it is larger than an int (A3).
+   * {@code meta.schema_version}; 0 if it is missing, negative or not an integer token, {@link
+   * Integer#MAX_VALUE} if it is larger than an int (A3).
    */
   public int schemaVersion() {
     return reading.schemaVersion;

@@ -186,7 +186,7 @@ final class EnvelopeReading {
     return text == null ? null : AsciiWhitespace.trim(text);
   }
 
-  /** The current value as text; null when it is no string or blank. */
+  /** Returns the current value as text, or null if it is blank or not a string. */
   private @Nullable String text(JsonReader reader) throws BrokenJson {
     if (reader.type() != JsonType.STRING) {
       reader.finishValue();

@@ -46,7 +46,10 @@ public final class EnvelopeScanner {
     this.lenient = lenient;
   }
 
-  /** A scanner that also accepts whatever the SDKs' workers give to a handler (ACC-4). */
+  /**
+   * Returns a scanner that also accepts every body that the BabelQueue SDKs' workers pass to a
+   * handler (ACC-4).
+   */
   public EnvelopeScanner lenient() {
     return new EnvelopeScanner(maxDepth, emptyListAsData, true);
   }

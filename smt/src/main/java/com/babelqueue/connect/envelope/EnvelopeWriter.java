@@ -34,7 +34,9 @@ public final class EnvelopeWriter {
   /** The last millisecond of the year 9999, the limit in the producer's schema. */
   private static final long LATEST = 253_402_300_799_999L;
 
-  /** The scanner for raw data. It allows one level less, because the envelope is the first. */
+  /**
+   * The scanner for raw data. It allows one nesting level less, because the envelope adds a level.
+   */
   private static final EnvelopeScanner DATA_SCANNER =
       new EnvelopeScanner(EnvelopeScanner.DEFAULT_MAX_DEPTH - 1, false);
 
@@ -154,8 +156,8 @@ public final class EnvelopeWriter {
     }
 
     /**
-     * Sets {@code meta.created_at}. The current time is used by default, and instead of a time that
-     * no producer may write: before 1970 or after the year 9999.
+     * Sets {@code meta.created_at}. The current time is used by default, and replaces a time before
+     * 1970 or after the year 9999, which no producer may write.
      */
     public Draft createdAt(long epochMillis) {
       createdAt = epochMillis < 0 || epochMillis > LATEST ? null : (Long) epochMillis;

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of following a {@link MemberPath#withDottedEnd path} into a JSON text, found in one
- * pass however many choices the path has. If a member is repeated, the last one counts.
+ * pass even if the path's dots can be read in several ways. If a member is repeated, the last one
+ * counts.
  *
  * @param value a String for a string, which may itself hold JSON, and a {@link Fragment} for any
  *     other value; null for JSON's null, or if the path matches nothing
@@ -18,8 +19,8 @@ public record JsonDescent(@Nullable Object value, MemberPath rest) {
   private static final JsonDescent NOWHERE = new JsonDescent(null, END);
 
   /**
-   * Follows a path. Returns null if the text has none of the path's first choices, or is not one
-   * JSON text in UTF-8.
+   * Follows a path. Returns null if no member matches the path's first step, or the bytes are not
+   * one JSON text in UTF-8.
    */
   public static @Nullable JsonDescent of(byte[] json, MemberPath path) {
     JsonReader reader = new JsonReader(json);
@@ -34,8 +35,8 @@ public record JsonDescent(@Nullable Object value, MemberPath rest) {
   }
 
   /**
-   * Follows the path in the reader's current value, and consumes that value. Returns null if it has
-   * none of the path's choices.
+   * Follows the path in the reader's current value, and consumes that value. Returns null if no
+   * member matches the path's first step.
    */
   private static @Nullable JsonDescent below(byte[] json, JsonReader reader, MemberPath path)
       throws BrokenJson {
@@ -52,7 +53,7 @@ public record JsonDescent(@Nullable Object value, MemberPath rest) {
       if (taken < 0) {
         reader.finishValue();
       } else if (type == JsonType.NULL) {
-        // A null under a name with dots does not hide the path of the same spelling.
+        // If a member such as "a.b" is null, the nested path a.b is still tried.
         found[taken] = choices.get(taken).name().contains(".") ? null : NOWHERE;
       } else {
         found[taken] = within(json, reader, choices.get(taken).rest());

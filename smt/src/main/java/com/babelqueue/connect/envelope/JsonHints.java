@@ -24,19 +24,18 @@ public final class JsonHints {
       "com.amazonaws.services.schemaregistry.kafkaconnect.avrodata.Union";
 
   /**
-   * The prefix, before a field's name, of the hint that gives its JSON member name if the two
-   * differ.
+   * Followed by a field's name, this hint gives the field's JSON member name if the names differ.
    */
   public static final String NAME = "babelqueue.name.";
 
   /**
-   * The prefix, before a field's name, of the hint that gives its default as JSON if the field's
-   * schema cannot hold it.
+   * Followed by a field's name, this hint gives the field's default as JSON if the field's schema
+   * cannot hold that default.
    */
   public static final String DEFAULT = "babelqueue.default.";
 
   /**
-   * The prefix, before a field's name, of the hint that null in the field means an absent member.
+   * Followed by a field's name, this hint says that null in the field means an absent JSON member.
    */
   public static final String OMIT_NULL = "babelqueue.omit.null.";
 
@@ -53,7 +52,8 @@ public final class JsonHints {
   public static final String AVRO_TYPE = "babelqueue.avro.type";
 
   /**
-   * The Avro converters' parameter for an enum's name and, with a dot and a symbol, each symbol.
+   * The Avro converters' parameter for an enum's name. Each symbol has this parameter with a dot
+   * and the symbol appended.
    */
   public static final String ENUM = "io.confluent.connect.avro.Enum";
 

@@ -65,7 +65,6 @@ public final class JsonMembers {
     return new JsonMembers(json, Collections.unmodifiableMap(members));
   }
 
-  /** The names, in the order of the text. */
   public Set<String> names() {
     return members.keySet();
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param texts the names, indexed by their length
  * @param bytes the names' bytes, at the same indexes as in {@code texts}
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 record JsonNames(String[][] texts, byte[][][] bytes) {
 
   static JsonNames of(String... names) {

@@ -36,8 +36,8 @@ final class JsonNumbers {
   }
 
   /**
-   * The double that Java prints with the lexeme's value, so that every converter writes that value
-   * again; null when there is none.
+   * Returns the lexeme as a double if Java prints that double with the same value, so that
+   * converters preserve it; otherwise null.
    */
   static @Nullable Double exactDouble(String lexeme) {
     BigDecimal number = decimal(lexeme);
@@ -138,8 +138,8 @@ final class JsonNumbers {
   }
 
   /**
-   * Whether the two have the same value. {@code compareTo} checks the exponents first, so a huge
-   * one costs nothing.
+   * Whether a number and a decimal text are numerically equal. {@code compareTo} checks the
+   * exponents first, so a huge exponent is cheap.
    */
   private static boolean hasValue(BigDecimal number, String value) {
     return number.compareTo(new BigDecimal(value)) == 0;

@@ -55,7 +55,7 @@ final class JsonReader extends JsonCursor {
     return type;
   }
 
-  /** Returns a new reader that has just begun this reader's latest value. */
+  /** Returns a new reader positioned just after {@code readValue} on this reader's latest value. */
   JsonReader again() throws BrokenJson {
     JsonReader reader = new JsonReader(json, maxDepth);
     reader.at = valueStart;
@@ -131,7 +131,6 @@ final class JsonReader extends JsonCursor {
     return nameStart;
   }
 
-  /** The current name. */
   String name() {
     return text(nameStart + 1, nameEnd, nameEscaped);
   }

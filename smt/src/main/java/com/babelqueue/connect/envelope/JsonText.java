@@ -19,7 +19,8 @@ final class JsonText {
     int i = from;
     for (int last = json.length - Long.BYTES; i <= last; i += Long.BYTES) {
       long bytes = Utf8.eightBytes(json, i);
-      // Each term sets the high bit of matching bytes, and is exact up to its first match.
+      // Tests eight bytes at once. Each term sets the high bit of matching bytes; only its first
+      // match is reliable.
       long special = (bytes - EACH_BYTE * ' ') & ~bytes;
       special |= zeroBytes(bytes ^ (EACH_BYTE * '"')) | zeroBytes(bytes ^ (EACH_BYTE * '\\'));
       special &= HIGH_BITS;

@@ -26,7 +26,10 @@ public final class MemberPath {
    * @param rest the path within that member or item
    */
   public record Choice(String name, MemberPath rest) {
-    /** The name as a position; -1 unless it has up to nine digits and no leading zero. */
+    /**
+     * Returns the name as an array index, or -1 unless it has one to nine digits and no leading
+     * zero.
+     */
     public int position() {
       boolean number =
           !name.isEmpty() && name.length() <= 9 && (name.length() == 1 || name.charAt(0) != '0');
@@ -126,7 +129,9 @@ public final class MemberPath {
     return -1;
   }
 
-  /** Whether the path names the value itself, if that has none of the {@link #choices}. */
+  /**
+   * Whether the path may end at the current value, if that value has none of the {@link #choices}.
+   */
   public boolean mayEnd() {
     return mayEnd;
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a member is repeated, the last one counts (DEC-3). Errors are {@link
  * IllegalArgumentException}s whose message completes "The data of the envelope". They show paths
- * from the schema, but nothing that only an envelope's data holds. Immutable.
+ * from the schema, but never quote an envelope's data. Immutable.
  */
 public final class PayloadReader {
   /** A text field that holds a value of any type as JSON. */
@@ -223,8 +223,8 @@ public final class PayloadReader {
   }
 
   /**
-   * Signals an inexact number. It builds its path while it propagates, so that other bodies pay
-   * nothing for paths.
+   * Signals an inexact number. The path is built as the exception propagates, so valid bodies need
+   * no path tracking.
    */
   private static final class InexactNumber extends Exception {
     private static final long serialVersionUID = 1L;

@@ -21,16 +21,10 @@ public final class PayloadText {
   public static final class Fragment {
     private final byte[] json;
 
-    /**
-     * Wraps a JSON value.
-     *
-     * @param json its bytes, which must not be changed
-     */
     public Fragment(byte[] json) {
       this.json = json;
     }
 
-    /** Whether it is an object or a list. */
     public boolean isStructured() {
       return json[0] == '{' || json[0] == '[';
     }

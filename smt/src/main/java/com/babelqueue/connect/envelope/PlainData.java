@@ -47,7 +47,7 @@ public final class PlainData {
 
   private static @Nullable Object of(@Nullable Schema schema, @Nullable Object value, int depth) {
     if (depth > 2 * EnvelopeScanner.DEFAULT_MAX_DEPTH) {
-      // The limit is doubled, since a union counts as a level here but not in JSON.
+      // The limit is doubled, since a union counts as a nesting level here but not in JSON.
       throw new IllegalArgumentException("the value is nested too deeply");
     }
     // Most values end here, before the slower tests for interfaces.

@@ -23,7 +23,7 @@ public final class PlainView {
     this.value = value;
   }
 
-  /** The view of a value; for a union, that of its branch. */
+  /** Returns the view of a value or, for a union, of its branch. */
   public static PlainView of(@Nullable Schema schema, @Nullable Object value) {
     if (!(value instanceof Struct union)
         || !JsonHints.isUnion(union.schema())
@@ -53,7 +53,7 @@ public final class PlainView {
     return value instanceof Collection;
   }
 
-  /** Returns the unconverted value, or for a union that of its branch. */
+  /** Returns the unconverted value or, for a union, its branch's value. */
   public @Nullable Object value() {
     return value;
   }
@@ -63,7 +63,10 @@ public final class PlainView {
     return PlainData.of(schema, value);
   }
 
-  /** The member or item that a choice names, even one that is null; null if there is none. */
+  /**
+   * Returns the member or item that a path step names, or null if it is absent. A null value still
+   * has a view.
+   */
   public @Nullable PlainView child(MemberPath.Choice choice) {
     if (!(value instanceof Collection<?> items)) {
       return member(choice.name());
@@ -101,8 +104,8 @@ public final class PlainView {
   }
 
   /**
-   * Looks up a Struct's member. A later field overrides an earlier one, but an additional member
-   * only replaces null.
+   * Looks up a Struct's member. A later field overrides an earlier field, but an entry of the
+   * additional-members map only replaces null.
    */
   private static @Nullable PlainView field(Struct struct, String name) {
     Schema schema = struct.schema();

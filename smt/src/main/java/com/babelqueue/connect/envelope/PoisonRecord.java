@@ -103,7 +103,7 @@ public final class PoisonRecord {
           ? Base64.getDecoder().decode(raw)
           : null;
     } catch (IllegalArgumentException e) {
-      // No SDK wrote these members, so they are the object's own.
+      // The value is not Base64, so the object is not an SDK's wrapper.
       return null;
     }
   }

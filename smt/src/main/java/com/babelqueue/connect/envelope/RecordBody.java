@@ -77,13 +77,13 @@ public final class RecordBody {
   }
 
   /**
-   * The value with another attempts counter: spliced bytes of the same representation, or a copy of
-   * the Map or Struct.
+   * Returns the value with a new attempts counter: spliced bytes of the same Java type, or a copy
+   * of the Map or Struct.
    *
    * @param envelope the scanned {@link #bytes()}
-   * @return the value itself when the counter is that already
-   * @throws DataException when a Struct's schema has no integer field {@code attempts} that can
-   *     hold it
+   * @return the value itself if the counter is unchanged
+   * @throws DataException if a Struct's schema has no integer field {@code attempts} that can hold
+   *     the counter
    */
   public Object withAttempts(Envelope envelope, int attempts) {
     if (envelope.attempts() == attempts) {

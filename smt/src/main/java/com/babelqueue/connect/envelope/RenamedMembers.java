@@ -40,7 +40,10 @@ final class RenamedMembers {
             });
   }
 
-  /** The JSON of the field's best members: one value, or two if these members disagree. */
+  /**
+   * Returns the JSON of the members whose names match the field best: one value, or two if these
+   * members disagree.
+   */
   List<String> best(Field field) {
     List<String> values = new ArrayList<>();
     int rank = Integer.MAX_VALUE;

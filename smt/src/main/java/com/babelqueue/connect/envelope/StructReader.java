@@ -39,8 +39,7 @@ final class StructReader {
   private final DroppedMembers dropped;
 
   /**
-   * The limit of absent fields. A body's size limits the fields that it has, but not those that it
-   * omits.
+   * The most fields that a body may omit. A small body can omit many fields, and each takes memory.
    */
   private final int maxAbsentFields;
 
@@ -149,8 +148,8 @@ final class StructReader {
   }
 
   /**
-   * Fills the fields that members matched under another name. A member that loses its field to a
-   * better name counts as unknown.
+   * Fills the fields that members matched by alias or sanitized name. If a better name matches the
+   * same field, the other member counts as unknown.
    */
   private void putRenamed(
       RenamedMembers renamed, Struct struct, boolean[] present, Pointer at, List<String> unknown)
@@ -266,9 +265,9 @@ final class StructReader {
   }
 
   /**
-   * Reads an object as the union's record or map that matches it and drops no member that another
-   * branch has. Two such records are an error, since a record's name has a meaning, such as Created
-   * or Deleted.
+   * Reads an object as the union's matching record or map branch that drops no member known to
+   * another branch. Two matching records are an error, since a record's name has a meaning, such as
+   * Created or Deleted.
    */
   private Struct objectBranch(JsonReader reader, Schema union, List<Field> branches, Pointer at)
       throws BrokenJson, Misfit {

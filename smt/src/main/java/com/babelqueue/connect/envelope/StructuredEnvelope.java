@@ -48,11 +48,11 @@ public final class StructuredEnvelope {
   }
 
   /**
-   * The envelope without the forbidden keys and with its identity in {@code job} only (FORB-3,
+   * Returns the envelope without the forbidden keys and with its URN in {@code job} only (FORB-3,
    * ALIAS-5).
    *
    * @param value a Map or Struct that was found acceptable
-   * @return the value itself when it is like that already
+   * @return the value itself if it is already normalized
    */
   public Object normalized(Object value) {
     ObjectEdit root = ObjectEdit.of(value);
@@ -93,8 +93,8 @@ public final class StructuredEnvelope {
   }
 
   /**
-   * The envelope with a {@code dead_letter} block, which replaces one that is there (DL-1). The
-   * counter stays as it is.
+   * Returns the envelope with a {@code dead_letter} block, replacing any existing block (DL-1). The
+   * attempts counter is unchanged.
    *
    * @param value a Map or Struct that was found acceptable
    */

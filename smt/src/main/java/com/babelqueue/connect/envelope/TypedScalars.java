@@ -208,7 +208,7 @@ final class TypedScalars {
     String text = parts.group();
     String millis = parts.group(3) == null ? "000" : parts.group(3) + "00";
     try {
-      // The pattern has fixed these positions, and a formatter costs as much as several fields.
+      // Parses by position, which the pattern guarantees, since a DateTimeFormatter is slow.
       return LocalDateTime.of(
               digits(text, 0, 4),
               digits(text, 5, 7),

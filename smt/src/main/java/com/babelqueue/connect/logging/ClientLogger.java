@@ -24,8 +24,8 @@ import org.slf4j.spi.LocationAwareLogger;
  */
 public final class ClientLogger implements InvocationHandler {
   /**
-   * The worker's real logger factory. Its class name must not appear here, since the build would
-   * replace that too.
+   * The worker's real logger factory. It is found by reflection, since the build replaces
+   * references to slf4j's factory class.
    */
   static final ILoggerFactory WORKER = worker();
 

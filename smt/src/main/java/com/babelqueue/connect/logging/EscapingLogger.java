@@ -27,12 +27,10 @@ public final class EscapingLogger {
     this.facade = facade;
   }
 
-  /** Returns the logger named after a class. */
   public static EscapingLogger of(Class<?> user) {
     return of(user.getName());
   }
 
-  /** Returns the logger with this name. */
   public static EscapingLogger of(String name) {
     return new EscapingLogger(ClientLogger.WORKER.getLogger(name), EscapingLogger.class.getName());
   }

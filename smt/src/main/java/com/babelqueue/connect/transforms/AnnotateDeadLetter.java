@@ -61,7 +61,6 @@ public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends Envelo
   private final StructuredEnvelope structured = new StructuredEnvelope();
   private boolean removesHeaders = true;
 
-  /** Creates the transform with the system clock, as Connect does. */
   public AnnotateDeadLetter() {
     this(Clock.systemUTC());
   }

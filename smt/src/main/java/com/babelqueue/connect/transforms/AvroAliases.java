@@ -10,8 +10,8 @@ import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The aliases of the fields and union branches of one {@link AvroSchema}, which fills them in on
- * one thread. Afterwards they are only read.
+ * The aliases of the fields and union branches of one Avro schema. {@link AvroSchema} registers
+ * them on one thread; afterwards they are read-only.
  */
 final class AvroAliases implements AvroMembers {
 
@@ -67,7 +67,8 @@ final class AvroAliases implements AvroMembers {
     if (member.codePointCount(0, member.length()) > longestName) {
       return null;
     }
-    // Either of the two schema.types may have registered the schema.
+    // The schema may have been registered with schema.types=basic or full, which sanitize names
+    // differently.
     List<String> sanitized = AvroNames.sanitized(member);
     for (String name : sanitized) {
       Field field = record.field(name);

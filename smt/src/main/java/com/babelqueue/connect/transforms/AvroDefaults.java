@@ -23,7 +23,10 @@ final class AvroDefaults {
 
   private AvroDefaults() {}
 
-  /** Converts a default. One of the wrong JSON type is left unchanged, for the reader to refuse. */
+  /**
+   * Converts a default. A default of the wrong JSON type is left unchanged, for the reader to
+   * refuse.
+   */
   static JsonNode asInBody(JsonNode value, Schema type) {
     if (type.parameters() != null && "union".equals(type.parameters().get(JsonHints.AVRO_TYPE))) {
       return type.fields().stream()

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * Derives valid Avro names for {@link FullSchema}. Each depends on only one name in the JSON
- * Schema, so that a new property renames nothing. Stateless.
+ * Derives valid Avro names for {@link FullSchema}. Each Avro name depends on only one name in the
+ * JSON Schema, so adding a property renames nothing. Stateless.
  */
 final class AvroNames {
 
@@ -29,8 +29,8 @@ final class AvroNames {
   }
 
   /**
-   * The other names that a member's field may have, since the two schema.types sanitize
-   * differently.
+   * Returns the sanitized names that a member's field may have, since schema.types=basic and full
+   * sanitize differently.
    */
   static List<String> sanitized(String member) {
     if (StructSchemas.isSegment(member)) {

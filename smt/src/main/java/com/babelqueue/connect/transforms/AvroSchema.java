@@ -19,12 +19,13 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 
 /**
- * Derives the Connect schema of an Avro schema, such that a converter can write its values with the
- * original: fields keep their positions, and records, enums and fixed types their full names.
+ * Derives the Connect schema of an Avro schema, such that a converter can write values with the
+ * original Avro schema: fields keep their positions, and records, enums and fixed types keep their
+ * full names.
  *
- * <p>Avro's own parser would add its library to every plugin jar; the tests compare with it. Errors
- * are {@link IllegalArgumentException}s whose message completes "The file". Used once, by one
- * thread.
+ * <p>Avro's parser is used only in tests, since it would add its library to every plugin jar.
+ * Errors are {@link IllegalArgumentException}s whose message completes "The file". Used once, by
+ * one thread.
  */
 final class AvroSchema {
 

@@ -90,7 +90,7 @@ final class BodySchema {
             + ", or set field.names=keep for a converter other than Avro");
   }
 
-  /** The field names that differ from their members', by the member's path. */
+  /** The names of renamed fields, by the path of their JSON member. */
   Map<String, String> renamedMembers() {
     return renamedMembers;
   }

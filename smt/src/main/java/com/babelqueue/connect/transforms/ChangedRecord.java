@@ -24,8 +24,8 @@ final class ChangedRecord {
    * Returns the timestamp for a record whose message carries a time.
    *
    * @param millis since the epoch, not negative
-   * @return that time, or the record's own timestamp if Kafka would refuse it, since a refusal
-   *     fails a source's task, and again after each restart
+   * @return that time, or the record's own timestamp if the time is too far ahead for Kafka, whose
+   *     refusal would fail a source task at every restart
    */
   static Long timestamp(ConnectRecord<?> record, long millis, Clock clock) {
     return millis - clock.millis() > MAX_AHEAD_MILLIS ? record.timestamp() : (Long) millis;

@@ -37,7 +37,7 @@ final class ConnectErrorHeaders {
     return false;
   }
 
-  /** The text of a header; null when it is absent, null or no text. */
+  /** Returns a header's text, or null if the header is absent, null or not text. */
   static @Nullable String text(Headers headers, String name) {
     return HeaderText.of(HeaderText.last(headers, name));
   }

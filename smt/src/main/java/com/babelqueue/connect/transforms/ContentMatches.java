@@ -24,11 +24,11 @@ import org.apache.kafka.connect.transforms.predicates.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * True for a record whose header, property, key or body field matches one of some values.
+ * True for a record whose header, property, key or body field matches one of the configured values.
  *
- * <p>Always false for a dead letter of this task, so that {@code Filter} keeps it. Connect's {@code
- * negate} would reverse that too, which is why the predicate has its own {@code invert}. For one
- * thread at a time, as Connect calls it.
+ * <p>Always false for a record that this task dead-lettered, so that {@code Filter} keeps the
+ * record. Connect's {@code negate} would reverse that result too, so the predicate has its own
+ * {@code invert}. Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */

@@ -205,7 +205,8 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   }
 
   /**
-   * Returns and forgets the paths of the dropped members. {@code preview} asks after each sample.
+   * Returns and clears the paths of the dropped members. The {@code preview} command calls this
+   * after each sample.
    */
   @Override
   public List<String> get() {

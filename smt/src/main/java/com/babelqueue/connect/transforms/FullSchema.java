@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Derives the Connect schema of {@code schema.types=full} from a JSON Schema: with logical types,
  * maps, defaults and unions.
  *
- * <p>A step that lets a JSON Schema accept more should give an Avro schema that reads the older
- * records. So a record's name depends on its path alone, and all objects that a value may be share
- * one record, to which a new alternative only adds optional fields. Errors are {@link
+ * <p>Relaxing a JSON Schema should give an Avro schema that can still read older records. So a
+ * record's name depends on its path alone, and all object alternatives of a value share one record,
+ * to which a new alternative only adds optional fields. Errors are {@link
  * IllegalArgumentException}s whose message completes "The file". Used once, by one thread.
  */
 final class FullSchema {
@@ -79,7 +79,7 @@ final class FullSchema {
     return closed;
   }
 
-  /** The field names that differ from their members', by the member's path. */
+  /** The names of renamed fields, by the path of their JSON member. */
   Map<String, String> renamed() {
     return renamed;
   }

@@ -34,9 +34,9 @@ enum HeaderType {
   }
 
   /**
-   * Returns the type of a record's existing headers, so that a new one suits the same converter. If
-   * none is text or bytes, a text value suggests a StringConverter and gives text. Otherwise it is
-   * bytes, on which no converter fails.
+   * Returns the type of a record's existing headers, so that a new header suits the same converter.
+   * If no header is text or bytes, a record with a String value gets text headers. Other records
+   * get bytes, which every converter accepts.
    */
   static HeaderType like(ConnectRecord<?> record) {
     for (Header header : record.headers()) {

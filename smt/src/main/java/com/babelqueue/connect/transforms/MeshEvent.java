@@ -48,7 +48,6 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
   private MeshSettings settings;
   private boolean causationReported;
 
-  /** Creates the transform with the system clock, as Connect does. */
   public MeshEvent() {
     this(Clock.systemUTC());
   }

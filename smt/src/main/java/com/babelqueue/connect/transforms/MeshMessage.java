@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param body the bare payload, JSON; not a copy, not to be changed
  * @param others the headers that the format does not define, in their order; they are kept (MESH-8)
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 record MeshMessage(
     MeshSubject subject, MeshHeaders headers, byte[] body, Map<String, String> others) {
   private static final List<String> ENVELOPE_PARTS =
@@ -32,7 +32,7 @@ record MeshMessage(
     return new MeshMessage(subject, headers, body, others);
   }
 
-  /** The members of a JSON text; null when it is no object. */
+  /** Returns the members of a JSON text, or null if it is not an object. */
   static @Nullable JsonMembers members(byte[] json) throws MeshViolation {
     try {
       return JsonMembers.lastOf(json);

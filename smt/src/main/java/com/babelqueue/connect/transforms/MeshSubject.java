@@ -15,8 +15,8 @@ record MeshSubject(String module, String key) {
   private static final String URN = "urn:babel:";
 
   /**
-   * Matches one token. It allows only characters of topic names, since a subject must be one
-   * (K-MESH-1).
+   * Matches one token of a subject. Only topic name characters are allowed, since a subject must be
+   * a valid topic name (K-MESH-1).
    */
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]+");
 

@@ -30,7 +30,10 @@ final class MeshTime {
 
   private MeshTime() {}
 
-  /** Milliseconds since the epoch, a finer fraction cut off; -1 when the text is no such time. */
+  /**
+   * Parses an RFC 3339 time, truncated to milliseconds since the epoch. Returns -1 for invalid
+   * text.
+   */
   static long millis(String text) {
     try {
       String readable = BEYOND_NANOS.matcher(text).replaceFirst("$1");
@@ -40,7 +43,7 @@ final class MeshTime {
     }
   }
 
-  /** The time in UTC, with a fraction only where there is one. */
+  /** Formats the time in UTC, omitting a zero fraction. */
   static String text(long millis) {
     return Instant.ofEpochMilli(millis).toString();
   }

@@ -131,8 +131,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
                   + " and the topic's max.message.bytes, or the converted record fails the task.");
 
   /**
-   * The limit of absent fields. Avro needs a byte for each, so more than the default would not fit
-   * into a record of Kafka's default size.
+   * The limit of absent fields. Avro needs a byte for each absent field, so more than the default
+   * would exceed Kafka's default record size.
    */
   static final Setting<Integer> MAX_ABSENT_FIELDS =
       Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))
@@ -165,8 +165,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private @Nullable Function<byte[], Struct> structs;
 
   /**
-   * The renamed members that are still to be logged. That waits for the first record, since
-   * validation configures a transform too.
+   * The renamed members to log at the first record. They are not logged in configure, which
+   * validation also calls.
    */
   private Map<String, String> unloggedNames = Map.of();
 
@@ -187,8 +187,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
             load(SchemaFile.tree(Path.of(file)), Path.of(file).getFileName().toString(), config);
       }
     } catch (IllegalArgumentException | StackOverflowError e) {
-      // A chain of references within the limit can still overflow the stack, if each passes through
-      // many objects.
+      // A $ref chain within the length limit can still overflow the stack, if each reference passes
+      // through many objects.
       String fault = e instanceof StackOverflowError ? SchemaFile.TOO_DEEP : e.getMessage();
       throw file == null
           ? new ConfigException(SCHEMA_JSON + " " + fault)
@@ -318,7 +318,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     } catch (IllegalArgumentException e) {
       return refuse(record, Refusal.INVALID_UTF8);
     }
-    // The scanner's first reasons are about JSON itself; the later ones only matter to envelopes.
+    // The refusals up to NOT_AN_OBJECT concern the JSON itself; later refusals only matter to
+    // envelopes.
     Refusal refusal = scanner.scan(json).refusal();
     if (refusal != null && refusal.compareTo(Refusal.NOT_AN_OBJECT) <= 0) {
       return refuse(record, refusal);
@@ -342,7 +343,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   }
 
   /**
-   * Returns and forgets the paths of the dropped members. {@code preview} asks after each sample.
+   * Returns and clears the paths of the dropped members. The {@code preview} command calls this
+   * after each sample.
    */
   @Override
   public List<String> get() {

@@ -101,7 +101,10 @@ final class PayloadSchema {
     return name.isTextual() ? Type.valueOf(name.textValue().toUpperCase(Locale.ROOT)) : null;
   }
 
-  /** The first violation in the order of the keywords above; null when the value is valid. */
+  /**
+   * Returns the first violation, in the keyword order of the class comment, or null if the value is
+   * valid.
+   */
   @Nullable SchemaViolation firstViolation(JsonNode value) {
     if (!constant.isMissingNode() && !same(constant, value)) {
       return SchemaViolation.of("const");

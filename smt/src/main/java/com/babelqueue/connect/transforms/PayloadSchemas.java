@@ -120,7 +120,7 @@ record PayloadSchemas(Map<String, byte[]> byUrn, List<String> warnings) {
     }
   }
 
-  /** Whether an id is the schema's location, as most are, and not a message's URN. */
+  /** Whether an {@code $id} is the schema's URL or path, as is usual, and not a message's URN. */
   private static boolean isAddress(String id) {
     return !id.startsWith("urn:")
         && (id.indexOf('/') >= 0 || id.startsWith("#") || id.endsWith(SUFFIX));

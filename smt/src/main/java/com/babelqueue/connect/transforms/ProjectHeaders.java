@@ -59,7 +59,6 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
   private RecordTimestamp timestamp = RecordTimestamp.CREATED_AT;
   private AttemptsRule attemptsRule = AttemptsRule.NONE;
 
-  /** Creates the transform with the system clock, as Connect does. */
   public ProjectHeaders() {
     this(Clock.systemUTC());
   }

@@ -68,7 +68,7 @@ record RecordSource(String kind, String name) {
     };
   }
 
-  /** The value as text; null when there is none, or it is blank or no single value. */
+  /** Returns the value as text, or null if it is absent, blank or not a scalar. */
   @Nullable String text(RecordView record) {
     String text = RecordView.text(value(record));
     return AsciiWhitespace.isBlank(text) ? null : text;

@@ -81,7 +81,7 @@ final class RecordView {
       if (child != null) {
         return member(child, choice.rest());
       }
-      // A null under a name with dots does not hide the path of the same spelling.
+      // If a member such as "a.b" is null, the nested path a.b is still tried.
       if (!choice.name().contains(".") && has(at.value(), choice.name())) {
         return null;
       }

@@ -55,7 +55,7 @@ final class ScalarSchemas {
         scale = Math.max(scale, scale(choice));
       }
       if (choice.path(IgnoredKeywords.SENSITIVE).asBoolean()) {
-        // It may arrive encrypted, whatever its type (PSC-7).
+        // A sensitive value may arrive as encrypted text, whatever its type (PSC-7).
         kinds.add(Kind.STRING);
       }
     }

@@ -84,7 +84,9 @@ final class SchemaChoices {
     return schema;
   }
 
-  /** The choices of a part of {@link #root}. One without a type allows any value. */
+  /**
+   * Returns the choices of a subschema of {@link #root}. A choice without a type allows any value.
+   */
   List<ObjectNode> of(JsonNode schema) {
     List<ObjectNode> typed = new ArrayList<>();
     for (ObjectNode choice : expanded(schema)) {

@@ -207,8 +207,8 @@ final class SchemaReferences {
   }
 
   /**
-   * Resolves an address against a base. One that is not a valid URI is encoded, so that it still
-   * matches itself and the file is not refused.
+   * Resolves an address against a base. An address that is not a valid URI is percent-encoded, so
+   * that references to it still match and the file is not refused.
    */
   private static URI resolve(URI base, String address) {
     // Java 17 leaves out the slash between a host without a path and a relative address.

@@ -3,11 +3,11 @@ package com.babelqueue.connect.transforms;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first rule of a schema that a JSON value breaks. It holds names from the schema, but nothing
- * that only the value has. Immutable.
+ * The first rule of a schema that a JSON value breaks. It holds names from the schema, but never
+ * quotes the value. Immutable.
  *
  * @param location JSON pointer to the value at fault; empty for the root, null if unknown
- * @param keyword the schema keyword that refuses it
+ * @param keyword the schema keyword that refuses the value
  * @param member the missing member for {@code required}; null for every other keyword
  */
 record SchemaViolation(@Nullable String location, String keyword, @Nullable String member) {

@@ -163,7 +163,10 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
             record.headers());
   }
 
-  /** Returns the first part whose value is not of its type; null if there is none. */
+  /**
+   * Fills the Struct. Returns the first field whose value does not match its type, or null if all
+   * match.
+   */
   private static @Nullable Part fill(Struct struct, List<Part> parts, ConnectRecord<?> record) {
     for (Part part : parts) {
       try {

@@ -11,7 +11,7 @@ final class TraceParent {
 
   private TraceParent() {}
 
-  /** The trace id in the form of a UUID; null when the text is no valid traceparent. */
+  /** Returns the trace id formatted as a UUID, or null if the text is not a valid traceparent. */
   static @Nullable String traceId(@Nullable String text) {
     if (text == null || !isValid(text)) {
       return null;

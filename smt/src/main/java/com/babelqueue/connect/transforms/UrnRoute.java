@@ -58,7 +58,10 @@ record UrnRoute(WildcardPattern urns, TopicTemplate topic) {
             });
   }
 
-  /** Context or name of a URN in the form of URN-1; null when it is of another form. */
+  /**
+   * Returns the context or name of a URN {@code urn:babel:context:name} (URN-1), or null for any
+   * other form.
+   */
   private static @Nullable String part(@Nullable String urn, boolean context) {
     if (urn == null || !urn.startsWith(URN_PREFIX)) {
       return null;
@@ -70,7 +73,6 @@ record UrnRoute(WildcardPattern urns, TopicTemplate topic) {
     return context ? urn.substring(URN_PREFIX.length(), separator) : urn.substring(separator + 1);
   }
 
-  /** Checks routes as a setting. */
   @SuppressWarnings("unchecked") // The type of the setting is LIST.
   static void check(String setting, @Nullable Object value) {
     List<String> texts = (List<String>) value;

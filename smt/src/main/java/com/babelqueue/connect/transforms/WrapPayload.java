@@ -42,7 +42,6 @@ public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransfo
   private final EnvelopeWriter writer;
   private WrapSettings settings;
 
-  /** Creates the transform with the system clock, as Connect does. */
   public WrapPayload() {
     this(Clock.systemUTC());
   }
@@ -138,8 +137,8 @@ public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransfo
   }
 
   /**
-   * Returns the text of the first source that has one. The keyword {@code coordinates} ends the
-   * search with null.
+   * Returns the first text that a source finds in the record. The keyword {@code coordinates} ends
+   * the search with null.
    */
   private static @Nullable String first(List<RecordSource> sources, RecordView view) {
     for (RecordSource source : sources) {

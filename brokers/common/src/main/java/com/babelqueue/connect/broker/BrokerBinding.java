@@ -22,7 +22,6 @@ public record BrokerBinding(
     AttemptsRule attemptsRule,
     boolean gated,
     NativeFields fields) {
-  /** Copies the set of names, so that a binding never changes once built. */
   public BrokerBinding {
     Objects.requireNonNull(broker, "broker");
     Objects.requireNonNull(attemptsRule, "attemptsRule");

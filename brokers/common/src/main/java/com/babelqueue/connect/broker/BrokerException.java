@@ -21,7 +21,10 @@ public final class BrokerException extends Exception {
   private final boolean destinationSpecific;
   private final @Nullable String setting;
 
-  /** The queue at fault. This field and the next three are set before the exception is thrown. */
+  /**
+   * The queue at fault. Like {@code attempted}, {@code timeout} and {@code onlyWithMessages}, it is
+   * set before the exception is thrown.
+   */
   private @Nullable String queue;
 
   private @Nullable String attempted;

@@ -90,7 +90,7 @@ public final class BrokerUri {
   public static void refuseIgnoredParts(
       String setting, URI uri, Predicate<String> understood, UnaryOperator<String> remedy) {
     String query = Objects.toString(uri.getRawQuery(), "");
-    // Such an @ means that a ? split the password, so no parameter name may be shown.
+    // An @ in the query means that a ? split the password, so no parameter name may be shown.
     if (uri.getRawFragment() != null || (uri.getRawUserInfo() == null && query.contains("@"))) {
       throw new ConfigException(setting + " is cut short by a # or ?; " + ENCODE);
     }

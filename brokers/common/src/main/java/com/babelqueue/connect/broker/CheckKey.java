@@ -16,22 +16,28 @@ import org.apache.kafka.common.config.ConfigValue;
  * rely on each key and on the form of its response.
  */
 public enum CheckKey {
-  /** Asks to refuse also the topics that would stall the connector only later. Has no response. */
+  /**
+   * Asks validation to also refuse topics that would stall the connector later. Has no response.
+   */
   TOPICS(false),
-  /** Asks for the warning for a source on a worker without JMX metrics. */
+  /** Asks for a source's warning that the worker has no JMX metrics. */
   JMX(true),
   /** Asks for a warning for each unknown key, in an entry whose name ends with that key. */
   UNKNOWN(false),
-  /** Asks for all other findings that a validation does not refuse, one per line. Since 1.5.0. */
+  /** Asks for the remaining findings that do not fail validation, one per line. Since 1.5.0. */
   WARNINGS(false),
   /** Asks, together with {@link #WARNINGS}, for the {@code SurveyResult} as JSON. Since 1.6.0. */
   QUEUES(false),
 
-  /** Reports the consumers of a source's queues. Only a response, to {@link #WARNINGS} alone. */
+  /**
+   * Reports the consumers of a source's queues. Never requested: it is returned for {@link
+   * #WARNINGS} alone.
+   */
   CONSUMERS(false),
 
   /**
-   * Reports that a sink's destination has sessions. Only a response, to {@link #WARNINGS} alone.
+   * Reports that a sink's destination has sessions. Never requested: it is returned for {@link
+   * #WARNINGS} alone.
    */
   SESSIONS(false),
 

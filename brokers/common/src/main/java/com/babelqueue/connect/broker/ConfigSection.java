@@ -88,7 +88,10 @@ public final class ConfigSection {
                     + " takes part of the name from a message. Messages for other names are dead-lettered."));
   }
 
-  /** Returns a warning for each setting that differs from its default while others disable it. */
+  /**
+   * Returns a warning for each setting that differs from its default but is disabled by another
+   * setting.
+   */
   public static List<String> ignored(ConfigDef def, Map<String, String> props) {
     Map<String, Object> values = new HashMap<>();
     def.validate(props).forEach(value -> values.put(value.name(), value.value()));

@@ -62,8 +62,8 @@ public final class ConnectionKeys {
   }
 
   /**
-   * Whether {@code status} is validating these settings, so the running tasks have made their
-   * checks.
+   * Whether the {@code status} command is validating these settings, in which case the running
+   * tasks have already made their checks.
    */
   public static boolean isStatusCheck(AbstractConfig config) {
     return CheckKey.TASKS.isAskedIn(config.originals());

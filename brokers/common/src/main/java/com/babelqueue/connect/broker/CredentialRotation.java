@@ -144,8 +144,8 @@ final class CredentialRotation {
   }
 
   /**
-   * Parses a credential; null if the key is none or the value is invalid, as in a half-written
-   * file.
+   * Parses a credential; null if the key is not a credential setting or the value is invalid, as in
+   * a half-written file.
    */
   private @Nullable Object credential(String key, String text) {
     if (text.isBlank() || UNRESOLVED.matcher(text).find()) {

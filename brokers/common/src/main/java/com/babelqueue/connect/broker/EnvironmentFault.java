@@ -6,8 +6,9 @@ import java.util.ServiceConfigurationError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes failures of the JVM or its machine, which clients wrap as those of a connection or a
- * record. Their texts name classes and files, never a setting's value or a payload. Stateless.
+ * Recognizes failures of the JVM or its machine, which clients report as connection or record
+ * failures. The descriptions name classes and files, never a setting's value or a payload.
+ * Stateless.
  */
 public final class EnvironmentFault {
   private static final String NO_DESCRIPTORS = "Too many open files";

@@ -8,7 +8,10 @@ import java.util.List;
  * matches any text. Immutable.
  */
 public final class HeaderFilter {
-  /** The header that is copied unless it is excluded, since a body may be misread without it. */
+  /**
+   * The Pulsar schema header, which is copied unless explicitly excluded, since a body may be
+   * misread without it.
+   */
   public static final String PULSAR_SCHEMA = "pulsar.schema";
 
   private final List<WildcardPattern> include;

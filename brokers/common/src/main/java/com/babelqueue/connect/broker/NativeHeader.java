@@ -22,7 +22,6 @@ public record NativeHeader(String name, @Nullable Object value) {
   /** The approximate heap overhead of one value. */
   private static final int OBJECT_BYTES = 32;
 
-  /** Refuses a header without a name. */
   public NativeHeader {
     Objects.requireNonNull(name, "name");
   }

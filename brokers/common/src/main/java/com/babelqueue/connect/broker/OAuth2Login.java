@@ -33,7 +33,7 @@ public final class OAuth2Login {
   /** A token's lifetime in seconds if the provider states none. */
   private static final long DEFAULT_LIFETIME_SECONDS = 300;
 
-  /** The time in seconds at which a longer or unlimited token lifetime is capped. */
+  /** The maximum token lifetime in seconds; longer or unlimited lifetimes are capped. */
   private static final long MAX_LIFETIME_SECONDS = 86_400;
 
   /** The number of bytes read of an error response, which is a short JSON object. */

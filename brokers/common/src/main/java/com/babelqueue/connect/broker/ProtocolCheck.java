@@ -32,7 +32,7 @@ public record ProtocolCheck(
 
   /**
    * The limit for delays that socket timeouts do not cover, such as a name lookup. Each request has
-   * a separate timeout, so that a busy worker cannot use it up before sending.
+   * a separate timeout, so that a busy worker cannot use up that timeout before sending.
    */
   private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
@@ -73,8 +73,8 @@ public record ProtocolCheck(
   }
 
   /**
-   * Probes the addresses in order, until one speaks the expected protocol or no known one (null).
-   * So another protocol is returned only if every address speaks one.
+   * Probes the addresses in order, and stops at the expected protocol or an unknown protocol
+   * (null). So a wrong protocol is returned only if every address speaks a wrong protocol.
    */
   private @Nullable WireProtocol found() {
     WireProtocol found = null;

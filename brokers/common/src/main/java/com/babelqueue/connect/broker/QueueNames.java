@@ -17,7 +17,6 @@ public final class QueueNames implements ConfigDef.Validator {
     this.maxBytes = maxBytes;
   }
 
-  /** Creates a validator for names of any length. */
   public QueueNames() {
     this(Integer.MAX_VALUE);
   }

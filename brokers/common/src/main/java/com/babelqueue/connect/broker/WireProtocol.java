@@ -15,8 +15,8 @@ import javax.net.ssl.SSLEngine;
 
 /**
  * The protocols whose ports users mix up. Each has a request that changes nothing and needs no
- * authentication, and a pattern for the start of its response. A port that speaks several is
- * reported as the first of them.
+ * authentication, and a pattern for the start of its response. For a port that speaks several
+ * protocols, the first in this enum is reported.
  */
 public enum WireProtocol {
   TLS("TLS", "", "[\\x15\\x16]\\x03"),
@@ -25,8 +25,8 @@ public enum WireProtocol {
   REDIS("Redis", "PING\r\n", "\\+PONG|-[A-Z]{3}"),
   /**
    * Sends ApiVersions 2, the last version without a body and the first that MSK Serverless lists.
-   * The response is below 1 MiB and repeats the correlation id. That id is an empty line, so that a
-   * line-based server responds too.
+   * The response is below 1 MiB and repeats the correlation id. The id's bytes are CR LF CR LF, so
+   * that a line-based server responds too.
    */
   KAFKA("Kafka", "\0\0\0\12\0\22\0\2\r\n\r\n\0\0", "\\x00[\\x00-\\x0f]..\r\n\r\n"),
   /** Sends PING. A frame begins with its size and that of its command. */

@@ -27,9 +27,7 @@ final class Acls {
   private static final String CONFIGS = "DescribeConfigs";
   private static final String QUEUE = "${queue}";
 
-  /**
-   * Matches a config provider's or a deployment's variable, whose single value is not in the file.
-   */
+  /** Matches a config provider's or a deployment's variable, whose value is not in the file. */
   private static final Pattern PLACEHOLDER =
       Pattern.compile("\\$\\{([^}]*:[^}]*|[A-Z][A-Z\\d_]*)}");
 
@@ -53,7 +51,7 @@ final class Acls {
     return grants;
   }
 
-  /** Returns remarks on the grants that the file alone does not determine. */
+  /** Returns notes on grants that cannot be derived from the file alone. */
   Set<String> notes() {
     return notes;
   }
@@ -79,7 +77,8 @@ final class Acls {
         allow(user("admin.override.", "WORKER"), TOPIC, name, "Create", "Describe");
       }
       if (connector.hasOwnClients()) {
-        // The source checks this user's permission to write, and the topic's settings.
+        // With its own clients, the source checks its Write permission and reads the topic's
+        // settings.
         allowOwn(name, "Write", CONFIGS);
         if (connector.createsTopics()) {
           allowOwn(name, "Create");
@@ -96,7 +95,10 @@ final class Acls {
     }
   }
 
-  /** Returns the topics written for a queue, with a template for each uncertain name. */
+  /**
+   * Returns the topics that the source writes for a queue. Names not known in advance stay
+   * templates.
+   */
   private List<String> topicsOf(String queue) {
     SourceTopics source = new SourceTopics(connector.view());
     Map<String, String> named = source.named(List.of(queue));
@@ -139,8 +141,8 @@ final class Acls {
   }
 
   /**
-   * Returns the prefix of all matches of a regular expression, followed by {@code *} unless it is
-   * the whole name.
+   * Returns the literal name that a regular expression matches, or else its literal prefix followed
+   * by {@code *}.
    */
   private static String nameOrPrefix(String regex) {
     if (PLACEHOLDER.matcher(regex).find()) {
@@ -223,15 +225,15 @@ final class Acls {
   }
 
   /**
-   * Adds a grant, or a note if the resource is too uncertain.
+   * Adds a grant, or a note if the resource's name is unknown.
    *
-   * @param name a wildcard or variable in it makes the text before that a prefix
+   * @param name the resource; the text before a wildcard or variable is granted as a prefix
    */
   private void allow(String user, String kind, String name, String... operations) {
     String prefix = name.replaceFirst("(\\*|\\$\\{).*", "");
     String resource = kind.equals(GROUP) ? "group" : "topic";
     if (prefix.isEmpty() || PLACEHOLDER.matcher(name).find()) {
-      // The user must decide on a grant for all topics, or for those of all environments.
+      // Such a grant would cover all topics, or all environments' topics, so the user must decide.
       notes.add(
           "Also grant %s to %s on the %ss that %s stands for."
               .formatted(

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
       "  babelqueue-connect apply connectors/ --dry-run"
     })
 public final class ApplyCommand implements Callable<Integer> {
-  /** The limit on the consequences of one update that are printed as text. */
+  /** The most warnings about one update that are printed as text. */
   private static final int MAX_WARNINGS = 20;
 
   private final Context context;
@@ -111,7 +111,10 @@ public final class ApplyCommand implements Callable<Integer> {
     }
   }
 
-  /** Applies all changes before it waits, since one connector may need another to get healthy. */
+  /**
+   * Applies all changes before waiting, since a connector may become healthy only once another
+   * runs.
+   */
   private int apply(Inspection inspection, FileSet files) throws InterruptedException {
     Map<String, String> changes = new LinkedHashMap<>();
     Map<String, ObjectNode> plans = new HashMap<>();

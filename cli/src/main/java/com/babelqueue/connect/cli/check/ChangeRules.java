@@ -50,7 +50,7 @@ final class ChangeRules {
   /**
    * One effect of an update.
    *
-   * @param command removes what is left behind; empty for none
+   * @param command the command that removes what the update leaves in the broker; empty for none
    */
   record Consequence(String text, List<String> command) {}
 
@@ -85,7 +85,10 @@ final class ChangeRules {
     return Stream.concat(lostQueues(), inBroker(queues, topology)).toList();
   }
 
-  /** Warns of queues that the connector no longer uses, in case its name was reused by mistake. */
+  /**
+   * Warns of queues that the connector no longer uses, in case the connector's name was reused by
+   * mistake.
+   */
   private Stream<Consequence> lostQueues() {
     String remedy =
         " no longer be "
@@ -110,7 +113,10 @@ final class ChangeRules {
     return lost.stream().map(subject -> new Consequence(subject + remedy, List.of()));
   }
 
-  /** Returns the queues that replace those of an old setting, which may be another project's. */
+  /**
+   * Returns the queues that replace an old setting's queues. The old setting may belong to another
+   * project's connector.
+   */
   private Stream<String> successors(String key) {
     if (before.isOurs()) {
       return after.list(key).stream();
@@ -153,8 +159,8 @@ final class ChangeRules {
   }
 
   /**
-   * Whether the queue has other consumers. It must then stay, and only the source's bindings are
-   * left behind.
+   * Whether the queue has other consumers. The queue must then stay, and only the source's bindings
+   * are reported as leftovers.
    */
   private boolean isUsedByOthers(QueueFacts queue) {
     return before.view().has(BINDINGS)

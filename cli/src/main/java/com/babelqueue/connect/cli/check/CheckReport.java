@@ -33,7 +33,10 @@ final class CheckReport {
   /** Whether this is the only file checked. Otherwise each finding names the file. */
   private final boolean alone;
 
-  /** The findings by connector name; sets, since the command and the worker find some twice. */
+  /**
+   * The findings by connector name. Sets remove findings that both the command and the worker
+   * report.
+   */
   private final Map<String, Set<Finding>> findings = new LinkedHashMap<>();
 
   private final Map<String, Description> descriptions = new LinkedHashMap<>();
@@ -42,7 +45,7 @@ final class CheckReport {
   /** The checks that were skipped, each with its reason. */
   private final Set<String> unchecked = new LinkedHashSet<>();
 
-  /** The remarks that are no fault of a setting. */
+  /** The remarks that concern no particular setting. */
   private final Set<String> remarks = new LinkedHashSet<>();
 
   CheckReport(Terminal terminal, Path file, boolean alone) {
@@ -133,7 +136,10 @@ final class CheckReport {
         });
   }
 
-  /** Returns the skipped checks, the facts that were not seen, and the other remarks. */
+  /**
+   * Returns notes on skipped checks and on facts that could not be looked up, and the other
+   * remarks.
+   */
   Stream<String> remarks() {
     List<String> lines = new ArrayList<>(unchecked);
     if (!alone || findings.size() > 1) {

@@ -109,7 +109,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
       all.queues().forEach(queue -> addRows(queue, rows));
       return rows;
     }
-    // Missing queues come first, then the fullest, since those reveal a mistake.
+    // Missing queues come first, then the largest backlogs, since both hint at a mistake.
     List<QueueFacts> used =
         all.used()
             .sorted(
@@ -160,7 +160,9 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
                 : "");
   }
 
-  /** Formats the sum of the known backlogs, which is a minimum if one is unknown. */
+  /**
+   * Formats the sum of the known backlogs. The sum is a minimum if a queue's backlog is unknown.
+   */
   private static Optional<String> waiting(List<QueueFacts> queues, long count) {
     List<QueueFacts> known = queues.stream().filter(queue -> waiting(queue) != null).toList();
     return known.stream()
@@ -172,7 +174,10 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
                     + (known.size() < count ? " in " + known.size() + " of them" : ""));
   }
 
-  /** Formats a backlog. A Kafka topic's counts offsets, including aborted and compacted records. */
+  /**
+   * Formats a backlog. A Kafka topic's backlog counts offsets, including aborted and compacted
+   * records.
+   */
   private static String waiting(long count, QueueFacts queue) {
     return (count > 0 && queue.partitions != null ? "up to " : "")
         + Terminal.number(count)

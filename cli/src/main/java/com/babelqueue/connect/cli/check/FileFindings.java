@@ -140,8 +140,8 @@ final class FileFindings {
   }
 
   /**
-   * Turns a failed validation into a problem, so that other files are still checked. Throws if
-   * there are none.
+   * Turns a failed validation into a problem, so that other files are still checked. Rethrows if
+   * this is the only file.
    */
   private List<Finding> validationFailure(RuntimeException failure) {
     if (alone) {
@@ -298,7 +298,7 @@ final class FileFindings {
     try {
       return survey(worker.validate(source.setting(Keys.CLASS), config).values(), source);
     } catch (CommandFailure e) {
-      // Only the description is lost, so the command continues.
+      // A failure only leaves the queues undescribed, so the command continues.
       return survey(List.of(), source);
     }
   }

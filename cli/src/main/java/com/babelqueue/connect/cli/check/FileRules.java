@@ -82,8 +82,8 @@ final class FileRules {
       ConnectorState connector, String key, String value, List<Finding> problems) {
     Optional<String> variable = MisreadValues.shellVariable(value);
     if (variable.isPresent()) {
-      // Only a warning, since files are often checked before a deployment fills them in. A name
-      // without braces may be a real password, also in a URI, and is then hidden.
+      // Only a warning, since files are often checked before a deployment fills in their variables.
+      // A $NAME without braces may be a real password, also in a URI, and is then hidden.
       boolean hidden =
           (Secrets.isSecret(key)
                   || Secrets.holdsHeaderValue(key, connector.config())

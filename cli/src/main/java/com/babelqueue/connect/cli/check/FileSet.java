@@ -31,13 +31,15 @@ final class FileSet {
   private final Terminal terminal;
   private final List<FileFindings> files = new ArrayList<>();
 
-  /** Whether exactly one file was named. Output and errors are then those of earlier releases. */
+  /**
+   * Whether exactly one file was named. Output and errors then keep the single-file format of
+   * earlier releases.
+   */
   private final boolean single;
 
   /** The topology of the files' connectors, and after {@link #addDeployed} of the worker's too. */
   private Topology topology;
 
-  /** Reads the files. */
   FileSet(Terminal terminal, Path first, List<Path> more) {
     this.terminal = terminal;
     this.single = more.isEmpty() && !Files.isDirectory(first);

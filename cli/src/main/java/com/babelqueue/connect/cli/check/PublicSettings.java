@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * Decides which values of a connector are known to be no secret. A plugin or Kafka must declare the
- * setting, and not as a password. It must hold no constant for a header, and no address with
+ * Decides which of a connector's values are safe to print. A plugin or Kafka must declare the
+ * setting, and not as a password. The value must not be a header's constant or an address with
  * credentials. Immutable.
  */
 final class PublicSettings {

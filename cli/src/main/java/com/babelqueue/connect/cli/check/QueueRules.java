@@ -115,8 +115,8 @@ final class QueueRules {
   }
 
   /**
-   * Warns of a new subscription beside one that a source has used, as after a rename. It does not
-   * warn if another source still uses the old one for another topic.
+   * Warns of a new subscription on a queue where a source has used another subscription, as after a
+   * rename. Does not warn if another source still uses the old subscription for another topic.
    */
   private Optional<Finding> newGroup(QueueFacts queue) {
     return queue
@@ -148,7 +148,7 @@ final class QueueRules {
   }
 
   private Optional<Finding> unsubscribed(QueueFacts queue) {
-    // The Artemis sink has its own warning, since it also knows diverts.
+    // The Artemis sink gives this warning itself, since it also checks diverts.
     boolean discards =
         QueueFacts.TOPIC.equals(queue.kind)
             && List.of().equals(queue.subscriptions)

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A setting that {@code apply} changes. Its values are masked unless both are known to be no
- * secret.
+ * A setting that {@code apply} changes. The old and new values are masked unless both are safe to
+ * print.
  *
  * @param from null if it was not set
  * @param to null if it is removed

@@ -107,7 +107,10 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
     return excludes(source.view().text(template, "*.dlq").replaceAll("\\$\\{\\w+}", "*"), queue);
   }
 
-  /** Whether an exclusion matches a queue. One without an address or namespace applies to all. */
+  /**
+   * Whether an exclusion matches a queue. An exclusion without an address or namespace applies to
+   * every address or namespace.
+   */
   private boolean excludes(String entry, QueueAddress queue) {
     WildcardPattern excluded = new WildcardPattern(QueueAddress.of(source, entry).name());
     return excluded.matches(queue.name()) || excluded.matches(shortName(queue));

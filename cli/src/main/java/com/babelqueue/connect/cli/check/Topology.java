@@ -21,16 +21,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds loops among our connectors, and sources that compete for a queue. It sees only what the
- * settings name: no binding in a broker, and no destination that a message or a transform chooses.
- * For one thread.
+ * Finds loops among our connectors, and sources that compete for a queue. Uses only the settings,
+ * so it misses bindings in a broker, and destinations that a message or a transform chooses. For
+ * one thread.
  */
 final class Topology {
   private final List<ConnectorState> sinks = new ArrayList<>();
   private final List<SourceQueue> queues = new ArrayList<>();
 
   /**
-   * The queues of all sources, including stopped ones, which need their subscriptions to resume.
+   * The queues of all sources, including stopped sources, which need their subscriptions to resume.
    */
   private final List<SourceQueue> neededQueues = new ArrayList<>();
 
@@ -57,7 +57,7 @@ final class Topology {
   /**
    * Builds the topology.
    *
-   * @param planned each replaces the deployed connector of its name
+   * @param planned the files' connectors; each replaces the deployed connector of the same name
    */
   Topology(Collection<ConnectorState> deployed, Collection<ConnectorState> planned) {
     this.deployed = List.copyOf(deployed);
@@ -156,7 +156,7 @@ final class Topology {
   }
 
   /**
-   * Whether a source may be meant to replace one that has used this subscription.
+   * Whether a source may be meant to replace an earlier source that used this subscription.
    *
    * @param ofSource whether the broker shows that there was such a source
    */
@@ -204,8 +204,8 @@ final class Topology {
   }
 
   /**
-   * Returns the sources whose wildcard seems to compete for a queue. Only the broker knows whether
-   * it skips that queue.
+   * Returns the sources whose wildcard seems to compete for a queue. Only the broker can tell
+   * whether the wildcard skips that queue.
    */
   List<ConnectorState> competingWildcards() {
     return queues.stream()

@@ -35,10 +35,12 @@ import org.jspecify.annotations.Nullable;
  * of those topics and of its consumer group. For one thread.
  */
 final class BacklogRules {
-  /** The age from which records count as history, and no longer as an ordinary backlog. */
+  /** The age from which unsent records are reported as history rather than an ordinary backlog. */
   private static final Duration HISTORY_AGE = Duration.ofHours(1);
 
-  /** The number of records that can fill a queue, whatever their age. */
+  /**
+   * The number of unsent records that is reported whatever their age, since they can fill a queue.
+   */
   private static final long LARGE_BACKLOG = 1_000;
 
   private static final int MAX_NAMED = 3;
@@ -186,7 +188,8 @@ final class BacklogRules {
     boolean sendsKeys =
         settings.broker().equals(BrokerFacts.PULSAR)
             || settings.asMap().values().stream().anyMatch(value -> value.contains("${key"));
-    // A user who chose not to send deletes is not keeping a copy of the topic.
+    // A user who chose not to send tombstones is not mirroring the topic, so missing keys do not
+    // matter.
     if (!skips && (sendsKeys || !settings.is(Keys.NULL_VALUES, "send"))) {
       return List.of();
     }

@@ -24,11 +24,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the {@link TopicRules} with the command line's own Kafka client. Unlike a plugin, it
- * knows the other connectors, and needs no {@code kafka.bootstrap.servers}. For one thread.
+ * Applies the {@link TopicRules} with the command line's own Kafka client. Unlike a plugin, this
+ * class knows the other connectors, and needs no {@code kafka.bootstrap.servers}. For one thread.
  */
 public final class ClusterTopicRules {
-  /** Replaces a queue's wildcard while topic names are derived, since they must be legal. */
+  /**
+   * Stands in for a queue's wildcard while topic names are derived, since {@code *} is illegal in a
+   * topic name.
+   */
   private static final String ANY = "ANY_TEXT";
 
   private final KafkaSession kafka;
@@ -291,7 +294,7 @@ public final class ClusterTopicRules {
     others.removeAll(sink.namedTopics().keySet());
     Optional<String> typo = TopicRules.misspelt(topic, others);
     if (topics.isMissing(topic)) {
-      // If the brokers create topics automatically, the sink's consumer triggers that.
+      // If the brokers create topics automatically, the sink's consumer creates this topic.
       boolean works =
           sink.mayUseAnotherCluster() || (brokersCreate.orElse(false) && typo.isEmpty());
       return Optional.of(TopicRules.ofMissingInput(topic, others).warningIf(works));

@@ -37,7 +37,9 @@ public final class ConnectorFile {
 
   private static final Pattern RESOURCE = Pattern.compile("(?m)^(apiVersion|kind): ");
 
-  /** Matches the keys that users write as comments, which JSON lacks. These may repeat. */
+  /**
+   * Matches the keys that users write as comments, which JSON lacks. Such keys may be duplicated.
+   */
   private static final Pattern COMMENT =
       Pattern.compile("(?is)(\\P{Alpha}.*)?|.*comment.*|(note|description|doc|todo)s?\\d*");
 
@@ -73,7 +75,8 @@ public final class ConnectorFile {
   /** Returns the settings of each connector, with a name and a class. */
   public static List<Entry> read(TextFile saved) {
     List<Entry> connectors = parse(saved);
-    // PUT /connectors/<name>/config takes the name from its path.
+    // Defaults to the file's name, since the body of PUT /connectors/<name>/config need not have a
+    // name.
     String name = String.valueOf(saved.file().getFileName()).replaceFirst("(?<=.)\\.[^.]*$", "");
     connectors.forEach(entry -> entry.settings().putIfAbsent("name", name));
     return connectors;
@@ -85,7 +88,7 @@ public final class ConnectorFile {
    */
   public static boolean isMeantAsOne(TextFile saved) {
     try {
-      // Kubernetes ignores an empty file.
+      // An empty YAML file is skipped, as Kubernetes does.
       return (saved.text().isBlank() && formOf(saved) != Form.RESOURCE)
           || documents(saved, formOf(saved)).stream()
               .flatMap(ConnectorFile::resources)

@@ -114,7 +114,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return !hasFailed() && !isPaused();
   }
 
-  /** Whether the connector has tasks, and it and all of them are running. */
+  /** Whether the connector has tasks, and the connector and all its tasks are running. */
   public boolean isRunning() {
     return state().equals("RUNNING")
         && !tasks().isEmpty()
@@ -138,7 +138,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   /**
-   * Returns the state, which is FAILED if any task has failed. The REST API reports RUNNING then.
+   * Returns the connector's state, or FAILED if any task has failed, even though the REST API
+   * reports RUNNING.
    */
   public String state() {
     return countTasks(FAILED) > 0 ? FAILED : stateOf(status.path("connector"));
@@ -226,8 +227,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   /**
-   * Whether a healthy source may wait long for Connect to report a record. An exactly-once worker
-   * does that at the end of a transaction, which a dropped record does not begin (CONNECT-15).
+   * Whether a healthy source may wait long for Connect to confirm a record. An exactly-once worker
+   * confirms at the end of a transaction, and a dropped record begins no transaction (CONNECT-15).
    */
   public boolean mayAwaitTransaction() {
     return view.is(Keys.BOUNDARY, "interval")
@@ -265,7 +266,10 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return isOurs() && isSource();
   }
 
-  /** Whether it is one of our connectors to a broker, which the re-injector is not. */
+  /**
+   * Whether this is one of our broker connectors, as opposed to the re-injector or another
+   * project's connector.
+   */
   public boolean isBridge() {
     return isOurs() && !isReinjector();
   }

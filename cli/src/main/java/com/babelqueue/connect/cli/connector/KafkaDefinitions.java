@@ -22,8 +22,9 @@ import org.apache.kafka.connect.runtime.TopicCreationConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * Kafka's own definitions of a connector's settings, in the command line's version. No other class
- * may use Kafka's internals; this one can, since the command line bundles them. Stateless.
+ * Kafka's own definitions of a connector's settings, from the Kafka version that the command line
+ * bundles. Only this class may use Kafka's internals, which is safe because they are bundled.
+ * Stateless.
  */
 public final class KafkaDefinitions {
   public static final String PRODUCER = "producer.override.";

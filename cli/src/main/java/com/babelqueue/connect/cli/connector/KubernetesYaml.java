@@ -52,7 +52,7 @@ final class KubernetesYaml {
 
   private KubernetesYaml() {}
 
-  /** Parses each document. It throws SnakeYAML's exceptions, whose messages quote the text. */
+  /** Parses each document. Throws SnakeYAML's exceptions, whose messages quote the YAML text. */
   static List<JsonNode> documents(String text) {
     Resolver resolver =
         new Resolver() {
@@ -115,7 +115,7 @@ final class KubernetesYaml {
       } else if (!written.add(key.getValue())) {
         throw new RepeatedKey(key, key.getValue());
       } else if (key.getValue().equals("name") && entry.getValueNode() instanceof ScalarNode name) {
-        // Kubernetes never converts a name; it refuses one that is no string.
+        // Kubernetes never converts a name; it refuses a name that is not a string.
         object.put("name", name.getValue());
       } else {
         object.set(key.getValue(), value);

@@ -86,7 +86,7 @@ public record ProducerTip(Map<String, String> settings, String remark) {
   public static Optional<ProducerTip> ofFile(
       ConnectorState connector, @Nullable KafkaSession kafka, Consumer<Finding> findings)
       throws InterruptedException {
-    // A re-injector mostly waits until its records are due.
+    // A re-injector gets no advice, since it mostly waits until its records are due.
     if (!connector.isBridge()) {
       return Optional.empty();
     }

@@ -212,8 +212,8 @@ public final class StartRules {
   }
 
   /**
-   * Finds a delivery timeout below linger plus request timeout. It is only a warning if that sum
-   * depends on defaults, since a worker may have others.
+   * Finds a delivery timeout below linger plus request timeout. The finding is only a warning if
+   * that sum depends on defaults, since a worker may have other defaults.
    */
   private Optional<Finding> shortDeliveryTimeout(ConfigDef producer) {
     long written = 0;
@@ -223,7 +223,8 @@ public final class StartRules {
       written += producerNumber(name, 0).orElse(0);
       withDefaults += producerNumber(name, fallback.longValue()).orElse(0);
     }
-    // Connect's default has no limit, and the producer caps the sum at that value.
+    // Connect's default delivery timeout is Integer.MAX_VALUE, and the producer caps the sum at
+    // that value.
     long timeout =
         producerNumber("delivery.timeout.ms", Integer.MAX_VALUE).orElse(Integer.MAX_VALUE);
     return timeout >= Math.min(withDefaults, Integer.MAX_VALUE)
@@ -241,9 +242,7 @@ public final class StartRules {
     return standIns.contains(key) ? OptionalLong.empty() : settings.number(key, fallback);
   }
 
-  /**
-   * Checks the only overrides that contradict each other whatever the worker's own settings are.
-   */
+  /** Checks for overrides that contradict each other whatever the worker's own settings are. */
   private void checkContradictions(boolean producer, boolean consumer) {
     String idempotence = KafkaDefinitions.PRODUCER + IDEMPOTENCE;
     if (producer && (settings.isExactlyOnceSource() || settings.is(idempotence, "true"))) {
@@ -273,8 +272,8 @@ public final class StartRules {
   }
 
   /**
-   * Lets a client's config class parse the matching keys. It gets no others, since it would run
-   * config providers.
+   * Lets a client's config class parse the matching keys. Other keys are withheld, since the class
+   * would run config providers.
    */
   private void checkTogether(
       String blamed, String prefix, String keys, Consumer<Map<String, Object>> parser) {

@@ -103,7 +103,7 @@ public final class TopicSurvey {
         }
       }
     } catch (BrokerException e) {
-      // Only the facts are lost, so the command continues.
+      // A failure only leaves the topics undescribed, so the command continues.
     }
     return topics;
   }

@@ -52,7 +52,7 @@ public final class ValidationFindings {
         }
       }
     }
-    // A misspelled setting explains why the right one is missing.
+    // Drops the error for a missing setting if a misspelled setting explains it.
     List<String> causes = found.stream().map(Finding::cause).toList();
     found.removeIf(
         missing ->
@@ -109,7 +109,10 @@ public final class ValidationFindings {
             .warningIf(!(skips && certain)));
   }
 
-  /** Suggests a queue for a misspelt one. A source that refuses a queue recommends its broker's. */
+  /**
+   * Suggests an existing queue for a misspelt name. A source that refuses a queue lists the
+   * broker's queues as recommended values.
+   */
   private static Optional<String> similarQueue(ConfigValue refused, ConnectorState connector) {
     Set<String> others =
         refused.recommendedValues().stream()

@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 public final class Payloads {
   private Payloads() {}
 
-  /** Decodes UTF-8; null for other bytes, and for those with a NUL, as in binary formats. */
+  /**
+   * Decodes UTF-8. Returns null if the bytes are not UTF-8 or contain a NUL, as binary formats do.
+   */
   public static @Nullable String text(byte @Nullable [] bytes) {
     String text = HeaderText.of(bytes);
     return text == null || text.indexOf('\0') >= 0 ? null : text;

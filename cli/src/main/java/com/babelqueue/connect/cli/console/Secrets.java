@@ -37,7 +37,8 @@ public final class Secrets {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*:[^}]*}");
 
   /**
-   * Matches settings whose values the output shows. Masking those would reveal an equal password.
+   * Matches settings whose values the output shows. Masking such a value would reveal that a
+   * password equals it.
    */
   private static final Pattern NAMING =
       Pattern.compile("(.*\\.)?(name|topics?|queues?|exchange|entity|group|host|user|username)");
@@ -51,8 +52,8 @@ public final class Secrets {
   private final Set<String> names = new HashSet<>();
 
   /**
-   * The settings that hold a header's value. It may be any word, so it is masked only in "Invalid
-   * value" errors.
+   * The settings that hold a header's value. The value may be any word, so it is masked only in
+   * "Invalid value" errors.
    */
   private final Set<String> headerValueKeys = new HashSet<>();
 
@@ -134,7 +135,7 @@ public final class Secrets {
 
   /** Returns a regex for a secret. It skips places where the same text serves as a word or name. */
   private String occurrenceOf(String secret) {
-    // A short password is a part of many words.
+    // Matches whole words only, since a short password occurs inside many words.
     String alone = "(?<!\\p{Alnum})" + Pattern.quote(secret) + "(?!\\p{Alnum})";
     String outsideName = "(?<!\\p{Alnum}[._-])" + alone + "(?![._:/-][\\p{Alnum}*$])";
     if (names.contains(secret)) {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Aligned columns of untrusted text. On a terminal the widest are cut until a row fits. */
+/** Aligned columns of untrusted text. On a terminal the widest columns are cut until a row fits. */
 public final class Table {
   private static final String GAP = "  ";
   private static final int MIN_WIDTH = 8;

@@ -24,14 +24,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Standard output and standard error. Every method but {@link #bytes} escapes control characters,
- * and those for prose mask secrets. Colour, wrapping and the progress bar are for a terminal only.
- * For one thread.
+ * and the methods for prose mask secrets. Colour, wrapping and the progress bar are for a terminal
+ * only. For one thread.
  */
 public final class Terminal {
   private static final int DEFAULT_COLUMNS = 80;
   private static final int MIN_COLUMNS = 40;
 
-  /** The chunk size for escaping: a character can become six, and PrintableText cuts at 2,000. */
+  /**
+   * The characters escaped at a time. Escaping can turn one character into six, and PrintableText
+   * cuts at 2,000.
+   */
   private static final int ESCAPE_CHUNK_SIZE = 150;
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -224,8 +227,8 @@ public final class Terminal {
   }
 
   /**
-   * Has {@link #json} add to a list instead of printing, for a command with several results; null
-   * ends that.
+   * Makes {@link #json} add to a list instead of printing, for a command with several results. Null
+   * restores printing.
    */
   public void collectJson(@Nullable ArrayNode list) {
     collected = list;

@@ -1,7 +1,7 @@
 /**
  * Output, files, options and failures that all commands share. Start with {@link
- * com.babelqueue.connect.cli.console.Terminal}, through which all text passes, so that none can
- * control a terminal.
+ * com.babelqueue.connect.cli.console.Terminal}, which escapes all text, so that no text can control
+ * a terminal.
  */
 @NullMarked
 package com.babelqueue.connect.cli.console;

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts dead letters by reason, origin and age, in bounded memory. For one thread. */
 final class DeadLetterCounts {
-  /** The limit on groups. Reasons and origins are untrusted, so each record could have its own. */
+  /**
+   * The limit on groups. Reasons and origins are untrusted, so each record could form a new group.
+   */
   private static final int MAX_GROUPS = 1_000;
 
   private static final int MAX_NAME = 300;
@@ -24,7 +26,6 @@ final class DeadLetterCounts {
           .thenComparingInt(line -> line.position().length())
           .thenComparing(Line::position);
 
-  /** The age buckets. */
   enum Age {
     UNDER_1H("under 1h", Duration.ofHours(1)),
     UNDER_1D("1h to 1d", Duration.ofDays(1)),

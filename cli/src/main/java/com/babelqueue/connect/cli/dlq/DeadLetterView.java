@@ -138,7 +138,9 @@ final class DeadLetterView {
         : hex;
   }
 
-  /** Returns why the body is unavailable; null if it is whole, or the record has none. */
+  /**
+   * Returns why the body is unavailable; null if the body is complete, or the record has no body.
+   */
   private @Nullable String whyNoBody() {
     return switch (letter.state()) {
       case WHOLE -> null;

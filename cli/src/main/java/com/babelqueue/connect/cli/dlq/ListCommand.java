@@ -80,7 +80,8 @@ final class ListCommand extends TopicCommand {
     ProgressBar bar = new ProgressBar(terminal, range);
     for (TopicPartition partition : range.partitions()) {
       int number = partition.partition();
-      // Parts are joined as in a redrive, since a filter by URN needs the body.
+      // A dead letter stored as several records is joined as in a redrive, since a filter by URN
+      // needs the body.
       DeadLetterJoiner joiner =
           new DeadLetterJoiner(
               partition,

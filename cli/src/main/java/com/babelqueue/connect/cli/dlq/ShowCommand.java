@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 final class ShowCommand extends TopicCommand {
   private static final Pattern POSITION = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
 
-  /** The factor by which each search for a first part goes farther back. */
+  /** The factor by which each search for a split dead letter's first record goes farther back. */
   private static final int LOOKBACK_FACTOR = 64;
 
   @Parameters(

@@ -285,7 +285,8 @@ public final class InitCommand implements Callable<Integer> {
         && broker == BrokerFacts.REDIS
         && broker.readsStreams(view)
         && !settings.containsKey(broker.subscriptionKey())) {
-      // The default group follows the name, so a renamed source would read the whole stream again.
+      // The default consumer group is named after the connector, so a renamed source would read the
+      // whole stream again.
       config.put(broker.subscriptionKey(), config.getOrDefault("name", connector));
     }
     Map<String, String> worker = worker();
@@ -295,7 +296,7 @@ public final class InitCommand implements Callable<Integer> {
         false,
         shown -> chosenFormat().write(connector, shown, cluster, ""));
     noteDefaults(config, topicName);
-    // Unwrapped, so that a flag can be copied.
+    // The notes are not wrapped, so that their flags can be copied.
     terminal.note(
         Assumptions.of(
             new ConnectorSettings(config),
@@ -314,8 +315,8 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   /**
-   * Rejects {@code --set} for another broker: the connector would ignore it and use its old queue.
-   * An empty value only removes a setting, so it passes.
+   * Rejects {@code --set} for another broker: the connector would ignore the setting and use its
+   * old queue. An empty value only removes a setting, so it is allowed.
    */
   private void refuseSettingsOfOtherBrokers(String own) {
     settings.forEach(
@@ -354,7 +355,7 @@ public final class InitCommand implements Callable<Integer> {
           broker == BrokerFacts.SQS
               ? region != null || String.valueOf(queue).contains(":")
               : address != null;
-      // A placeholder has a note of its own.
+      // A config provider's placeholder gets a separate note.
       if (value != null
           && value.equals(config.get(key))
           && !chosen
@@ -368,7 +369,10 @@ public final class InitCommand implements Callable<Integer> {
     }
   }
 
-  /** Warns of a loop: a source created from the same single name has the same queue and topic. */
+  /**
+   * Warns of a loop if only one of queue and topic is given: a source created likewise has the same
+   * queue and topic.
+   */
   private void warnOfLoop(Map<String, String> config, String queueName, String topicName) {
     boolean writesIt =
         config.keySet().stream()
@@ -390,7 +394,7 @@ public final class InitCommand implements Callable<Integer> {
       // Strimzi mounts volumes only under /mnt.
       config.replaceAll((key, value) -> value.replace(":/etc/", ":/mnt/"));
     }
-    // An example begins its broker's settings with the address, and names one queue.
+    // In each example, the broker's first setting is its address, and only one queue is named.
     List<String> own =
         config.keySet().stream().filter(key -> key.startsWith(broker + ".")).toList();
     own.forEach(key -> config.replace(key, exampleQueue(), queueName));
@@ -417,7 +421,8 @@ public final class InitCommand implements Callable<Integer> {
     }
     config.putAll(settings);
     ConnectorSettings view = new ConnectorSettings(config);
-    // A message without a group still gets no key. Validation refuses a key without its converter.
+    // Keying by group is harmless: a message without a group gets no key. Validation refuses a key
+    // without a key converter.
     boolean mayLackKey =
         direction == Direction.source
             && broker.hasOptionalGroups()
@@ -535,7 +540,7 @@ public final class InitCommand implements Callable<Integer> {
             edits
                 ? edited(new StrimziResource(file), migration, shown)
                 : chosenFormat().write(migration.name(), shown, cluster, theirs.initialState()));
-    // Unwrapped, so that a flag can be copied.
+    // The notes are not wrapped, so that their flags can be copied.
     terminal.note(migration.notes());
     if (isResource && !edits) {
       terminal.note(

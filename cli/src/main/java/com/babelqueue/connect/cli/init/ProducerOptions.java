@@ -32,8 +32,8 @@ final class ProducerOptions {
   private static final String ALLOWLIST = "connector.client.config.override.allowlist";
 
   /**
-   * Kafka's address. It has no environment default: scripts that export one rely on init contacting
-   * no server.
+   * Kafka's address. It has no environment default, since scripts that export the variable rely on
+   * init contacting no server.
    */
   @Option(
       names = "--bootstrap-server",
@@ -57,10 +57,10 @@ final class ProducerOptions {
   Duration timeout = Duration.ofSeconds(5);
 
   /**
-   * Returns the configuration with the {@link ProducerSettings} or {@link ConsumerSettings}, or as
-   * it is without an address.
+   * Returns the configuration with the {@link ProducerSettings} or {@link ConsumerSettings}, or
+   * unchanged without {@code --bootstrap-server}.
    *
-   * @param chosen the keys that the user has set or removed, which stay so
+   * @param chosen the keys that the user has set or removed, which are left alone
    * @param worker the worker's properties, as far as they are known
    */
   Map<String, String> fit(
@@ -90,7 +90,8 @@ final class ProducerOptions {
         }
         fitted.putAll(overrides);
       } else {
-        // Scripts rely on getting a sink's file although Kafka is down.
+        // A failed lookup is not fatal here, since scripts rely on getting a sink's file while
+        // Kafka is down.
         ConsumerSettings rule = ProducerTip.ruleForSink(ConnectorState.ofFile(effective), kafka);
         Map<String, String> overrides = writable(terminal, rule.overrides(), chosen, worker);
         note(terminal, "sink", overrides, rule.assumptions());
@@ -123,8 +124,8 @@ final class ProducerOptions {
   }
 
   /**
-   * Returns the advised overrides without those that the user has chosen or the worker forbids, and
-   * prints the forbidden ones.
+   * Returns the advised overrides, except keys that the user has chosen or the worker forbids.
+   * Prints the forbidden keys.
    */
   private static Map<String, String> writable(
       Terminal terminal,

@@ -93,7 +93,8 @@ final class StrimziResource {
   }
 
   /**
-   * Rejects YAML anchors, since an edit would change every alias or leave one without its anchor.
+   * Rejects YAML anchors, since an edit would change every alias or leave an alias without its
+   * anchor.
    */
   private void refuseAnchors(Node node) {
     if (node.getAnchor() != null) {

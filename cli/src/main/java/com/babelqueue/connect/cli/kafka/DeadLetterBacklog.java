@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The dead letters of a topic that were not redriven.
  *
- * @param exact false if they were too many to read, and offsets were counted instead
+ * @param exact false if there were too many to read, so offsets were counted instead
  * @param oldest in ms since the epoch; null if there are none
  */
 public record DeadLetterBacklog(

@@ -60,10 +60,10 @@ public final class KafkaOptions {
             .filter(Objects::nonNull)
             .findFirst()
             .orElseThrow();
-    // A file may have been written for an application's producer.
+    // The file may have been written for an application's transactional producer.
     client.remove("transactional.id");
-    // A consumer pauses this long before it looks up another topic, and status reads many. After
-    // failures the pause still grows to a second.
+    // Shortens the consumer's pause before it looks up another topic, since status reads many
+    // topics. After failures the pause still grows to a second.
     client.putIfAbsent("retry.backoff.ms", "10");
     return new KafkaSession(
         KafkaSettings.of(address, client),

@@ -90,7 +90,8 @@ public final class KafkaSession implements AutoCloseable {
   }
 
   /**
-   * Returns a writer that opens its producer at the first record, so read-only commands have none.
+   * Returns a writer that opens its producer at the first record, so read-only commands open no
+   * producer.
    */
   public RecordWriter writer() {
     return (record, result) -> {
@@ -222,7 +223,8 @@ public final class KafkaSession implements AutoCloseable {
   }
 
   private String explainKafka(BrokerException failure) {
-    // A librdkafka file works where the defaults happen to match, so only a failure mentions it.
+    // A librdkafka file works where the defaults happen to match, so the wrong format is reported
+    // only after a failure.
     if (!librdkafkaKeys.isEmpty() && failure.getMessage().contains(KafkaSettings.CLIENT_PREFIX)) {
       return "--command-config is written for librdkafka (%s), but Kafka's Java client reads it. Use sasl.mechanism, sasl.jaas.config and ssl.truststore.location."
           .formatted(String.join(", ", librdkafkaKeys));

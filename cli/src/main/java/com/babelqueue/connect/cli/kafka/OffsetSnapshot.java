@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The end offsets of topics and committed offsets of groups at one moment. The requests run in
- * parallel, so that many connectors take no longer than one. For one thread.
+ * parallel, so the number of connectors adds no time. For one thread.
  */
 public final class OffsetSnapshot {
 
@@ -41,7 +41,7 @@ public final class OffsetSnapshot {
 
   private static final int SAMPLED_PARTITIONS = 6;
 
-  /** The sample size per partition. All records are in memory at once, and each may have a MiB. */
+  /** The records sampled per partition. All are in memory at once, and each may take 1 MiB. */
   private static final int SAMPLED_RECORDS = 5;
 
   private final Map<TopicPartition, Long> starts = new HashMap<>();
@@ -128,8 +128,8 @@ public final class OffsetSnapshot {
   }
 
   /**
-   * Takes aborted records and transaction markers out of a group's lag, if nothing else is left. A
-   * sink never gets them, so it commits no offset behind them.
+   * Removes aborted records and transaction markers from a group's lag, if nothing else is left. A
+   * sink never receives them, so it commits no offset past them.
    */
   public void discountAborted(KafkaSession kafka, String group, Set<String> topics)
       throws InterruptedException {

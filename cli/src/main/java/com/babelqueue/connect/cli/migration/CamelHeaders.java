@@ -12,7 +12,10 @@ final class CamelHeaders {
   /** The prefix of the RabbitMQ component's headers in early releases. */
   private static final String EARLY = PREFIX + "rabbitmq.";
 
-  /** Our name of a property, and how Camel's header for it ends in later and early releases. */
+  /**
+   * A property's name in this project, and the ending of Camel's header name in later and early
+   * releases.
+   */
   private record Property(String ours, String later, String early) {}
 
   private static final List<Property> OF_RABBITMQ =
@@ -74,7 +77,10 @@ final class CamelHeaders {
         "The record's key is not sent. If consumers read it, add --set 'headers.set=camel.kafka.connector.record.key=${key}'");
   }
 
-  /** Maps Camel's headers to message properties, and returns a note on those that are lost. */
+  /**
+   * Maps Camel's headers to message properties, and returns a note on the headers that no longer
+   * have an effect.
+   */
   private static String keepProperties(Conversion conversion) {
     if (conversion.isSqs()) {
       return "Camel's own headers no longer set a delay. For a delay in seconds, add --set 'message.delay.ms=${header.CamelHeader.NAME}000'";
@@ -107,7 +113,8 @@ final class CamelHeaders {
   private static void keepSpringsContentType(Conversion conversion) {
     boolean text = Converter.ofValue(conversion) != Converter.BYTES;
     String type = text ? "text/plain" : "application/octet-stream";
-    // RabbitMQ's own setting wins, but only where the record has the header.
+    // rabbitmq.property.content.type overrides message.content.type, but only if the record has the
+    // header.
     conversion.set("rabbitmq.property.content.type", conversion.get("message.content.type"));
     conversion.set("message.content.type", type);
     conversion.note(
@@ -144,7 +151,8 @@ final class CamelHeaders {
     String remedy =
         " If every record has its routing key in a header, add --set '%1$s=%2$s' --set %1$s.allowed=NAMES"
             .formatted(setting, variable(key));
-    // Any producer may write the header, but the conversion stops only if the file names it.
+    // Any producer may write the header, but the conversion stops only if the file names that
+    // header.
     if (!conversion.old.mentions(key)) {
       conversion.note(change + remedy);
     } else if (conversion.transforms.mentions(key)) {

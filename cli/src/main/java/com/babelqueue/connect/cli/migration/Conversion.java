@@ -92,19 +92,19 @@ final class Conversion {
     return source && facts().readsGroups(new ConnectorSettings(settings));
   }
 
-  /** Returns a new setting; empty if it is not set. */
+  /** Returns a setting of the new connector; empty if it is not set. */
   String get(String key) {
     return ours.getOrDefault(key, "").strip();
   }
 
-  /** Sets a new setting, unless the value is empty. */
+  /** Sets a setting of the new connector, unless the value is empty. */
   void set(String key, String value) {
     if (!value.isEmpty()) {
       ours.put(key, value);
     }
   }
 
-  /** Removes the new settings that begin with a prefix. */
+  /** Removes the new connector's settings that begin with a prefix. */
   void removeAll(String prefix) {
     ours.keySet().removeIf(key -> key.startsWith(prefix));
   }
@@ -165,7 +165,10 @@ final class Conversion {
     }
   }
 
-  /** Asks for a new setting, unless it has a value or {@code --set} names it. */
+  /**
+   * Asks the user for a setting of the new connector, unless it has a value or {@code --set} names
+   * it.
+   */
   void askFor(String key, String example, String why) {
     if (get(key).isEmpty() && !old.isFlag(key)) {
       ask("%s Add --set %s=%s".formatted(why, key, example));

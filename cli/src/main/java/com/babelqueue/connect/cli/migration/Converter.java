@@ -26,8 +26,8 @@ enum Converter {
   }
 
   /**
-   * Copies the worker's converters where the file names none. As in Connect, a converter's options
-   * come from the same place as its class.
+   * Copies the worker's converters where the file names none. As in Connect, a converter's class
+   * and options come together from either the file or the worker.
    */
   static void inherit(Conversion conversion, Map<String, String> worker) {
     for (String setting : List.of(KEY, VALUE, HEADER)) {
@@ -85,7 +85,10 @@ enum Converter {
         : WITH_SCHEMA;
   }
 
-  /** Sets the converters that no key or value depends on, since our connectors need all three. */
+  /**
+   * Sets the remaining converters, which affect no key or value, since our connectors need key,
+   * value and header converters.
+   */
   static void setRemaining(Conversion conversion) {
     if (!conversion.source && decodesTextNeedlessly(conversion)) {
       conversion.set(VALUE, BYTES_CLASS);

@@ -220,7 +220,7 @@ public record Migration(
                         + " jcustenborder; see docs/migration.md. If this is a short name, add --set connector.class=FULL.NAME."));
   }
 
-  /** Whether a flag sends a sink's records elsewhere than the file does. */
+  /** Whether a flag changes the destination that the file gives a sink. */
   private static boolean isRedirected(
       Conversion conversion, Map<String, String> file, Answers answers) {
     Map<String, String> flags = new HashMap<>(answers.settings());

@@ -74,7 +74,9 @@ final class OldSettings {
     spellings.keySet().stream().filter(key -> key.matches(regex)).forEach(this::take);
   }
 
-  /** Takes a setting only if its value matches, and so changes nothing. */
+  /**
+   * Marks a setting as handled if its value matches, which means that the setting has no effect.
+   */
   void ignoreIf(String key, String regex) {
     if (peek(key).matches("(?i)" + regex)) {
       take(key);
@@ -100,7 +102,7 @@ final class OldSettings {
     }
   }
 
-  /** Replaces a value by another form of it, also one from {@code --set}. */
+  /** Replaces a value with an equivalent form, even if the value comes from {@code --set}. */
   void rewrite(String key, String value) {
     values.replace(key, value);
   }
@@ -115,8 +117,8 @@ final class OldSettings {
   }
 
   /**
-   * Whether a setting is for the new connector unless a vendor takes it: it comes from {@code
-   * --set} and is not Camel's.
+   * Whether a setting comes from {@code --set} and is not Camel's. Such a setting is for the new
+   * connector unless a vendor takes it.
    */
   private boolean isForNewConnector(String key) {
     return isFlag(key) && !key.startsWith("camel.");
@@ -127,7 +129,7 @@ final class OldSettings {
     return file.getOrDefault(key, "").strip();
   }
 
-  /** Whether a part of any value matches, also of one that {@code --set} removes. */
+  /** Whether the regex occurs in any value of the file, even a value that {@code --set} removes. */
   boolean mentions(String regex) {
     return file.values().stream().anyMatch(Pattern.compile(regex).asPredicate());
   }
@@ -142,7 +144,7 @@ final class OldSettings {
     return values.containsKey(key) && !file.containsKey(key);
   }
 
-  /** Returns the old settings that nothing has taken. */
+  /** Returns the old settings that the conversion has not handled. */
   List<String> unknown() {
     return values.keySet().stream()
         .filter(key -> !taken.contains(key) && !isForNewConnector(key) && !peek(key).isEmpty())
@@ -150,7 +152,8 @@ final class OldSettings {
   }
 
   /**
-   * Applies the flags that name no setting of the old connector, and those that remove one of ours.
+   * Applies the {@code --set} flags that name no setting of the old connector, or that remove a
+   * setting of the new connector.
    */
   void applyFlagsTo(Map<String, String> ours) {
     flags.forEach(

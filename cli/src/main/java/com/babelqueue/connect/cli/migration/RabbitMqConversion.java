@@ -29,10 +29,10 @@ final class RabbitMqConversion {
     address(conversion, old.take("rabbitmq.host", "localhost"), old.take("rabbitmq.port", "5672"));
     conversion.carry(
         "rabbitmq\\.(username|password|virtual\\.host|connection\\.timeout\\.ms|requested\\.heartbeat\\.seconds)");
-    // The client's 0 means no timeout, so it becomes our maximum.
+    // The old timeout 0 means unlimited, so it becomes our maximum.
     conversion.ours.replace("rabbitmq.connection.timeout.ms", "0", "600000");
     old.ignore(NO_EFFECT);
-    // Files often have the settings of the other direction, which these connectors do not read.
+    // A source's file often has sink settings, and vice versa, which these connectors do not read.
     old.ignore(
         conversion.source
             ? "rabbitmq.exchange rabbitmq.routing.key topics"
@@ -45,7 +45,7 @@ final class RabbitMqConversion {
         (host.matches("\\p{XDigit}*(:\\p{XDigit}*){2,}") ? "[" + host + "]" : host) + ":" + port);
   }
 
-  /** Sets a source's queues: that of {@code --queue}, or else the old ones. */
+  /** Sets a source's queues from {@code --queue}, or else from the old setting. */
   static void queues(Conversion conversion, String old) {
     String queues = conversion.redirection.hasQueue() ? conversion.redirection.queue() : old;
     conversion.setQueues(String.join(",", OldSettings.split(queues)));
@@ -58,7 +58,10 @@ final class RabbitMqConversion {
     }
   }
 
-  /** Sends each queue's messages to its own topic, and those of other queues to the fallback. */
+  /**
+   * Routes each mapped queue's messages to its topic, and other queues' messages to the fallback
+   * topic.
+   */
   static void topics(Conversion conversion, Map<String, String> topics, String fallback) {
     if (topics.isEmpty() || conversion.redirection.hasTopic()) {
       conversion.set("kafka.topic", fallback);

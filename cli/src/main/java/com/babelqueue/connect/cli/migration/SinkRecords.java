@@ -63,7 +63,10 @@ final class SinkRecords {
     return "${key}";
   }
 
-  /** The sentence that says how to send typed headers; the SQS sink has no such setting. */
+  /**
+   * Returns the hint on how to send typed headers. The SQS sink lacks {@code headers.types}, so its
+   * hint differs.
+   */
   static String typesHint(Conversion conversion) {
     return conversion.isSqs()
         ? " For a Number attribute, give the record the header mq_types; see docs/messages.md."

@@ -3,7 +3,10 @@ package com.babelqueue.connect.cli.migration;
 import com.babelqueue.connect.broker.rules.Keys;
 import java.util.Map;
 
-/** Makes a source give the old keys and values to the old transforms and converters. Used once. */
+/**
+ * Makes the new source pass the same keys and values to transforms and converters as the old source
+ * did. Used once.
+ */
 final class SourceRecords {
   private static final String OTHER_SCHEMA =
       "Its schema may differ in name, documentation and which fields are optional. That changes the bytes, and a schema registry may refuse it.";
@@ -38,7 +41,7 @@ final class SourceRecords {
                 : "To leave some out, add --set 'headers.exclude=mq_*' or other names."));
   }
 
-  /** The simplest key that gives the old bytes. */
+  /** Returns the simplest key that converts to the same bytes as the old key. */
   private Shape key(Shape former) {
     Shape key = former;
     String first = transforms.firstOnKey();
@@ -82,7 +85,7 @@ final class SourceRecords {
     return key.isStruct() || schemaCounts ? key : Shape.plain(key.content());
   }
 
-  /** The simplest value that gives the old bytes. */
+  /** Returns the simplest value that converts to the same bytes as the old value. */
   private Shape value(Shape former) {
     Converter converter = Converter.ofValue(conversion);
     String first = transforms.firstOnValue();

@@ -19,7 +19,7 @@ final class SqsConversion {
     if (conversion.source) {
       conversion.set("sqs.unwrap.sns", "false");
     } else {
-      // The old sink never delivered what SQS refuses, so consumers could not unpack it.
+      // The old sink never sent packed messages, so existing consumers could not unpack them.
       conversion.set("sqs.pack", "false");
     }
     conversion.note(

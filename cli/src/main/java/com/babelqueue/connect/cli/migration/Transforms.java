@@ -8,7 +8,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The transforms of the new connector: the old one's, and those that a conversion adds. */
+/**
+ * The transforms of the new connector: the old connector's transforms, plus any that the conversion
+ * adds.
+ */
 final class Transforms {
   static final String KAFKA_PACKAGE = "org.apache.kafka.connect.transforms.";
 
@@ -122,8 +125,8 @@ final class Transforms {
   }
 
   /**
-   * Routes to a topic after the last transform that may choose one: a router, or any third-party
-   * transform.
+   * Adds a router to this topic after the last transform that may choose a topic: a router, or any
+   * third-party transform.
    */
   void endAt(String topic) {
     List<String> all = aliases();

@@ -2,7 +2,7 @@ package com.babelqueue.connect.cli.migration;
 
 /** Converts one project's connectors. Stateless. */
 interface Vendor {
-  /** A regular expression for its values of {@code connector.class}. */
+  /** A regular expression for this vendor's values of {@code connector.class}. */
   String classes();
 
   /** Takes the old settings that this vendor knows, and describes the old records. */

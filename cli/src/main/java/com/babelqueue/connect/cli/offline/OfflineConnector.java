@@ -38,7 +38,10 @@ public final class OfflineConnector {
   private final ConnectorSettings settings;
   private final TransformSteps transforms;
 
-  /** The findings; a set, since the plugin's validation and the transforms report some twice. */
+  /**
+   * The findings. A set removes findings that both the plugin's validation and the transforms
+   * report.
+   */
   private final Set<Finding> findings = new LinkedHashSet<>();
 
   private final List<String> unchecked = new ArrayList<>();
@@ -71,7 +74,7 @@ public final class OfflineConnector {
     this.settings = standIns.settings();
     this.transforms = transformsOf(settings);
     transforms.missing().forEach(this::addMissing);
-    // The same text is the same topic, whatever its placeholders stand for.
+    // Identical text names the same topic, whatever its placeholders resolve to.
     if (!source
         && standIns.keys().contains(Keys.ERRORS_TOPIC)
         && connector.list(Keys.TOPICS).contains(connector.setting(Keys.ERRORS_TOPIC))) {
@@ -90,7 +93,7 @@ public final class OfflineConnector {
   }
 
   /**
-   * Warns of a class name that resembles one of ours. It is no error, since Confluent's
+   * Warns of a class name that resembles one of ours. This is only a warning, since Confluent's
    * RabbitMQSourceConnector differs from ours in one letter.
    */
   private void warnIfMisspelled(String name) {
@@ -107,7 +110,10 @@ public final class OfflineConnector {
     }
   }
 
-  /** Whether a class is or extends one of this project's, as a third party's broker does. */
+  /**
+   * Whether a class belongs to this project or extends one of its classes, as a third party's
+   * broker connector does.
+   */
   private static boolean isOfThisProject(@Nullable Class<?> type) {
     return type != null
         && (type.getName().startsWith("com.babelqueue.") || isOfThisProject(type.getSuperclass()));
@@ -146,8 +152,8 @@ public final class OfflineConnector {
   }
 
   /**
-   * Reports a missing transform or predicate. A third party's is no error, since the workers may
-   * have it.
+   * Reports a missing transform or predicate. A missing third-party class is not an error, since
+   * the workers may have it.
    */
   private void addMissing(Finding step) {
     String name = settings.text(step.setting());

@@ -102,10 +102,10 @@ public final class PluginPath implements AutoCloseable {
 
   /**
    * Finds a class by its full name or by a Connect alias. Of several versions it picks the
-   * requested one, else the preferred plugin's, else the newest.
+   * requested version, else the preferred plugin's version, else the newest.
    *
    * @param version empty for any
-   * @param kinds the types of which it must implement one
+   * @param kinds the class must implement one of these types
    */
   public Optional<Class<?>> find(
       String name, String version, @Nullable ClassLoader preferred, Class<?>... kinds) {

@@ -14,9 +14,8 @@ import java.util.regex.Pattern;
 
 /**
  * Replaces config providers' placeholders with made-up values, so that no secret is needed. Each
- * such setting tries the {@link #VALUES} until validation accepts one. If it accepts none, but
- * accepts a plain word as the whole value, the fault is in the text around the placeholder. For one
- * thread.
+ * such setting tries the {@link #VALUES} until validation accepts one. If validation accepts only a
+ * plain word as the whole value, the fault is in the text around the placeholder. For one thread.
  */
 final class StandIns {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+:[^}]*}");

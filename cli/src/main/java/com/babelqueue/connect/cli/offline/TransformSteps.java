@@ -167,8 +167,9 @@ public final class TransformSteps {
   }
 
   /**
-   * The paths of the members that this project's transforms have dropped since the last call. They
-   * supply these through a type of the JDK, since a plugin may be of another release.
+   * The paths of the members that this project's transforms have dropped since the last call. The
+   * transforms expose the paths as a JDK {@code Supplier}, since a plugin may be of another
+   * release.
    */
   public List<Object> droppedMembers() {
     List<Object> paths = new ArrayList<>();

@@ -112,7 +112,7 @@ public final class VersionRules {
     try (PluginPath kafkaOnly = new PluginPath("")) {
       for (String prefix : steps(settings)) {
         Optional<Class<?>> type = step(kafkaOnly, settings, prefix);
-        // A worker that cannot load the class defines nothing but its type.
+        // A worker that cannot load the class defines only the step's type setting.
         if (type.isEmpty()
             || defined.stream()
                 .noneMatch(key -> key.startsWith(prefix) && !key.matches(".*\\.(type|version)"))) {

@@ -26,7 +26,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class LatestRecords {
   /**
-   * The factor by which each search goes farther back. Markers, parts and gaps take offsets too.
+   * The factor by which each search goes farther back. Transaction markers, split dead letters and
+   * gaps use up offsets too.
    */
   private static final int LOOKBACK_FACTOR = 8;
 
@@ -145,7 +146,10 @@ final class LatestRecords {
     }
   }
 
-  /** Whether a dead letter is of another broker or direction, since they may share a topic. */
+  /**
+   * Whether a dead letter comes from another broker or direction, since several connectors may
+   * share a dead-letter topic.
+   */
   private boolean isOfOtherSystem(String origin) {
     if (source && !settings.broker().isListed()) {
       return origin.startsWith("kafka:");

@@ -52,7 +52,7 @@ final class LocalWorker {
   private final RecordPart headers;
   private final ProducerLimits limits;
 
-  /** The place of the current sample among all; -1 before the first. */
+  /** The index of the current sample; -1 before the first. */
   private long index = -1;
 
   /** The sample's outcome if Connect fails the task, whatever the plugin does with a refusal. */
@@ -62,8 +62,8 @@ final class LocalWorker {
   private final Function<Object, Map<String, Object>> plugin;
 
   /**
-   * @param unknown takes a sentence for each thing that a preview cannot know
-   * @param general takes those of them too that hold for every file of the connector's class
+   * @param unknown takes a note for each thing that a preview cannot know
+   * @param general also takes the notes that apply to every connector of this class
    */
   LocalWorker(
       OfflineConnector connector,
@@ -179,7 +179,8 @@ final class LocalWorker {
   /**
    * Applies Connect's error handling to a sink's errant record.
    *
-   * @param maySkip false where a task has no error reporter without a topic (CONNECT-9)
+   * @param maySkip false if the record needs an error reporter, which a task lacks without a
+   *     dead-letter topic (CONNECT-9)
    */
   private Map<String, Object> tolerated(Map<String, Object> failure, boolean maySkip) {
     boolean kept = settings.toleratesErrors() && settings.has(Keys.ERRORS_TOPIC);

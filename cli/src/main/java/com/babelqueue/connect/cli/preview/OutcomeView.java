@@ -60,7 +60,8 @@ final class OutcomeView {
   }
 
   /**
-   * Fixes each {@code failed_at} later than this view's creation, which cannot come from a sample.
+   * Replaces each {@code failed_at} later than this view's creation with a fixed time, since such a
+   * value cannot come from a sample.
    */
   private String withFixedTime(String content) {
     return FAILED_AT

@@ -61,7 +61,10 @@ public final class PreviewCommand implements Callable<Integer> {
   /** The notes on what the preview cannot know. */
   private final Set<String> unknown = new LinkedHashSet<>();
 
-  /** Those of them that say nothing about this file, and that only the JSON has. */
+  /**
+   * The notes of {@code unknown} that are not specific to this file. Only the JSON output shows
+   * them.
+   */
   private final Set<String> general = new LinkedHashSet<>();
 
   @Parameters(index = "0", paramLabel = "FILE", description = "The connector, as for check.")

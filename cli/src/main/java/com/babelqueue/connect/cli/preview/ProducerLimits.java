@@ -77,8 +77,8 @@ final class ProducerLimits {
   }
 
   /**
-   * Whether a refusal fails the task: Connect tolerates none in a transaction or in creating a
-   * topic.
+   * Whether a refused record fails the task. Connect tolerates no failure in a transaction or in
+   * creating a topic.
    */
   boolean isFatal(String topic) {
     return settings.isExactlyOnceSource() || (topics.areCreated() && !TopicTemplate.isLegal(topic));

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the key, the value or the headers of records. Only Kafka's own converters run, since
- * others may contact a registry. In their place a source shows the typed data, and a sink reads
- * JSON. For one thread.
+ * others may contact a registry. With any other converter, a source shows the typed data, and a
+ * sink reads JSON. For one thread.
  */
 final class RecordPart {
   private static final String JSON_CONVERTER = "org.apache.kafka.connect.json.JsonConverter";

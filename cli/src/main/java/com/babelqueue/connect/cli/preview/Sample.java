@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param queue a source's queue or a sink's topic; null for the connector's first
  * @param headers values are text, bytes, numbers, booleans or null
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+@SuppressWarnings("ArrayRecordComponent") // Samples are never compared.
 record Sample(
     byte @Nullable [] body,
     @Nullable String queue,

@@ -102,7 +102,8 @@ final class SampleLine {
     try {
       return KafkaHeaders.read(new HeaderRenames(reversed).apply(written));
     } catch (IllegalArgumentException | ConfigException e) {
-      // No source of ours wrote these headers, or validation reports the setting.
+      // No source of ours wrote these headers, or headers.rename is invalid, which validation
+      // reports.
       return new MessageHead(MessageProperties.NONE, written);
     }
   }

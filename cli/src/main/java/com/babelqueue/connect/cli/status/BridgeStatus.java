@@ -106,7 +106,7 @@ public final class BridgeStatus {
     return new BridgeStatus(List.of(named), all.values());
   }
 
-  /** Returns a new status with only those of its connectors that have one of the names. */
+  /** Returns a new status with only the named connectors. */
   BridgeStatus only(Set<String> names) {
     return new BridgeStatus(
         connectors.stream().filter(connector -> names.contains(connector.name())).toList(), all);
@@ -139,8 +139,8 @@ public final class BridgeStatus {
   }
 
   /**
-   * Whether both this command and the worker fail to reach Kafka. The command alone may have a
-   * wrong address.
+   * Whether both this command and the worker fail to reach Kafka. If only the command fails, its
+   * address may be wrong.
    */
   boolean isKafkaDown() {
     return kafkaUnreachable && workerStuck;
@@ -304,7 +304,9 @@ public final class BridgeStatus {
             : errors.iterator().next());
   }
 
-  /** Returns the losses and skipped matches of all tasks. Call it after {@link #judge}. */
+  /**
+   * Returns all tasks' lost-message counts and skipped wildcard matches. Call after {@link #judge}.
+   */
   DetailsView details(ConnectorState connector) {
     return new DetailsView(connector, responses(connector).details());
   }
@@ -319,8 +321,8 @@ public final class BridgeStatus {
   }
 
   /**
-   * Whether messages may be waiting. False for a source of unknown depth, which receives them at
-   * once.
+   * Whether messages may be waiting. False for a source with an unknown queue depth, since a source
+   * receives waiting messages at once.
    */
   boolean mayHaveBacklog(ConnectorState connector) {
     return connector.isSource()

@@ -13,7 +13,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
-/** Shows a connector's losses and skipped matches, as text and as JSON. */
+/** Shows a connector's lost messages and skipped wildcard matches, as text and as JSON. */
 record DetailsView(ConnectorState connector, TaskDetails details) {
 
   List<String> losses() {

@@ -75,7 +75,7 @@ public final class Inspection implements AutoCloseable {
         status.addStuckWorker();
       }
       for (ConnectorState connector : connectors) {
-        // Without Kafka, a validation may time out and blame a healthy broker.
+        // While Kafka is down, a validation may time out and blame a healthy broker.
         boolean validated = needsValidation(connector) && !status.isKafkaDown();
         TaskReports.Responses tasks = reports.of(connector);
         status.judge(

@@ -92,7 +92,8 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   }
 
   /**
-   * Whether a sink has no record to read. One that starts at the topics' end skips the old ones.
+   * Whether a sink has no record to read. A sink that starts at the latest offset skips existing
+   * records.
    */
   boolean isCaughtUp(ConnectorState sink, Set<String> topics) {
     return after.unread(sink.group(), topics).keySet().stream()
@@ -120,7 +121,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
 
   /**
    * Detects other consumers in the sink's group. Kafka gives a partition to one member, so the sink
-   * misses what they read.
+   * misses those consumers' records.
    */
   private Optional<Flow> shared(ConnectorState sink, Set<String> topics) {
     List<String> tasks =

@@ -10,12 +10,13 @@ import com.babelqueue.connect.cli.console.Secrets;
  * tasks prove nothing, so it also waits for the outcome of the first message. For one thread.
  */
 final class Rollout {
-  /** The healthy polls in a row that end the wait. The first may still show the earlier tasks. */
+  /** The healthy polls in a row that end the wait. The first poll may still show the old tasks. */
   private static final int HEALTHY_POLLS = 2;
 
   /**
    * The healthy polls in a row that end the wait if messages may be waiting, but no task has
-   * received one. None may ever arrive: they may be delayed, or belong to another consumer.
+   * received a message. The messages may never arrive: they may be delayed, or belong to another
+   * consumer.
    */
   private static final int BACKLOG_POLLS = 5;
 
@@ -44,7 +45,8 @@ final class Rollout {
   /** Judges the connector by a new status, and returns whether its wait has ended. */
   boolean update(BridgeStatus status, ConnectorState connector) {
     boolean unchanged = change.equals("unchanged");
-    // A plugin before 1.7.0 reports no progress, and an unchanged connector's may be days old.
+    // A plugin before 1.7.0 reports no progress, and an unchanged connector's progress may be days
+    // old.
     TaskProgress progress =
         status
             .progress(connector)

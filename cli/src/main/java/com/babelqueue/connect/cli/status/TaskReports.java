@@ -69,7 +69,8 @@ final class TaskReports implements AutoCloseable {
   private final Map<String, Future<Responses>> asked = new HashMap<>();
 
   /**
-   * The other workers by id, so that a dead one is waited for once. Shared by the pool's threads.
+   * The other workers by id, cached so that a dead worker costs only one timeout. Shared by the
+   * pool's threads.
    */
   private final Map<String, FutureTask<Worker>> peers = new ConcurrentHashMap<>();
 

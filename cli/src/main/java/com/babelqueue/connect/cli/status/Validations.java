@@ -34,9 +34,9 @@ import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the worker validate the settings of running connectors. It connects to their brokers as their
- * tasks do, with their secrets and from their network, and takes no message. An older plugin
- * instead reports a source task that stalls on that worker. For one thread.
+ * Has the worker validate the settings of running connectors. The worker connects to each broker as
+ * the tasks do, with the same secrets and network, and consumes no message. An older plugin instead
+ * reports a source task that stalls on that worker. For one thread.
  */
 final class Validations implements AutoCloseable {
   /** The limit on parallel validations, each of which has a client in the worker's heap. */
@@ -64,7 +64,8 @@ final class Validations implements AutoCloseable {
   private final Clock clock;
 
   /**
-   * The pool. It discards the validations that a broker's first one submits after {@link #close}.
+   * The thread pool. It discards validations submitted after {@link #close}, when a broker's first
+   * validation ends late.
    */
   private final ExecutorService threads =
       new ThreadPoolExecutor(
@@ -128,8 +129,9 @@ final class Validations implements AutoCloseable {
   private record Attempt(Future<Result> result, Instant started, long deadline) {}
 
   /**
-   * The validations of the connectors with one broker address. One runs before the others, since a
-   * broker that hangs would block all threads until the deadline. Shared by the pool's threads.
+   * The validations of the connectors that share a broker address. The first validation runs alone,
+   * since a broker that hangs would block all threads until the deadline. Shared by the pool's
+   * threads.
    */
   private final class Broker {
     /** The validations, all added before a thread of the pool sees the list. */

@@ -98,7 +98,8 @@ final class Verdict {
     if (awaitsKafka && missing.isPresent()) {
       return Flow.stalled(missing.get().line());
     }
-    // Others may write to a source's topic, so new records there do not outweigh a broker's error.
+    // Other producers may write to a source's topic, so new records there do not outweigh a
+    // broker's error.
     if (refused && !validation.affectsOnlySomeMessages()) {
       return validated;
     }

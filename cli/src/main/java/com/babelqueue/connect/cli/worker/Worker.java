@@ -208,7 +208,8 @@ public final class Worker {
   }
 
   private Response send(HttpRequest.Builder request, Duration limit) throws InterruptedException {
-    // A request's own timeout ends with the headers of the response.
+    // HttpRequest's timeout covers only the response's headers, so the wait for the future is
+    // limited instead.
     CompletableFuture<HttpResponse<byte[]>> pending =
         http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
     HttpResponse<byte[]> response;
@@ -259,8 +260,8 @@ public final class Worker {
   }
 
   /**
-   * Returns a client for another worker of this cluster, by its id. It keeps the scheme, so
-   * credentials stay as well protected.
+   * Returns a client for another worker of this cluster, by its id. The URL scheme stays the same,
+   * so https still protects the credentials.
    */
   public Worker peer(String id, Duration limit) {
     int colon = id.lastIndexOf(':');

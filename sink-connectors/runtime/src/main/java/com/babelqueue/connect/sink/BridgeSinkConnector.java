@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The base of all brokers' sink connectors. It validates the settings as a whole, and gives every
- * task the same ones, since Connect assigns the partitions. A subclass adds its definition,
+ * task the same settings, since Connect assigns the partitions. A subclass adds its definition,
  * cross-key checks and connection test.
  *
  * <p>Called by the worker's herder threads, one call at a time.
@@ -81,8 +81,9 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   }
 
   /**
-   * Adds the broker's facts about destinations to a survey, without changing anything. Only {@code
-   * check} and {@code apply} call this, and a failure only costs them facts. Any thread.
+   * Adds the broker's facts about destinations to a survey, without changing anything. Only the
+   * commands {@code check} and {@code apply} call this, and a failure only leaves their survey
+   * incomplete. Any thread.
    *
    * @param names the destinations that the settings determine; at least one
    */
@@ -114,7 +115,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   @Override
   public final void start(Map<String, String> props) {
     SettingsValidation.warn(props, config(), new Rules());
-    // Configurations from before this rule were accepted without it.
+    // Check the destination again, since older configurations were validated without this rule.
     SinkConfig config = configure(props);
     config.checkDestination(SettingsValidation.failing());
     SinkKafkaRules.warnOfTopics(config);

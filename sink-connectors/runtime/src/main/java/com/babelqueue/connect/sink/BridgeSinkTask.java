@@ -41,7 +41,10 @@ public abstract class BridgeSinkTask extends SinkTask {
   /** Connect's count of record errors. */
   private ErrorCounter skipped;
 
-  /** Connect's count of records read; null without transforms, or once a record has passed them. */
+  /**
+   * Connect's count of records read; null without transforms, or once a record has passed the
+   * transforms.
+   */
   private @Nullable ErrorCounter read;
 
   private LossLog losses;
@@ -163,8 +166,8 @@ public abstract class BridgeSinkTask extends SinkTask {
   }
 
   /**
-   * Closes the producer on another thread, which ends within 2 s. Closing it and the sender in
-   * sequence could take longer than Connect waits for a stop.
+   * Closes the producer on another thread, which ends within 2 s. Closing the producer and the
+   * sender in sequence could take longer than Connect waits for a stop.
    */
   private void closeKafka() {
     if (kafka != null) {

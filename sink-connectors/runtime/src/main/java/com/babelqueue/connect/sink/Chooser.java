@@ -1,11 +1,13 @@
 package com.babelqueue.connect.sink;
 
-/** The origin of a message's destination, which is at fault if that refuses messages. */
+/**
+ * What determines a message's destination, and so is blamed if the destination refuses messages.
+ */
 public enum Chooser {
-  /** The settings alone determine it, for all messages. */
+  /** The settings alone determine the destination of all messages. */
   SETTING,
-  /** The settings and transforms derive it from the record's topic. */
+  /** The settings and transforms derive the destination from the record's topic. */
   TOPIC,
-  /** Each record's content determines it. */
+  /** Each record's content determines its destination. */
   RECORD
 }

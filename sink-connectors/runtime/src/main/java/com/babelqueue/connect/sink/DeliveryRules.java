@@ -88,7 +88,8 @@ final class DeliveryRules {
                   Objects.requireNonNullElse(offsets.get(entry.getKey()), Long.MAX_VALUE)
                       < entry.getValue().offset());
     } catch (BrokerException e) {
-      // Without the permission, skipping ahead must stay possible.
+      // If the committed offsets cannot be read, allow the change, so that skipping ahead stays
+      // possible.
       return false;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

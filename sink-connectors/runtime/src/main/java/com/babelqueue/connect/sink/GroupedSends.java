@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the order of each message group for a {@link Sender} whose concurrent calls can overtake
  * each other (SINK-2). Such a sender adds its sends here, claims a group for each batch, and
- * releases it after the response. So a group has one batch in flight, and the next batch starts
- * without a detour through the task's thread.
+ * releases the group after the response. So a group has one batch in flight, and the next batch
+ * starts without involving the task thread.
  *
- * <p>Nothing is resent from here. After a failure, what waits behind the failed message returns to
- * the engine, which resends all of it in order.
+ * <p>Nothing is resent from here. After a failure, the messages behind the failed message return to
+ * the engine, which resends them in order.
  *
  * <p>Thread-safe. Failures are reported under the lock, so that the engine can make only one more
  * call of {@link Sender#send} without knowing of them. That call is <em>fenced</em>: its messages
@@ -43,12 +43,16 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   /** The groups and destinations that have failed since the last {@link #add}. */
   private final Set<Fence> fences = new HashSet<>();
 
-  /** The messages of those failures. When one is added again, the engine has seen its failure. */
+  /**
+   * The messages returned to the engine since the last add. When such a message is added again, the
+   * engine has seen its failure.
+   */
   private final Set<OutboundMessage> returned = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /** Adds all sends of one call of {@link Sender#send}, each behind those of its group. */
   public synchronized void add(List<M> entries) {
-    // A fence may be lifted during the call, but a group that it has stopped must stay stopped.
+    // A fence may be lifted during the call, but a group that the fence has stopped must stay
+    // stopped.
     Set<Fence> stopped = new HashSet<>();
     for (M entry : entries) {
       if (isFenced(entry, stopped)) {
@@ -81,8 +85,8 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   }
 
   /**
-   * Claims a group that has messages and no batch in flight. Destinations take turns, and so do the
-   * groups of each.
+   * Claims a group that has messages and no batch in flight. Destinations are served round-robin,
+   * as are the groups of each destination.
    *
    * @return null if there is none
    */
@@ -91,9 +95,9 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   }
 
   /**
-   * Claims the next group of a destination, for a batch that can hold several.
+   * Claims the next group of a destination, for a batch that can hold several groups.
    *
-   * @return null if there is none, or the condition refuses it
+   * @return null if there is no such group, or the condition refuses it
    */
   public synchronized @Nullable Group claim(String destination, Predicate<Group> condition) {
     Destination known = destinations.get(destination);
@@ -189,7 +193,6 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
 
   /** A send in its broker's form. */
   public interface Entry {
-    /** Returns the send, which takes the outcome. */
     Send send();
 
     /** Returns the name of the queue or topic. */

@@ -9,15 +9,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a {@link Sender} that detects when its broker has lost confirmed messages, as in a
- * failover. The engine then rereads them from Kafka, so the sender must skip what the broker still
- * has. Called on the task thread.
+ * failover. The engine then rereads the records from Kafka, so the sender must skip what the broker
+ * still has. Called on the task thread.
  */
 public interface LossDetection {
   /** How often an idle task calls {@link #findLost}. */
   Duration INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * Announces partitions that the task owns until {@link Sender#revoked}. Also called while closed.
+   * Announces partitions that the task owns until {@link Sender#revoked}. Also called while the
+   * sender is closed.
    */
   void assigned(Collection<TopicPartition> partitions);
 
@@ -36,8 +37,8 @@ public interface LossDetection {
    * Returns the state that a partition's next owner needs to detect a loss. It is stored with the
    * committed offset.
    *
-   * @return null while the previous owner's is unread; nothing is committed then, so that it is not
-   *     overwritten
+   * @return null while the previous owner's checkpoint is unread; nothing is committed then, so
+   *     that this checkpoint is not overwritten
    */
   @Nullable String checkpoint(TopicPartition partition);
 }

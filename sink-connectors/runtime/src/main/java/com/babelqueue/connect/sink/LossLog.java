@@ -6,7 +6,10 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Logs the losses that {@code status} shows, at most once a minute. Owned by the task's thread. */
+/**
+ * Logs the counts of lost messages that the {@code status} command shows, at most once a minute.
+ * Owned by the task's thread.
+ */
 final class LossLog {
   private static final EscapingLogger LOG = EscapingLogger.of(LossLog.class);
 

@@ -34,8 +34,8 @@ public final class OffsetTracker {
 
   /**
    * Accepts a record. A known offset means that the consumer rewound, because the log was truncated
-   * or the topic recreated. Skipping it would lose the record: Connect repeats none, since no put
-   * asks it to (CONNECT-7).
+   * or the topic recreated. Skipping the record would lose it, since this task never asks Connect
+   * to redeliver (CONNECT-7).
    */
   Entry take(RecordOrigin origin) {
     Partition partition = partitions.computeIfAbsent(origin.partition(), name -> new Partition());
@@ -87,8 +87,8 @@ public final class OffsetTracker {
 
   /**
    * Returns the offsets to commit: each partition's first record that is not done, but never beyond
-   * Connect's position. Their metadata is the version, or Connect would not commit the initial
-   * offset (CONNECT-24).
+   * Connect's position. The metadata is the plugin version, since Connect does not commit the
+   * initial offset without metadata (CONNECT-24).
    *
    * @param current Connect's position in each partition
    */
@@ -115,7 +115,7 @@ public final class OffsetTracker {
     return partition != null && !partition.open.isEmpty();
   }
 
-  /** Restarts the times of {@link #stalled}, since a pause is no stall. */
+  /** Restarts the timers of {@link #stalled}, since a pause is not a stall. */
   void resetStalls() {
     partitions.values().forEach(partition -> partition.watched = -1);
   }
@@ -210,8 +210,8 @@ public final class OffsetTracker {
     private int compactAt = COMPACT_AFTER;
 
     /**
-     * Removes done records from a large queue. Any number may pile up behind one whose destination
-     * is blocked.
+     * Removes done records from a large queue. Any number of done records may pile up behind a
+     * record whose destination is blocked.
      */
     private void compact() {
       if (open.size() >= compactAt) {

@@ -110,8 +110,8 @@ public final class OutboundMessage {
    * overrides one of the same name (HDR-3).
    *
    * <p>With {@code message.format} raw or auto, values are text or whatever {@link
-   * SinkConfig#nativeFields} declares, and those of a {@linkplain #isRaw raw} message may be blank
-   * or have the contract's names.
+   * SinkConfig#nativeFields} declares, and the headers of a {@linkplain #isRaw raw} message may be
+   * blank or have the contract's names.
    */
   public List<NativeHeader> headers() {
     return headers;
@@ -145,7 +145,7 @@ public final class OutboundMessage {
         : IdempotencyKeys.ofEnvelope(envelope.id());
   }
 
-  /** The record's key; null when it has none. */
+  /** Returns the record's key, or null. */
   public byte @Nullable [] key() {
     return key;
   }
@@ -175,8 +175,8 @@ public final class OutboundMessage {
   }
 
   /**
-   * Renders a group, session, partition key or routing key. The task warns of the first record
-   * without a value.
+   * Renders a group, session, partition key or routing key. The task warns of the first record that
+   * lacks a value for a variable.
    *
    * @param template null if it is not set, which returns null
    */
@@ -191,7 +191,10 @@ public final class OutboundMessage {
     return group;
   }
 
-  /** Renders an id, in which topic, partition and offset identify exactly one record (SINK-7). */
+  /**
+   * Renders an id template, so that its topic, partition and offset variables identify exactly one
+   * record (SINK-7).
+   */
   public @Nullable String renderId(NameTemplate template) {
     return ids == null ? render(template) : ids.apply(template);
   }
@@ -317,7 +320,7 @@ public final class OutboundMessage {
       return this;
     }
 
-    /** Sets the record's timestamp if the id is its position; null for none. */
+    /** Sets the record's timestamp if the message id is the record's position; otherwise null. */
     public Builder idTimestamp(@Nullable Long timestamp) {
       this.idTimestamp = timestamp;
       return this;

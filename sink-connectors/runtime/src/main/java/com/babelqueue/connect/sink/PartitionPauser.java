@@ -87,8 +87,8 @@ final class PartitionPauser {
   }
 
   /**
-   * Pauses a partition and rewinds it to a record, until its destination accepts messages or
-   * capacity is free.
+   * Pauses a partition and rewinds it to a record, until that record's destination accepts messages
+   * or capacity is free.
    */
   void defer(RecordOrigin next, String destination) {
     deferred.put(next.partition(), destination);
@@ -109,8 +109,8 @@ final class PartitionPauser {
   }
 
   /**
-   * Whether these backlogs allow further reads. Blocked destinations have separate capacity, so
-   * that they take none from the others: more bytes, and many more messages.
+   * Whether these backlogs allow further reads. Blocked destinations have a separate, larger
+   * capacity in bytes and messages, so that they take no capacity from working destinations.
    */
   boolean hasCapacityFor(Backlog flowing, Backlog blocked) {
     // A destination that becomes blocked brings its backlog along, which may exceed the blocked
@@ -120,7 +120,10 @@ final class PartitionPauser {
         && (severalDestinations ? blocked.messages() < maxBlocked + MAX_BLOCKED : !isFull(blocked));
   }
 
-  /** Pauses or resumes newly assigned partitions like the others, whatever Connect remembers. */
+  /**
+   * Gives newly assigned partitions the task's pause state, overriding any state that Connect
+   * remembers.
+   */
   void opened(Collection<TopicPartition> partitions) {
     if (paused) {
       context.pause(array(partitions));

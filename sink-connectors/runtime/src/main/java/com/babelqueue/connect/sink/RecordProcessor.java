@@ -89,12 +89,12 @@ final class RecordProcessor {
   }
 
   /**
-   * Passes on all accepted records. While the idempotency store is unavailable, they wait for the
-   * next call.
+   * Passes on all accepted records. While the idempotency store is unavailable, the records wait
+   * for the next call.
    *
    * @throws BrokerException if that store fails the task
-   * @throws ConnectException if a record fails the task; earlier ones are passed on, while it and
-   *     later ones stay open
+   * @throws ConnectException if a record fails the task; earlier records are passed on, while that
+   *     record and later records stay open
    */
   void admit() throws BrokerException {
     if (duplicates.isEnabled() && !duplicates.lookUp(ids())) {
@@ -189,8 +189,8 @@ final class RecordProcessor {
   }
 
   /**
-   * Maps a record. An unexpected exception makes it errant, so that it is neither lost nor stops
-   * the others.
+   * Maps a record. An unexpected exception makes the record errant, so that it is not lost and does
+   * not stop other records.
    */
   private MessageMappingResult map(SinkRecord record, RecordOrigin origin) {
     try {

@@ -15,8 +15,8 @@ final class ReturnTopics {
   private ReturnTopics() {}
 
   /**
-   * Refuses transforms that would see a return topic's name. They run before the task, and could
-   * filter or misroute the record.
+   * Refuses transforms that would see a return topic's name. Transforms run before the task, and
+   * could filter or misroute the record.
    */
   static void check(SinkConfig config, ConfigErrors problems) {
     if (config.hasTransforms()

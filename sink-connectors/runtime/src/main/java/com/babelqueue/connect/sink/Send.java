@@ -55,7 +55,7 @@ public interface Send {
   /**
    * Reports a missing destination, route or permission, which an operator may fix. It is handled
    * like {@link #refused}, but the timeout also applies if the record did not choose its
-   * destination. With a fixed one, the task then fails.
+   * destination. With a fixed destination, the task fails after the timeout.
    *
    * @param reason a short stable code, such as {@code no_route}
    * @param detail readable text, without any payload

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * the client's own request timeout.
  *
  * <p><b>Failures.</b> After a retriable {@link BrokerException}, the engine calls {@link #close()},
- * then {@link #open} with backoff, and resends the unconfirmed messages in order. Any other one
- * fails the task. One message's failure is always an outcome and never an exception, so that the
- * others continue.
+ * then {@link #open} with backoff, and resends the unconfirmed messages in order. A non-retriable
+ * exception fails the task. One message's failure is always an outcome and never an exception, so
+ * that other messages continue.
  */
 public interface Sender extends AutoCloseable {
   /**
@@ -57,9 +57,9 @@ public interface Sender extends AutoCloseable {
   default void readAnswers() throws BrokerException {}
 
   /**
-   * Whether the broker or the sender holds back, and has retried, the messages that must not
-   * overtake a failed one. Otherwise the engine sends one at a time after a failure. True for a
-   * sender that uses {@link GroupedSends}.
+   * Whether the broker or the sender keeps later messages from overtaking a failed message, and
+   * reports them for retry. Otherwise the engine sends one message at a time after a failure. True
+   * for a sender that uses {@link GroupedSends}.
    */
   default boolean holdsBack() {
     return false;
@@ -87,7 +87,10 @@ public interface Sender extends AutoCloseable {
     return false;
   }
 
-  /** Whether the message belongs to a FIFO group or session, so that none may ever overtake it. */
+  /**
+   * Whether the message belongs to a FIFO group or session, so that no message may ever overtake
+   * it.
+   */
   default boolean isInGroup(OutboundMessage message) {
     return message.properties().get(MessageProperty.GROUP) != null;
   }

@@ -190,8 +190,8 @@ public abstract class SinkConfig extends BridgeConfig {
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_TOPIC);
 
   /**
-   * The minimum of each part of the byte limit. A heap easily holds several, and a smaller part
-   * would hold few messages.
+   * The minimum size of each share of {@code max.in.flight.bytes}. A heap easily holds several such
+   * shares, and a smaller share would hold few messages.
    */
   private static final long MIN_PART_BYTES = 4L << 20;
 
@@ -327,8 +327,8 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /**
-   * Reports settings that would let a record choose any destination, or stop the task by its
-   * choice.
+   * Reports settings that would let a record choose any destination, or stop the task by naming an
+   * unusable destination.
    */
   final void checkDestination(BiConsumer<String, String> problems) {
     if (!recordsChoose()) {
@@ -412,7 +412,8 @@ public abstract class SinkConfig extends BridgeConfig {
 
   /** Whether a record of the consumed topic belongs to another sink. */
   public final boolean leavesTo(ReturnAddress owner, String consumed) {
-    // A sink that lists a return topic has taken it over, as after a rename.
+    // A sink that subscribes to another sink's return topic has taken that topic over, as after a
+    // rename.
     return owner.appliesTo(consumed)
         && !owner.group().equals(group)
         && !(consumed.contains(ReturnAddress.INFIX) && topics.contains(consumed));

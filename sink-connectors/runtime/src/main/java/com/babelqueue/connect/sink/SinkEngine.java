@@ -48,8 +48,8 @@ final class SinkEngine {
   static final Duration COMMIT_WAIT = Duration.ofSeconds(3);
 
   /**
-   * The records after which a commit is requested, for all tasks together. It is a quarter of the
-   * ids that Artemis remembers by default (SINK-5).
+   * The number of records, across all tasks, after which a commit is requested. It is a quarter of
+   * the ids that Artemis remembers by default (SINK-5).
    */
   static final int RECORDS_PER_COMMIT = 5_000;
 
@@ -113,7 +113,7 @@ final class SinkEngine {
     this.outcomes = outcomes;
     this.ticker = ticker;
     int tasks = Integer.parseInt(config.originalsStrings().getOrDefault("tasks.max", "1").strip());
-    // A commit waits for what is in flight, so more frequent ones would halve the rate.
+    // A commit waits for messages in flight, so more frequent commits would halve the throughput.
     this.recordsPerCommit =
         Math.max(RECORDS_PER_COMMIT / tasks, SinkConfig.MAX_IN_FLIGHT_MESSAGES.of(config));
 
@@ -147,17 +147,18 @@ final class SinkEngine {
             errant,
             metrics);
     this.partitionPauser = new PartitionPauser(context, config, metrics);
-    // Without records, the first put and so the first connection would come with the first commit.
+    // Without records, Connect would delay the first put, and so the first connection, until the
+    // first commit.
     nextCall.soon();
   }
 
   /**
-   * Accepts records and sends what the limits allow. While the broker is unavailable they wait, and
-   * at the limit the partitions are paused: an exception would only have Connect repeat the
-   * records, and log it each time (CONNECT-18). A paused connector sends nothing.
+   * Accepts records and sends what the limits allow. While the broker is unavailable the records
+   * wait, and at the limit the partitions are paused: an exception would only have Connect repeat
+   * the records, and log the exception each time (CONNECT-18). A paused connector sends nothing.
    *
    * @throws ConnectException if an earlier call found that the task must fail. It is thrown one
-   *     call late, since Connect commits nothing of a list whose put threw
+   *     call late, since Connect commits nothing of a batch whose put threw
    */
   void put(Collection<SinkRecord> records) {
     failure.raise();
@@ -194,7 +195,7 @@ final class SinkEngine {
     partitionPauser.update(flowing(), pipeline.blocked(), pipeline::isBlocked);
     if (paused) {
       connection.returnUnsent();
-      // No confirmation can end an outage now.
+      // While paused, no confirmation can end an outage, so check the idle connection instead.
       connection.isProvenIdle();
       pause.awaitResume(offsets::hasOpen, partitionPauser::restore);
     }
@@ -214,7 +215,8 @@ final class SinkEngine {
       connection.returnUnsent();
     }
     long begin = ticker.getAsLong();
-    // Commits by count are frequent, and an unresponsive destination must not slow the others.
+    // Commits triggered by the record count are frequent, so an unresponsive destination may delay
+    // them only briefly.
     Duration limit = offsets.uncommitted() >= recordsPerCommit ? PUT_WAIT : COMMIT_WAIT;
     boolean more = true;
     while (more) {
@@ -230,7 +232,8 @@ final class SinkEngine {
     duplicates.flush();
     Map<TopicPartition, OffsetAndMetadata> committable = offsets.committable(pause.limit(current));
     stalls.addTo(committable, obstacle());
-    // A pause may have caused this commit, and has dropped the last request (CONNECT-32).
+    // Request a put again: a connector pause may have caused this commit and discarded the last
+    // request (CONNECT-32).
     nextCall.atOnce();
     return withCheckpoints(committable);
   }
@@ -243,7 +246,7 @@ final class SinkEngine {
     for (Map.Entry<TopicPartition, OffsetAndMetadata> partition : committable.entrySet()) {
       String checkpoint = losses.checkpoint(partition.getKey());
       if (checkpoint == null) {
-        // Connect would also commit an omitted partition, and without metadata.
+        // Commit nothing: Connect would commit an omitted partition too, without its metadata.
         return Map.of();
       }
       OffsetAndMetadata offset = partition.getValue();
@@ -357,7 +360,7 @@ final class SinkEngine {
     return false;
   }
 
-  /** Describes what records wait for other than the broker; empty if nothing. */
+  /** Describes what, other than the broker, is delaying records; empty if nothing is. */
   private String obstacle() {
     return processor.isEmpty() || !duplicates.isEnabled()
         ? writes.failure()
@@ -371,7 +374,7 @@ final class SinkEngine {
 
   /**
    * Returns how long a put may wait for an outcome. A full or unresponsive destination must not
-   * delay new records for others.
+   * delay new records for other destinations.
    */
   private Duration putWait() {
     if (pipeline.waitsForCapacity()) {

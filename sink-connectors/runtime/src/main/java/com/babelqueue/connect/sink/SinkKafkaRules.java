@@ -68,7 +68,8 @@ final class SinkKafkaRules {
           .equals(TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)) {
         needing.add(SinkConfig.DEAD_LETTER_TOPIC.key());
       }
-      // The Kafka address then serves only dead letters, or dynamic routing relies on them.
+      // In these cases kafka.bootstrap.servers is used only for dead letters, or dynamic routing
+      // needs dead letters.
       if (needing.isEmpty()
           && (parsed.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE
               || parsed.chooser() == Chooser.RECORD)
@@ -120,7 +121,8 @@ final class SinkKafkaRules {
       if (ConverterRules.firstDecoding(ConnectorSettings.of(parsed)).isPresent()) {
         return;
       }
-      // A worker refuses only missing topics, so it need not describe the others.
+      // A worker's validation refuses only missing topics, so existing topics need not be
+      // described.
       TopicRules.ofSink(ConnectorSettings.of(parsed), parsed.topics())
           .validate(
               topic ->

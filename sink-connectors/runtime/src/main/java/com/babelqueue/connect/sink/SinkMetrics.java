@@ -62,7 +62,7 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
     obstacleAt = now();
   }
 
-  /** Returns the latest {@link #obstacle}, unless it is older than this. */
+  /** Returns the latest {@link #obstacle}, unless it is older than {@code time}. */
   Optional<String> obstacleWithin(Duration time) {
     return obstacle.isEmpty() || now() - obstacleAt > time.toNanos()
         ? Optional.empty()
@@ -130,8 +130,8 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   }
 
   /**
-   * Updates the counts of sent and failed records. Connect's error count includes those that the
-   * task has reported to it.
+   * Updates the counts of sent and failed records. Connect's error count includes the errant
+   * records that the task has reported.
    */
   void noteOutcomes(long errorsOfConnect) {
     long deadLetters = getDeadLettered().values().stream().mapToLong(Long::longValue).sum();

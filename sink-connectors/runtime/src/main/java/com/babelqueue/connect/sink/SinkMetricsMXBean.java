@@ -58,7 +58,7 @@ public interface SinkMetricsMXBean extends TaskStateMXBean {
   /** How often the idempotency store could not be read or written. */
   long getIdempotencyStoreFailures();
 
-  /** Ids that {@code idempotency.store=memory} dropped before their time because it was full. */
+  /** Ids that {@code idempotency.store=memory} evicted early because the store was full. */
   long getIdempotencyEvictions();
 
   /** How often the connection was lost. */

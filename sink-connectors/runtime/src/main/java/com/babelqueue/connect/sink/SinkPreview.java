@@ -13,9 +13,9 @@ import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
  * The plugin's side of {@code preview}: maps a record as a task does, without any I/O. The command
- * line calls {@link #open} by reflection, so its signature must stay (see {@link Preview}). It
- * prefers a subclass that is named like the connector, with Preview in place of Connector. This
- * class is not part of the promised API. Not thread-safe.
+ * line calls {@link #open} by reflection, so that signature must not change (see {@link Preview}).
+ * The command line prefers a subclass that is named like the connector, with Preview in place of
+ * Connector. This class is not part of the promised API. Not thread-safe.
  */
 public class SinkPreview {
 

@@ -37,10 +37,10 @@ final class StallReports {
   }
 
   /**
-   * Updates the metrics, and requests a commit when a report is due, since Connect's own may be a
-   * minute away.
+   * Updates the metrics, and requests a commit when a report is due, since Connect's next commit
+   * may be a minute away.
    *
-   * @param obstacle what records wait for other than the broker; empty for nothing
+   * @param obstacle what, other than the broker, delays records; empty for nothing
    */
   void update(String obstacle) {
     offsets.showOpen();

@@ -113,19 +113,19 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Asks the broker how many messages wait in each queue, over a connection of its own and without
-   * taking any. Any thread.
+   * Asks the broker for each queue's message count, over a separate connection and without
+   * receiving messages. Any thread.
    *
-   * @return by queue, without those whose depth is unknown; empty by default
+   * @return counts by queue, omitting unknown ones; empty by default
    */
   protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
     return Map.of();
   }
 
   /**
-   * Prepares to ask for the depths repeatedly. Override it in place of {@link #depths}, which it
-   * calls by default, to keep an HTTP client between the requests. A connection that counts against
-   * the broker's limit is not kept, since it could lock out a task. Any thread.
+   * Creates a reusable check of the queue depths; by default it calls {@link #depths}. Override it
+   * to keep an HTTP client between requests. A connection that counts against the broker's limit is
+   * not kept, since it could lock out a task. Any thread.
    */
   protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
     return () -> depths(parsed);
@@ -256,7 +256,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
   /**
    * Adds the warning about a worker without JMX, if {@code check} asks for it. Only the worker
-   * knows its reporters.
+   * knows its metric reporters.
    */
   private static Config withJmxWarning(Config checked, Map<String, String> props) {
     if (CheckKey.JMX.isAskedIn(props) && !ErrorCounter.workerHasJmx()) {

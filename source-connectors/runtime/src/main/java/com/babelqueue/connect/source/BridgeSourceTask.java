@@ -78,7 +78,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   private boolean exactlyOnce;
 
   /**
-   * Groups records into transactions; null if the task knows of none. Owned by the task's thread.
+   * Groups records into transactions; null without exactly-once or a transaction context. Owned by
+   * the task's thread.
    */
   private @Nullable Transactions transactions;
 
@@ -132,7 +133,8 @@ public abstract class BridgeSourceTask extends SourceTask {
     int maxInFlight = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
     exactlyOnce = config.isExactlyOnce();
     if (exactlyOnce) {
-      // A batch takes half of the limit, so that the other half can be received during its commit.
+      // // A batch takes at most half of the in-flight limit, so that the other half can be
+      // received during the commit.
       maxBatch = Math.min(maxBatch, (maxInFlight + 1) / 2);
       warnOfLongStart(config);
     }
@@ -228,8 +230,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   public final void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
     EngineThread current = engine;
     if (exactlyOnce && metadata != null && Thread.currentThread() != poller) {
-      // With transactions, the polling thread would make this call. A standalone worker accepts the
-      // setting but ignores it.
+      // // With transactions, the polling thread would make this call. A standalone worker ignores
+      // exactly.once.support.
       withoutTransactions = true;
       return;
     }

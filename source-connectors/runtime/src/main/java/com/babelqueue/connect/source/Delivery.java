@@ -112,7 +112,7 @@ public final class Delivery {
     return builder.build();
   }
 
-  /** The queue it came from, as the settings name it. */
+  /** The message's queue, as the settings name it. */
   public String queue() {
     return queue;
   }
@@ -230,12 +230,12 @@ public final class Delivery {
     return attemptsField;
   }
 
-  /** How often the broker has delivered it, this time included; 0 where the broker does not say. */
+  /** The broker's delivery count, this delivery included; 0 if unknown. */
   public int deliveryCount() {
     return deliveryCount;
   }
 
-  /** The delivery count after which the broker drops or dead-letters it; 0 where none is known. */
+  /** The delivery count after which the broker drops or dead-letters the message; 0 if unknown. */
   public int deliveryLimit() {
     return deliveryLimit;
   }
@@ -254,7 +254,7 @@ public final class Delivery {
         && deliveryCount + further >= deliveryLimit - Math.max(1, deliveryLimit / 4);
   }
 
-  /** Whether the broker is known to dead-letter it at its delivery limit. */
+  /** Whether the broker is known to dead-letter the message at the delivery limit. */
   public boolean isKeptAtLimit() {
     return keptAtLimit;
   }
@@ -269,7 +269,7 @@ public final class Delivery {
     return refusedBytes;
   }
 
-  /** Whether the heap ran out while it was read, which need not be this message's fault. */
+  /** Whether the heap ran out while reading this message, which need not be the cause. */
   public boolean ranOutOfMemory() {
     return outOfMemory;
   }

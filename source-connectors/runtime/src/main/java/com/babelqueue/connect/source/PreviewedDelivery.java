@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Previews one sample: maps it, and passes its records to the command line, which runs the
- * transforms and converters. That returns an outcome for each record: {@code dropped}, {@code
- * failed}, or {@code written} with the {@code record} as Kafka would get it and the {@code
- * transformed} one. For one thread.
+ * transforms and converters. The command line returns an outcome for each record: {@code dropped},
+ * {@code failed}, or {@code written} with the {@code record} as Kafka would get it and the {@code
+ * transformed} record. For one thread.
  */
 final class PreviewedDelivery {
   private final Delivery delivery;

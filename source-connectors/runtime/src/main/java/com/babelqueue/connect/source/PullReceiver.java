@@ -92,8 +92,8 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   }
 
   /**
-   * How many threads pull. One for each queue, by default; fewer need {@link #filled} or {@link
-   * #longPoll}.
+   * The number of pull threads, by default one per queue. Fewer threads require {@link #filled} or
+   * {@link #longPoll}.
    */
   protected int pullThreads() {
     return config.queues().size();

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * starts the next. Thread-safe.
  */
 final class PullThreads {
-  /** The wait of a pull from a busy queue, short enough for a stop to wait for it. */
+  /**
+   * The timeout of a pull from a busy queue, short enough that a stopping task can let the pull
+   * finish.
+   */
   static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
   private static final EscapingLogger LOG = EscapingLogger.of(PullThreads.class);
@@ -34,7 +37,10 @@ final class PullThreads {
   /** How long closing waits for each thread pool. A slower thread is left to end by itself. */
   private static final long SHUTDOWN_WAIT_SECONDS = 2;
 
-  /** The pause between two polls of the idle queues; a thousand idle queues quadruple it. */
+  /**
+   * The pause between two polls of the idle queues; it is four times as long with 1,000 idle
+   * queues.
+   */
   private static final int PAUSE_MILLIS = 50;
 
   private final PullReceiver<?> receiver;
@@ -50,7 +56,7 @@ final class PullThreads {
   /** Starts the long polls, or polls all idle queues together. */
   private final ExecutorService idleExecutor;
 
-  /** How many pulls there are beyond one for each queue. */
+  /** The number of pulls beyond one per queue. */
   private final AtomicInteger extra = new AtomicInteger();
 
   /** Queues whose last pull was empty and that {@link #watch} has yet to take over. */
@@ -179,7 +185,8 @@ final class PullThreads {
     if (slots == PullCredit.CLOSED || parkIfPaused(pulls, slots)) {
       return;
     }
-    // Short waits only serve a clean stop; with many queues they would cost too many requests.
+    // // Short timeouts only help the task to stop cleanly; with many queues they would cost too
+    // many requests.
     Duration wait = pullWait(takesTurns ? MAX_WAIT_DOUBLINGS + 1 : emptyPulls);
     Future<?> unused =
         poll.begin(pulls.queue(), Math.max(1, slots), wait)
@@ -199,8 +206,8 @@ final class PullThreads {
   }
 
   /**
-   * Adapts the queue's number of parallel pulls: adds one after a full batch, and returns false if
-   * this one is surplus.
+   * Adapts the queue's number of parallel pulls: adds a pull after a full batch, and returns false
+   * if the calling pull is surplus.
    */
   private boolean adaptParallelism(QueuePulls pulls, int slots, int got) {
     if (got >= batch) {
@@ -272,9 +279,9 @@ final class PullThreads {
   }
 
   /**
-   * The pulls of a queue.
+   * The parallel pulls of a queue.
    *
-   * @param count how many there are, at least one
+   * @param count the number of pulls, at least one
    */
   private record QueuePulls(String queue, AtomicInteger count) {
     QueuePulls(String queue) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushReceiver.Session>
     extends QueueReceiver<C> {
   /**
-   * The flow control. Owned by the engine's thread, or guarded by this if settlements use it on
-   * another.
+   * The flow control. Owned by the engine's thread, or guarded by this if settlement threads use it
+   * too.
    */
   protected final CreditAllocator<Q> credit;
 
@@ -62,7 +62,9 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
     }
   }
 
-  /** Returns the number of the current connection, so by default each one starts a new epoch. */
+  /**
+   * Returns the number of the current connection, so by default each connection starts a new epoch.
+   */
   @Override
   public long epoch() {
     return epoch;

@@ -53,8 +53,7 @@ public interface QueueListing {
   }
 
   /**
-   * Returns the queues that are not dead-letter queues, for brokers that need a request per queue
-   * to tell.
+   * Filters out dead-letter queues, for brokers that need one request per queue to recognize them.
    *
    * @param found at least one queue
    * @throws BrokerException when the broker is unavailable or denies the request

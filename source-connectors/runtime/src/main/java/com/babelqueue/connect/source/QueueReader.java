@@ -19,8 +19,9 @@ public record QueueReader(int number, int count) {
   private static final int SPREAD = 1_000_003;
 
   /**
-   * Returns which reader of a queue this task is, if tasks find their own queues. Only the queue's
-   * name decides, so a new queue moves no other, and tasks need not agree on a listing.
+   * Returns which reader of a queue this task is, if tasks find their own queues. The assignment
+   * depends only on the queue's name, so a new queue reassigns no other queue, and tasks need not
+   * agree on a listing.
    *
    * @return null if only other tasks read the queue
    */

@@ -7,8 +7,8 @@ package com.babelqueue.connect.source;
  */
 public abstract class QueueReceiver<C extends SourceConfig> implements Receiver {
   /**
-   * The settings, with the queues to read. Written by the engine's thread while closed; read by
-   * any.
+   * The settings, with the queues to read. Written by the engine's thread while the receiver is
+   * closed; read by any thread.
    */
   protected volatile C config;
 

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Receiver extends AutoCloseable {
   /**
-   * Sets the queues for the next {@link #open()}, when a wildcard matches other ones (SOURCE-11) or
-   * one cannot be read (SOURCE-16). Called while closed, and only for a {@link QueueReceiver} or a
-   * broker that can list its queues. Does nothing by default.
+   * Sets the queues for the next {@link #open()}, when a wildcard's matches change (SOURCE-11) or a
+   * queue cannot be read (SOURCE-16). Called while closed, and only for a {@link QueueReceiver} or
+   * a broker that can list its queues. Does nothing by default.
    *
    * @param config the receiver's settings, with the new queues
    */
@@ -66,12 +66,12 @@ public interface Receiver extends AutoCloseable {
       throws BrokerException, InterruptedException;
 
   /**
-   * Tells the receiver how many bytes in flight keep Kafka busy, so that it prefetches no more.
-   * Called before each {@link #receive}; must not call the broker.
+   * Limits the prefetch to the bytes in flight that keep Kafka busy. Called before each {@link
+   * #receive}; must not call the broker.
    *
-   * @param bytes {@link Long#MAX_VALUE} for all that the limits allow
-   * @return whether the engine should apply that limit too. False by default, which is right if the
-   *     rest would fill the prefetch buffer instead of staying with the broker
+   * @param bytes {@link Long#MAX_VALUE} for all that the in-flight limits allow
+   * @return whether the engine should apply this limit too. False by default, which is right if
+   *     further messages would fill the prefetch buffer instead of staying with the broker
    */
   default boolean readAhead(long bytes) {
     return false;
@@ -112,8 +112,8 @@ public interface Receiver extends AutoCloseable {
   List<Delivery> drain(Duration wait) throws BrokerException, InterruptedException;
 
   /**
-   * Numbers the connection whose deliveries can be settled now. Constant if any connection can
-   * settle them, as on SQS.
+   * Returns the number of the connection whose deliveries can be settled now. Constant if any
+   * connection can settle them, as on SQS.
    */
   long epoch();
 
@@ -198,7 +198,8 @@ public interface Receiver extends AutoCloseable {
 
   /**
    * Whether a message that {@link #reject} could not settle stays unacknowledged on this receiver.
-   * The engine then requeues it after a growing delay. By default it is left to the broker.
+   * The engine then requeues the message after a growing delay. False by default, which leaves the
+   * message to the broker.
    */
   default boolean keepsUnrejected() {
     return false;
@@ -310,9 +311,9 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * Whether the prefetch buffer has overflowed and the engine has received all that it kept
-   * (SOURCE-14). The engine then settles what it has and reconnects, which requeues the rest in
-   * order. False by default.
+   * Whether the prefetch buffer has overflowed and the engine has received all buffered messages
+   * (SOURCE-14). The engine then settles its messages and reconnects, which requeues the overflow
+   * in order. False by default.
    */
   default boolean needsReconnect() {
     return false;

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * A sample message for {@code preview}, in the terms that all brokers share.
  *
  * @param queue as {@link Delivery#queue} names it
- * @param body null for a message without one
+ * @param body null for a message without a body
  * @param key the broker's ordering key, such as a group or a routing key
- * @param properties those for which the broker has a field; the others are among the headers
+ * @param properties the properties with a native field; the others are among the headers
  */
 @SuppressWarnings("ArrayRecordComponent") // Samples are never compared.
 public record SampleMessage(

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The queues that a task's wildcard matches and that it skips on purpose. The log names each once,
- * and {@code status} shows them meanwhile. Updated by one thread at a time, read by any.
+ * The wildcard matches that a task skips on purpose. Each queue is logged once, and {@code status}
+ * shows it while it is skipped. Updated by one thread at a time, read by any.
  */
 public final class SkippedQueues {
   private static final EscapingLogger LOG = EscapingLogger.of(SkippedQueues.class);

@@ -135,8 +135,8 @@ public abstract class SourceConfig extends BridgeConfig {
                   + " Shop:Placed gives Shop_Placed. kafka.topic.allowed and kafka.topic.denied apply to the result.");
 
   /**
-   * The limit on future timestamps. By default a Kafka 4 topic refuses those more than an hour
-   * ahead, and its brokers' clocks may be behind this machine's.
+   * The limit on future timestamps. By default a Kafka 4 topic refuses timestamps over an hour
+   * ahead, and the brokers' clocks may be behind this machine's.
    */
   public static final Setting<Long> TIMESTAMP_MAX_AHEAD =
       Setting.number("kafka.timestamp.max.ahead.ms", 3_540_000, Range.atLeast(0))
@@ -291,8 +291,9 @@ public abstract class SourceConfig extends BridgeConfig {
   public static final String TASK_READERS = "task.readers";
 
   /**
-   * The key prefix under which a task gets its own queues. If the user's list holds a placeholder,
-   * Connect restores that under the plain key (CONNECT-25), and each task would read all queues.
+   * The key prefix under which a task gets its assigned queues. If the user's queue list holds a
+   * placeholder, Connect restores the whole list under the unprefixed key (CONNECT-25), and each
+   * task would read all queues.
    */
   public static final String TASK_SHARE = "task.share.";
 
@@ -300,8 +301,8 @@ public abstract class SourceConfig extends BridgeConfig {
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_QUEUE);
 
   /**
-   * The heap size divided by this is the default size limit of a body. A client holds up to three
-   * copies while reading one, besides all that is in flight.
+   * The divisor of the heap size that gives the default body size limit. A client holds up to three
+   * copies of a body while reading it, besides all messages in flight.
    */
   private static final int MESSAGES_PER_HEAP = 8;
 
@@ -421,7 +422,9 @@ public abstract class SourceConfig extends BridgeConfig {
             ATTEMPTS_WRITE);
   }
 
-  /** The queues to read, as the settings name them. A task's settings have only its own. */
+  /**
+   * The queues to read, as the settings name them. A task's settings list only that task's queues.
+   */
   public abstract List<String> queues();
 
   /** The {@link #queues} as {@link Delivery#queue} names them. */
@@ -488,8 +491,8 @@ public abstract class SourceConfig extends BridgeConfig {
   public abstract String queuesSetting();
 
   /**
-   * Returns which of a queue's readers this task is. A connector's own settings give the only
-   * reader.
+   * Returns which of a queue's readers this task is. With a connector's settings, the result is
+   * reader 0 of 1.
    */
   protected final QueueReader readerOf(String queue) {
     String readers = originalsStrings().get(TASK_READERS);

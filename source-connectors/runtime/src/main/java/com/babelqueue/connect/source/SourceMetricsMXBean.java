@@ -101,7 +101,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
    */
   Map<String, Long> getQueueDepth();
 
-  /** How old the latest message was when it was received; -1 if its broker gave no time. */
+  /** The age of the latest message when it was received; -1 if the broker gave no timestamp. */
   double getLatestMessageAgeSeconds();
 
   /**
@@ -111,14 +111,14 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   long getDeletedUnread();
 
   /**
-   * Messages in Kafka that exactly-once does not know to be settled, now, because a task or a
-   * connection ended during their acknowledgement.
+   * Messages now in Kafka whose acknowledgement to the broker is unconfirmed, because a task or a
+   * connection ended during it. Exactly-once only.
    */
   long getMessagesInDoubt();
 
   /**
-   * The topic whose records Kafka has not acknowledged for 90 s, perhaps because it is missing;
-   * empty while all is well, now.
+   * The topic whose records Kafka has not acknowledged for 90 s, perhaps because the topic is
+   * missing; empty if there is none now.
    */
   String getSilentTopic();
 

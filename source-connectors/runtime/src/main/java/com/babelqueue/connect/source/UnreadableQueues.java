@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The queues that are skipped while others flow, each with the cause (SOURCE-16). The log names a
- * queue when that begins and ends; metrics and {@code status} show it meanwhile. Thread-safe.
+ * The unreadable queues that are skipped while other queues are read, each with the cause
+ * (SOURCE-16). The start and end of skipping are logged; metrics and {@code status} show the queue
+ * meanwhile. Thread-safe.
  */
 public final class UnreadableQueues {
   private static final EscapingLogger LOG = EscapingLogger.of(UnreadableQueues.class);
@@ -43,7 +44,10 @@ public final class UnreadableQueues {
     return earlier.isOnlyWithMessages() && !later.isOnlyWithMessages() ? earlier : later;
   }
 
-  /** Notes a poll that succeeded. An empty one does not end a refusal that only messages cause. */
+  /**
+   * Clears a queue's failure after a successful poll. An empty poll does not clear a failure that
+   * occurs only when the queue has messages.
+   */
   public void polled(String queue, boolean empty) {
     BrokerException cause = causes.get(queue);
     if (cause != null && !(empty && cause.isOnlyWithMessages())) {
@@ -52,8 +56,8 @@ public final class UnreadableQueues {
   }
 
   /**
-   * Keeps only these queues, and of their failures only those that need a message to show. The new
-   * connection's first polls would find the others again.
+   * Clears the failures after a reconnect, since the first polls find them again. Keeps only
+   * failures of these queues that occur only when a queue has messages.
    */
   public void reconnected(Collection<String> queues) {
     causes.keySet().retainAll(queues);

@@ -24,7 +24,10 @@ public final class ArtemisBinding {
   /** Property with {@code meta.lang}; left out when blank (ART-2). */
   public static final String LANGUAGE_PROPERTY = "bq_source_lang";
 
-  /** Property with {@code attempts}; written, and never read, since the body has it (ART-3). */
+  /**
+   * The property with {@code attempts}. It is written but never read, since the body has the same
+   * counter (ART-3).
+   */
   public static final String ATTEMPTS_PROPERTY = "bq_attempts";
 
   /** The property that marks a message as a BabelQueue envelope. */

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The body of a message, whatever its type (ART-7).
  *
- * <p>An AMQP string is its UTF-8. Bytes stay as they are under any content type, and so does what a
- * Java serializer wrote into an ObjectMessage: nothing is ever deserialized. A map or a list
- * becomes JSON and any other value its text. What cannot be decoded stays in AMQP's own encoding.
+ * <p>An AMQP string becomes UTF-8. Bytes stay unchanged under any content type, as does the
+ * serialized Java object of an ObjectMessage: nothing is ever deserialized. A map or a list becomes
+ * JSON, and any other value becomes text. A body that cannot be decoded stays in AMQP's encoding.
  */
 public final class ArtemisBody {
 
@@ -167,8 +167,8 @@ public final class ArtemisBody {
   }
 
   /**
-   * Detects bodies that Artemis damaged when it converted a Core message. It gives decompressed
-   * bytes their compressed length, which truncates them or pads them with zeros.
+   * Detects bodies that Artemis damaged when it converted a Core message. Artemis truncates or
+   * zero-pads a decompressed body to its compressed length.
    */
   private void checkConversion(Message message) throws JMSException {
     MessageSections sections = MessageSections.of(message);
@@ -236,7 +236,7 @@ public final class ArtemisBody {
     };
   }
 
-  /** Adds the body's kind, and the types in it, to a message's properties. */
+  /** Adds the body's kind, and the types of the body's values, to a message's properties. */
   public MessageProperties.Builder describe(MessageProperties.Builder properties) {
     return value == null
         ? properties.set(MessageProperty.BODY_KIND, kind)

@@ -183,7 +183,7 @@ public final class ArtemisFailures {
     FULL,
     /** The address or queue does not exist and is not auto-created. */
     NO_DESTINATION,
-    /** The user may not send there. */
+    /** The user may not send to the address. */
     FORBIDDEN,
     /** The message is too large for the broker's journal. */
     TOO_LARGE,

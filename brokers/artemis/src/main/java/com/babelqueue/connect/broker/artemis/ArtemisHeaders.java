@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * using {@link AmqpValues}.
  *
  * <p>JMS allows no hyphen in a name, so {@code bq-replay-bypass} travels as {@code
- * bq_replay_bypass} and is renamed back (HDR-11). No other name is, since its underscores may be
+ * bq_replay_bypass} and is renamed back (HDR-11). Other names keep their underscores, which may be
  * original. Stateless; for any thread.
  */
 public final class ArtemisHeaders {
@@ -58,7 +58,7 @@ public final class ArtemisHeaders {
     List<NativeHeader> headers = new ArrayList<>();
     for (String name : sections.propertyNames()) {
       Object value = property(sections, name);
-      // The broker adds an empty count to each message that it converts from Core or STOMP.
+      // The broker adds a null delivery count to each message that it converts from Core or STOMP.
       if (value != null || !name.equals(AttemptsRule.ARTEMIS_JMS.countHeader())) {
         headers.add(
             new NativeHeader(ORIGINAL_NAMES.getOrDefault(name, name), convert.apply(value)));

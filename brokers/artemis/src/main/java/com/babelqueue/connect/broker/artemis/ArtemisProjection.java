@@ -22,14 +22,14 @@ import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes JMS messages: the writing side of the binding (PRJ-5).
+ * Builds JMS messages: the writing side of the binding (PRJ-5).
  *
- * <p>An envelope is text, which AMQP carries as a string; the URN is the JMS type and, for clients
- * of other languages, an annotation as well (ART-8); {@code trace_id} is the correlation id, {@code
- * created_at} the creation time, and the rest are properties, all text (ART-1, ART-2). {@code
- * meta.id} is not projected: message ids are the client's. A body without envelope travels without
- * any projection (PRJ-3), as bytes where it is no text. An ordinary message has its own properties
- * and no others. For one thread.
+ * <p>An envelope is sent as an AMQP string. The URN is the JMS type and, for clients of other
+ * languages, also an annotation (ART-8); {@code trace_id} is the correlation id, {@code created_at}
+ * the creation time, and the other fields are text properties (ART-1, ART-2). {@code meta.id} is
+ * not projected, since the client assigns message ids. A body without an envelope is sent without
+ * projection (PRJ-3), as bytes if it is not text. An ordinary message has only its own properties.
+ * For one thread.
  */
 public final class ArtemisProjection {
 
@@ -98,7 +98,7 @@ public final class ArtemisProjection {
     MessageProperties own = fields.head().properties();
     try {
       Message message = message(null, body, fields);
-      // The client sets these when it sends.
+      // The client sets the id and timestamp when it sends.
       message.setJMSMessageID("ID:" + Preview.ID);
       message.setJMSTimestamp(Preview.TIME.toEpochMilli());
       BodyKind kind =

@@ -37,8 +37,8 @@ public final class ArtemisProperties {
   private static final AmqpValues VALUES = AmqpValues.STANDARD;
 
   /**
-   * The id of a Core message as an AMQP consumer sees it. Core clients make time-based UUIDs
-   * (version 1); Qpid JMS makes random ones, which must stay text.
+   * Matches a Core message's id as an AMQP consumer sees it. Core clients make time-based UUIDs
+   * (version 1); Qpid JMS makes random UUIDs, which must stay text.
    */
   private static final Pattern CORE_ID =
       Pattern.compile("ID:[0-9a-f]{8}-[0-9a-f]{4}-1[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}");
@@ -127,9 +127,9 @@ public final class ArtemisProperties {
   }
 
   /**
-   * Converts the headers to types that a Core consumer can read. It would never receive a message
-   * with a timestamp or UUID header, and would read a decimal as zero and a large unsigned long as
-   * negative.
+   * Converts the headers to types that a Core consumer can read. Such a consumer would never
+   * receive a message with a timestamp or UUID header, and would read a decimal as zero and a large
+   * unsigned long as negative.
    *
    * @param fitted the message as written by {@link #FIELDS}
    */
@@ -155,8 +155,8 @@ public final class ArtemisProperties {
   }
 
   /**
-   * Converts a Core client's message id to a UUID. For any other id, Artemis shows Core consumers a
-   * new one, so a reply by message id would match no request.
+   * Converts a Core client's message id to a UUID. Artemis replaces any non-UUID id for Core
+   * consumers, so a reply by message id would match no request.
    */
   public static MessageHead withCoreId(MessageHead head) {
     if (head.properties().get(MessageProperty.ID) instanceof String id
@@ -256,7 +256,7 @@ public final class ArtemisProperties {
 
             case REPLY_TO_GROUP -> fields.setReplyToGroupId((String) value);
             default -> {
-              // The others are set through JMS, or are no part of this section.
+              // The other properties are set through JMS, or belong to another section.
             }
           }
         });

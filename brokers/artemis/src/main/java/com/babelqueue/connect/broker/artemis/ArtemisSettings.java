@@ -36,7 +36,7 @@ public final class ArtemisSettings {
   /** The prefix under which the client's own options pass through. */
   public static final String CLIENT_PREFIX = ClientOptions.PREFIX;
 
-  /** The reference's entry for {@link #CLIENT_PREFIX}. */
+  /** The configuration reference's entry for {@link #CLIENT_PREFIX}. */
   public static final Setting<String> CLIENT_SETTINGS =
       Setting.text(CLIENT_PREFIX + "*")
           .low(
@@ -97,7 +97,7 @@ public final class ArtemisSettings {
   }
 
   /**
-   * Reports what single-key validators cannot see.
+   * Reports problems that involve several settings.
    *
    * @param problems takes the key at fault and a message
    */
@@ -143,7 +143,7 @@ public final class ArtemisSettings {
 
   /** Returns the URI's user (part 0) or password (part 1); null if absent. */
   private @Nullable String credential(int part) {
-    // Parsed again, since its credentials may have been rotated.
+    // Parses the URI again, since its credentials may have been rotated.
     String credentials = ArtemisUri.parse(URI.key(), URI.of(config)).credentials();
     if (credentials == null) {
       return null;
@@ -192,11 +192,11 @@ public final class ArtemisSettings {
     factory.setPassword(password());
     // Polling the client's buffer must not contact the broker, which pushes anyway.
     factory.setReceiveNoWaitLocalOnly(true);
-    // The broker does not confirm settlements, so waiting for their flush gains nothing.
+    // The broker does not confirm settlements, so waiting until they are flushed gains nothing.
     factory.setForceAsyncAcks(true);
     // Leave expiry to the broker, since clocks differ.
     factory.setLocalMessageExpiry(false);
-    // AMQP peers use names that JMS does not allow; they are carried all the same.
+    // Allows property names that are valid in AMQP but not in JMS.
     factory.setValidatePropertyNames(false);
     if (tls.isOn()) {
       factory.setSslContext(tls.context());

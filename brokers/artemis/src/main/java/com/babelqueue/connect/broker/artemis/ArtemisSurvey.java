@@ -57,7 +57,7 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
     }
   }
 
-  /** Notes that of several hosts only one is described, since each node has its own queues. */
+  /** Notes that the survey covers only one of several hosts, since each node has its own queues. */
   public static void noteOtherNodes(ArtemisSettings settings, QueueSurvey survey) {
     if (settings.addresses().size() > 1) {
       survey.unseen(
@@ -115,8 +115,8 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
   }
 
   /**
-   * Describes a subscription's queue. A source names it after subscription and topic, and some
-   * acceptors escape the dots.
+   * Describes a subscription's queue. A source's queue is named after subscription and topic, and
+   * some acceptors escape the dots in that name.
    */
   private Subscription subscription(QueueDescription queue, List<String> spellings) {
     String plain = queue.name().replace("\\.", ".").replaceFirst(SHARED + "$", "");

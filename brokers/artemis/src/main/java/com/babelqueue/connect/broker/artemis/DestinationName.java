@@ -37,7 +37,7 @@ public record DestinationName(@Nullable RoutingType type, String name) {
     return name.replaceFirst("\\?.*", "");
   }
 
-  /** Whether it names both an address and a queue. */
+  /** Whether the name has the form {@code address::queue}. */
   public boolean isQualified() {
     return name.contains(QUALIFIER);
   }

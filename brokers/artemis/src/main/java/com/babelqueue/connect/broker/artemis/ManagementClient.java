@@ -39,7 +39,10 @@ public final class ManagementClient implements AutoCloseable {
 
   private static final long RESPONSE_MILLIS = 5_000;
 
-  /** The wait for a confirmed request's response, which Artemis queues before it confirms. */
+  /**
+   * How long to wait for the response to a confirmed request. Artemis queues the response before it
+   * confirms.
+   */
   private static final long CONFIRMED_RESPONSE_MILLIS = 1_000;
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -138,7 +141,10 @@ public final class ManagementClient implements AutoCloseable {
     return responses(addresses.size()).stream().map(page -> page.path("data")).toList();
   }
 
-  /** Looks up each queue, in order, with pipelined requests; an absent one gives a missing node. */
+  /**
+   * Looks up each queue, in order, with pipelined requests; an absent queue gives a missing JSON
+   * node.
+   */
   public List<JsonNode> queuesNamed(List<String> names) throws JMSException {
     for (String name : names) {
       request("listQueues", filter("name", name), FIRST_PAGE, 1);
@@ -154,7 +160,7 @@ public final class ManagementClient implements AutoCloseable {
     return responses(addresses.size());
   }
 
-  /** Looks up an address; a missing node if it does not exist. */
+  /** Looks up an address; returns a missing JSON node if it does not exist. */
   JsonNode address(String name) throws JMSException {
     return list("listAddresses", filter("name", name)).path(0);
   }

@@ -19,14 +19,14 @@ import org.apache.qpid.jms.JmsConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up queues and addresses without auto-creating them, as a producer, consumer or browser
- * would. It caches the responses, so close it soon. Fails as {@link ManagementClient} does, and is
- * for the same thread.
+ * Looks up queues and addresses without auto-creating them, which a producer, consumer or browser
+ * would do. Responses are cached, so keep a lookup short-lived. Fails as {@link ManagementClient}
+ * does, and is for the connection's thread.
  */
 public final class ManagementLookup implements AutoCloseable {
   /**
-   * The most queues to look up by name. Each lookup scans all queues, so beyond this all are
-   * listed.
+   * The most queues to look up by name. Each lookup scans all queues, so a larger number is served
+   * by one full listing.
    */
   private static final int MAX_SINGLE_LOOKUPS = 100;
 
@@ -137,8 +137,8 @@ public final class ManagementLookup implements AutoCloseable {
   }
 
   /**
-   * Whether an address passes messages of this type beyond its queues: to a divert, another cluster
-   * node, or the queue of a wildcard address.
+   * Whether an address also routes messages of this type to a divert, another cluster node, or the
+   * queue of a wildcard address.
    */
   public boolean forwards(String address, RoutingType type) throws JMSException {
     if (address(address).isMissingNode()) {
@@ -188,7 +188,7 @@ public final class ManagementLookup implements AutoCloseable {
         knowsPrefixes() && hasAcceptorPrefix(written)
             ? DestinationName.parse(written, prefixes())
             : DestinationName.parse(written);
-    // An auto-created address without queues is only left over from a mistake.
+    // Ignores an auto-created address without queues, which is only left over from a mistake.
     boolean declared =
         parsed.type() != null && !address(whole.address()).path("autoCreated").asBoolean(true);
     return declared ? whole : parsed;
@@ -239,7 +239,7 @@ public final class ManagementLookup implements AutoCloseable {
 
   /**
    * Returns the finding for a queue whose name is also the address of another queue. The broker
-   * prefers the address for every client, so a worker must accept the name.
+   * prefers the address for every client, so the name must not fail a worker's validation.
    */
   public static Finding ambiguous(String setting, QueueDescription named, QueueDescription used) {
     return Finding.problem(

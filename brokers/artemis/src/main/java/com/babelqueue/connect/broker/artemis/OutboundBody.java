@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param jmsType the annotation by which a JMS consumer chooses the message's class
  * @param sections writes the sections, up to where the content begins
- * @param content the rest, which is sent from the record's own array
+ * @param content the remaining bytes, sent from the record's array without a copy
  */
 record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer content) {
   private static final Pattern TEXT_TYPE = Pattern.compile("(?i)^text/|[/+-](json|xml|yaml)\\b");
@@ -87,7 +87,7 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
     return sized(jmsType, DATA, EncodingCodes.VBIN8, EncodingCodes.VBIN32, body);
   }
 
-  /** A section with a string or a binary, as the client's encoder would write it. */
+  /** Builds a section with a string or binary value, as the client's encoder would. */
   private static OutboundBody sized(
       byte jmsType, byte section, byte shortCode, byte longCode, byte[] body) {
     return new OutboundBody(
@@ -109,7 +109,7 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
   }
 
   /**
-   * Encodes a typed value. If there is none, or AMQP cannot hold it, the record's bytes are sent.
+   * Encodes a typed value. If the value is null or invalid in AMQP, the record's bytes are sent.
    */
   private static OutboundBody value(BodyKind kind, @Nullable Object typed, byte[] body) {
     if (typed == null || !AmqpValues.isWellFormed(typed)) {
@@ -143,8 +143,8 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
   }
 
   /**
-   * Whether the bytes are only value or sequence sections. A record may claim this kind for any
-   * bytes, and must not inject other sections.
+   * Whether the bytes are only value or sequence sections. A record may declare any bytes to be
+   * AMQP-encoded, and must not inject other sections.
    */
   private static boolean isBodySections(byte[] body) {
     ByteBuffer rest = ByteBuffer.wrap(body);

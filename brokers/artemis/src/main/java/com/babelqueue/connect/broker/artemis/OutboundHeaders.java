@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Writes headers as JMS properties: the counterpart of {@link ArtemisHeaders}.
  *
- * <p>A header never holds up a message, so those that JMS cannot carry are dropped: a name that
- * {@link PropertyNames} cannot map, bytes in the format babelqueue, and the second of two headers
- * that map to the same name. Drops are counted, and each name is logged once. For one thread,
- * except {@link #getDropped()}.
+ * <p>A header never blocks a message, so headers that JMS cannot carry are dropped: a name that
+ * {@link PropertyNames} cannot map, bytes with {@code message.format=babelqueue}, and the second of
+ * two headers that map to the same name. Drops are counted, and each name is logged once. For one
+ * thread, except {@link #getDropped()}.
  */
 public final class OutboundHeaders implements OutboundHeadersMXBean {
   private static final EscapingLogger LOG = EscapingLogger.of(OutboundHeaders.class);

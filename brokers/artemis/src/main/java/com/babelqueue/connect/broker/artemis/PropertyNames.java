@@ -16,9 +16,9 @@ final class PropertyNames {
       Set.of("null", "true", "false", "not", "and", "or", "between", "like", "in", "is", "escape");
 
   /**
-   * The name prefixes that JMS, the client or Artemis act on. A copied duplicate id, for example,
-   * would make Artemis confirm and drop the message. They ignore other vendors' properties, such as
-   * {@code JMS_IBM_Format}.
+   * The name prefixes that JMS, the client or Artemis act on. A copied duplicate-detection id, for
+   * example, would make Artemis confirm and drop the message. Other vendors' properties, such as
+   * {@code JMS_IBM_Format}, have no effect.
    */
   private static final Pattern ACTED_ON =
       Pattern.compile("JMS(?!_)|JMS_AMQ|JMS_ACTIVEMQ|_AMQ|AMQ_SCHEDULE|__AMQ|__HDR_");
@@ -31,8 +31,8 @@ final class PropertyNames {
       Set.of("JMSXAppID", "_AMQ_LVQ_NAME", STOMP_CONTENT_TYPE);
 
   /**
-   * Properties that brokers added to the original message. Classic does not delay a message that
-   * has a job id.
+   * Properties that brokers added to the original message. ActiveMQ Classic does not delay a
+   * message that has a {@code scheduledJobId}.
    */
   private static final Set<String> BOOKKEEPING =
       Set.of(

@@ -31,7 +31,7 @@ public final class QueueDescription {
         : RoutingType.ANYCAST;
   }
 
-  /** Whether it takes only the messages that match a filter. */
+  /** Whether the queue takes only messages that match a filter. */
   public boolean hasFilter() {
     return !filter().isEmpty();
   }
@@ -41,7 +41,7 @@ public final class QueueDescription {
     return json.path("filter").asText();
   }
 
-  /** The messages that a consumer could get now; null if the broker does not count them. */
+  /** The number of messages ready for delivery; null if the broker does not report it. */
   public @Nullable Long waiting() {
     long all = json.path("messageCount").asLong(-1);
     long notReady = json.path("deliveringCount").asLong() + json.path("scheduledCount").asLong();
@@ -52,7 +52,7 @@ public final class QueueDescription {
     return json.path("consumerCount").asInt();
   }
 
-  /** Whether messages are routed to it. */
+  /** Whether the broker routes messages to the queue. */
   public boolean isEnabled() {
     return json.path("enabled").asBoolean(true);
   }
@@ -61,14 +61,14 @@ public final class QueueDescription {
     return json.path("autoCreated").asBoolean();
   }
 
-  /** Whether it keeps no messages while it has no consumer. */
+  /** Whether the queue discards messages while it has no consumer. */
   public boolean purgesOnNoConsumers() {
     return json.path("purgeOnNoConsumers").asBoolean();
   }
 
   /**
-   * Whether a consumer that comes and goes could lock out another, move message groups, or have the
-   * broker purge or delete the queue.
+   * Whether a short-lived consumer could lock out another consumer, reassign message groups, or
+   * make the broker purge or delete the queue.
    */
   public boolean isDisturbedByConsumer() {
     boolean unused = consumers() == 0 && json.path("messageCount").asLong() == 0;

@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  */
 public enum AmqpValues {
   /**
-   * The standard AMQP types. Only a value that was an AMQP decimal is written as one, since
-   * ActiveMQ's brokers turn decimals into zero for Core and OpenWire consumers.
+   * The standard AMQP types. A value is written as an AMQP decimal only if it was read as a
+   * decimal, since ActiveMQ's brokers turn decimals into zero for Core and OpenWire consumers.
    */
   STANDARD,
 
@@ -126,7 +126,10 @@ public enum AmqpValues {
     return ordinary ? decimal.value() : decimal;
   }
 
-  /** Converts a map; to a list of key-value pairs if its keys cannot serve as names. */
+  /**
+   * Converts a map. If its keys cannot serve as field names, the result is a list of key-value
+   * pairs.
+   */
   private Object table(Map<?, ?> map) {
     if (!hasNames(map)) {
       List<Object> pairs = new ArrayList<>(map.size());
@@ -259,7 +262,10 @@ public enum AmqpValues {
     return value;
   }
 
-  /** Whether an application property, which has no lists and maps, holds a value exactly. */
+  /**
+   * Whether an AMQP application property, which cannot be a list or map, can hold this value
+   * exactly.
+   */
   public boolean isProperty(@Nullable Object value) {
     if (value == null || isOfJms(value) || value instanceof UUID) {
       return true;
@@ -268,7 +274,7 @@ public enum AmqpValues {
       return false;
     }
     Object read = typed(amqp(value));
-    // A decimal may come back with another scale, and as a number where it was given as its bits.
+    // A round trip may change a decimal's scale, or turn its raw bits into a number.
     if (value instanceof BigDecimal) {
       return read instanceof BigDecimal;
     }

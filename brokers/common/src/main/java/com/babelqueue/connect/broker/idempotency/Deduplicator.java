@@ -15,13 +15,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether each message of a task is delivered, and remembers the ids of those that were
+ * Decides whether each message of a task is delivered, and remembers the ids of delivered messages
  * (IDM-1 to IDM-5).
  *
- * <p>A message waits while another with the same id is in flight: that one's success makes it a
- * duplicate, and a failure makes it the next to run. Tasks do not coordinate this, so two that get
- * an id at the same moment may both deliver it (IDM-5). A message with a null or blank id always
- * runs, and is not remembered (IDM-2). Owned by one thread.
+ * <p>A message waits while another with the same id is in flight. If that delivery succeeds, the
+ * waiting message is a duplicate; otherwise it runs next. Tasks do not coordinate this, so two
+ * tasks that get an id at the same moment may both deliver it (IDM-5). A message with a null or
+ * blank id always runs, and is not remembered (IDM-2). Owned by one thread.
  *
  * @param <T> the type of the waiting messages
  */
@@ -32,13 +32,13 @@ public final class Deduplicator<T> implements AutoCloseable {
     RUN,
     /** The message was already delivered: settle it. */
     DUPLICATE,
-    /** A message with the same id is in flight; this one is kept until that one ends. */
+    /** The message is held until the in-flight delivery with the same id ends. */
     WAIT
   }
 
   /**
-   * The number of unstored ids at which no new message is admitted. No id is dropped, so the
-   * messages in flight may exceed it.
+   * The number of unstored ids at which no new message is admitted. No id is dropped, so messages
+   * in flight may take the count above this limit.
    */
   static final int MAX_UNWRITTEN = 10_000;
 
@@ -57,9 +57,7 @@ public final class Deduplicator<T> implements AutoCloseable {
 
   private int waiting;
 
-  /**
-   * Creates a deduplicator that owns the store: it must not be shared, and is closed with this one.
-   */
+  /** Creates a deduplicator that owns and closes the store, which must not be shared. */
   public Deduplicator(IdempotencyStore store) {
     this.store = store;
   }
@@ -166,7 +164,6 @@ public final class Deduplicator<T> implements AutoCloseable {
     }
   }
 
-  /** How many messages wait behind others. */
   public int waiting() {
     return waiting;
   }
@@ -196,7 +193,7 @@ public final class Deduplicator<T> implements AutoCloseable {
       return;
     }
     store.remember(List.copyOf(unwritten));
-    // Messages of the last lookup may still be admitted, and its result lacks these ids.
+    // Messages of the last lookup may still be admitted, and that lookup did not find these ids.
     known.addAll(unwritten);
     unwritten.clear();
   }

@@ -77,10 +77,10 @@ final class BootstrapCheck {
   }
 
   /**
-   * Returns the addresses without those where another server responded.
+   * Returns the addresses, except those where a server other than Kafka responded.
    *
    * @param addresses each as host:port
-   * @throws BrokerException unless Kafka responds at one of them
+   * @throws BrokerException if Kafka responds at no address
    */
   List<String> usable(List<String> addresses) throws BrokerException {
     for (String address : addresses) {

@@ -22,7 +22,7 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
 
   /** A held client. It is not an interface, so that its methods stay out of the public API. */
   abstract static class Client {
-    /** Whether it must be replaced for a reason that no request has reported. */
+    /** Whether the client must be replaced for a reason that no request has reported. */
     boolean isStale() {
       return false;
     }
@@ -52,7 +52,10 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
   private long openedAt;
   private boolean authenticated;
 
-  /** Whether a quiet client is kept after a failure, and so due for {@link #RENEWAL}. */
+  /**
+   * Whether a client that is quiet when refused was kept after a failure, so that {@link #RENEWAL}
+   * applies.
+   */
   private boolean failing;
 
   /** The last failure to create a client, which is rethrown until {@link #retryAt}. */
@@ -80,8 +83,8 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
       try {
         client = factory.open();
       } catch (BrokerException e) {
-        // Rethrow for as long as the attempt took, so a silent Kafka delays only one request of a
-        // batch.
+        // Rethrow for as long as the attempt took, so an unresponsive Kafka delays only one request
+        // of a batch.
         long now = ticker.getAsLong();
         retryAt = now + (now - start);
         unreachable = e;
@@ -94,7 +97,7 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
     return client;
   }
 
-  /** The client, usable or not, without making one. */
+  /** The current client, usable or not; null if there is none. */
   @Nullable C current() {
     return client;
   }
@@ -122,7 +125,7 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
     } else if (!(cause instanceof AuthenticationException)) {
       authenticated = true;
     } else if (authenticated || !quiet) {
-      // A client that has metadata may not authenticate again until that expires.
+      // A client with cached metadata may not authenticate again until the metadata expires.
       close();
     }
     return failure;

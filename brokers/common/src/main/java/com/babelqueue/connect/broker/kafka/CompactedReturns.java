@@ -14,8 +14,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 
 /**
- * Removes the sink-name header from a record that returns to a compacted topic (RTY-7). The record
- * replaces the original there, so a slower sink that skipped it would get neither. Not thread-safe.
+ * Removes the sink-name header from a record that returns to a compacted topic (RTY-7). Compaction
+ * replaces the original with this record, so a slower sink that skipped this record would receive
+ * neither. Not thread-safe.
  */
 final class CompactedReturns {
   private static final EscapingLogger LOG = EscapingLogger.of(CompactedReturns.class);

@@ -70,7 +70,8 @@ public final class KafkaAdmin implements AutoCloseable {
   private static final int MAX_FETCH_BYTES = 4 * 1024 * 1024;
 
   /**
-   * The fetch wait, kept short since a fetch at the end of one partition delays that of the next.
+   * The fetch wait in ms, kept short since waiting at the end of one partition delays the next
+   * partition's fetch.
    */
   private static final int MAX_FETCH_WAIT_MS = 25;
 
@@ -87,8 +88,8 @@ public final class KafkaAdmin implements AutoCloseable {
     T get() throws BrokerException, InterruptedException;
 
     /**
-     * Returns the result, or the fallback if Kafka refuses, as for a missing permission. Throws an
-     * outage.
+     * Returns the result, or the fallback if Kafka refuses, as for a missing permission. An outage
+     * is rethrown.
      */
     default T orElse(T fallback) throws BrokerException, InterruptedException {
       try {
@@ -285,8 +286,8 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns a topic's facts from its settings, ignoring write permissions; unknown without {@code
-   * DescribeConfigs}.
+   * Returns a topic's facts from its settings, ignoring write permissions. The facts are unknown
+   * without the {@code DescribeConfigs} permission.
    */
   public TopicFacts facts(String topic) throws BrokerException, InterruptedException {
     return only(facts(List.of(topic)));
@@ -342,8 +343,8 @@ public final class KafkaAdmin implements AutoCloseable {
    * Returns a missing topic's state by a dry run of its creation, which also finds name collisions.
    */
   private TopicState stateOfNew(String topic) throws BrokerException, InterruptedException {
-    // Hidden settings count as false, since a record for a topic that is not created stalls the
-    // task.
+    // If the broker hides its settings, assume no auto-creation, since a record for a missing topic
+    // stalls the task.
     Map<String, String> no = Map.of(AUTO_CREATE, "false");
     if (!settings.hasConnectCreateTopics() && "false".equals(brokerSettings(no).get(AUTO_CREATE))) {
       return TopicState.MISSING;
@@ -464,7 +465,7 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /** The consumer groups that this user may see. */
-  @SuppressWarnings("removal") // Its replacement came with Kafka 4.1.
+  @SuppressWarnings("removal") // The replacement for listConsumerGroups needs Kafka 4.1.
   public List<String> groups() throws BrokerException, InterruptedException {
     return await("listing groups", admin().listConsumerGroups().valid()).stream()
         .map(group -> group.groupId())
@@ -611,7 +612,7 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /** Closes a consumer without waiting for its last fetch. */
-  @SuppressWarnings("deprecation") // Its replacement came with Kafka 4.1.
+  @SuppressWarnings("deprecation") // The replacement for close(Duration) needs Kafka 4.1.
   public static void close(Consumer<?, ?> consumer) {
     consumer.close(Duration.ZERO);
   }

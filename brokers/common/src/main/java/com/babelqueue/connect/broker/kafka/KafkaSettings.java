@@ -48,8 +48,8 @@ public final class KafkaSettings {
   public static final String CHECK_TOPICS = CheckKey.TOPICS.key();
 
   /**
-   * The size that lets the operating system grow a socket buffer. TCP carries about one buffer in
-   * each round trip, so the fixed sizes that Kafka's clients have by default limit a long link.
+   * The buffer size that lets the operating system grow a socket buffer. TCP carries about one
+   * buffer per round trip, so Kafka's fixed default sizes limit throughput on high-latency links.
    */
   public static final String GROWING_BUFFER = "-1";
 
@@ -133,7 +133,7 @@ public final class KafkaSettings {
                     + "*."));
   }
 
-  /** Whether Connect makes the topics that a source's records need. */
+  /** Whether Connect's {@code topic.creation} creates a source's topics. */
   boolean hasConnectCreateTopics() {
     return config.originals().containsKey(TOPIC_CREATION);
   }
@@ -168,7 +168,7 @@ public final class KafkaSettings {
     return EVENT_HUBS.matcher(config.getString(BOOTSTRAP_SERVERS)).find();
   }
 
-  /** Whether there is a cluster to write to. */
+  /** Whether {@code kafka.bootstrap.servers} is set. */
   public boolean isPresent() {
     return !config.getString(BOOTSTRAP_SERVERS).isBlank();
   }
@@ -238,8 +238,8 @@ public final class KafkaSettings {
     // Event Hubs refuses lz4, and its Standard tier all compression.
     properties.putIfAbsent(
         ProducerConfig.COMPRESSION_TYPE_CONFIG, isEventHubs() ? "none" : COMPRESSION);
-    // With more in flight, a partition that refuses the first batch and accepts the second never
-    // accepts the first (KAFKA-15591).
+    // With several requests in flight, a partition that refuses the first batch and accepts the
+    // second never accepts the first (KAFKA-15591).
     properties.putIfAbsent(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
     properties.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
     properties.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);

@@ -30,7 +30,7 @@ final class KafkaTls {
    * Loads the key store and the trust store.
    *
    * @param config a client's parsed settings
-   * @throws KafkaException when one cannot be loaded
+   * @throws KafkaException when a store cannot be loaded
    */
   KafkaTls(Map<String, Object> config) {
     identification =

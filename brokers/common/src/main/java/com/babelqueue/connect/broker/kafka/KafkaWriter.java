@@ -44,7 +44,7 @@ public final class KafkaWriter implements AutoCloseable {
   private final RefusedTopics refusals;
   private final CompactedReturns returns;
 
-  /** How many producers there have been. */
+  /** How many producers have been created. */
   private int producers;
 
   private final ClientHolder<Connection> connections =
@@ -72,16 +72,16 @@ public final class KafkaWriter implements AutoCloseable {
     }
 
     /**
-     * Whether the producer once had responses, but none recently (within up to a minute). Without
-     * brokers it finds no topic and never looks for others. A producer without any response still
-     * has the bootstrap addresses.
+     * Whether the producer once had responses, but none recently (within up to a minute). A
+     * producer that has lost its brokers finds no topic and never looks for new brokers. A producer
+     * without any response still has the bootstrap addresses.
      */
     boolean mayHaveLostBrokers() {
       return isPositive("response-total") && !isPositive("response-rate");
     }
 
     /**
-     * Counts a finished write, and closes a refused producer after its last one, so that no two
+     * Counts a finished write, and closes a refused producer after its last write, so that no two
      * producers write to one partition.
      */
     void writeEnded() {
@@ -92,9 +92,9 @@ public final class KafkaWriter implements AutoCloseable {
     }
 
     /**
-     * Closes the producer if authentication fails when it reconnects, as after a rotation. It would
-     * report that to no callback, retry every second, and hold its writes until they expire. Now
-     * they fail, and the next write reports the refusal.
+     * Closes the producer if authentication fails on reconnect, as after a credential rotation.
+     * Left open, it would notify no callback, retry every second, and hold its writes until they
+     * expire. Closing fails those writes, and the next write reports the refusal.
      */
     void watchLogins() {
       try {
@@ -156,8 +156,8 @@ public final class KafkaWriter implements AutoCloseable {
   }
 
   /**
-   * Returns a usable producer, or reports that the last one failed to authenticate and discards it:
-   * a producer that is refused while it requests its producer id never gets one.
+   * Returns a usable producer. If the last producer failed to authenticate, discards it and throws:
+   * a producer refused while requesting its producer id never gets an id.
    */
   private Connection connection() throws BrokerException {
     Connection last = connections.current();

@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Gives each partition a unique name, from its topic's id. A recreated topic restarts its offsets
- * at 0, so positions stored for the old one must not apply to it. Not thread-safe.
+ * at 0, so positions stored for the old topic must not apply. Not thread-safe.
  */
 public final class PartitionIds implements AutoCloseable {
   /**
@@ -50,7 +50,7 @@ public final class PartitionIds implements AutoCloseable {
 
   /**
    * Names the partition that a record comes from. The topic's id is looked up for the first record
-   * of each partition, and again when offsets do not rise, since it may have been recreated.
+   * of each partition, and again when offsets do not rise, since the topic may have been recreated.
    *
    * @param offset the record's offset
    * @throws BrokerException when the cluster refuses or does not respond

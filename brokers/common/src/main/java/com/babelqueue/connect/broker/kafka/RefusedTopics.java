@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The topics for which Kafka has refused a writer's authentication or permissions. Each new
- * producer logs over a hundred lines, so an admin client checks when another is worth creating.
+ * producer logs over a hundred lines, so an admin client first checks whether access is restored.
  *
- * <p>Any thread may call {@link #add}; the rest is for the writing thread.
+ * <p>Any thread may call {@link #add}; the other methods are for the writing thread.
  */
 final class RefusedTopics implements AutoCloseable {
   /** The time after which a refusal is checked again. */

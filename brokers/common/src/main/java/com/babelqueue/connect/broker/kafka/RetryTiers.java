@@ -31,7 +31,7 @@ public final class RetryTiers {
     this.delays = delays;
   }
 
-  /** Returns no tiers, with which nothing can be delayed (TIER-4). */
+  /** Returns an empty set of tiers, so no record can be delayed (TIER-4). */
   public static RetryTiers none() {
     return NONE;
   }

@@ -18,7 +18,7 @@ public record RetryTopic(String workTopic, int tier) {
   /** The most digits of a tier; a longer number belongs to another naming scheme (TIER-3). */
   private static final int MAX_DIGITS = 3;
 
-  /** Refuses what {@link #parse} would not read back. */
+  /** Rejects an empty work topic and a tier below 1. */
   public RetryTopic {
     if (workTopic.isEmpty() || tier < 1) {
       throw new IllegalArgumentException("a retry topic has a work topic and a tier from 1");

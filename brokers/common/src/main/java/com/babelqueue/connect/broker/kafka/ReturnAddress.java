@@ -6,8 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sink that a record belongs to, from the header {@code bq-sink} (RTY-7). It applies only to
- * its topic: applications copy headers to other topics, whose sinks must not skip the record.
+ * The sink that a record belongs to, from the header {@code bq-sink} (RTY-7). The address applies
+ * only to the topic that it names, since applications copy headers to other topics, whose sinks
+ * must not skip the record.
  *
  * @param topic where the sink reads the record again: the work topic, or the sink's return topic
  * @param group the sink's consumer group, which a renamed connector can keep

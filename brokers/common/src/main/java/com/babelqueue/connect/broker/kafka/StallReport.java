@@ -23,15 +23,18 @@ public record StallReport(Instant at, Duration lasting, String cause) {
   public static final Duration INTERVAL = Duration.ofSeconds(20);
 
   /**
-   * The limit of the encoded cause. Kafka's default of 4,096 for metadata must also hold Redis'
-   * checkpoint.
+   * The most characters of the encoded cause. Kafka's offset metadata, 4,096 by default, must also
+   * hold the Redis checkpoint.
    */
   private static final int MAX_CAUSE_CHARACTERS = 600;
 
   private static final Pattern WORD =
       Pattern.compile("(?:^| )stalled/1:(\\d{1,12}):(\\d{1,12}):(\\S*)");
 
-  /** Encodes the report as one word, which readers of other metadata cannot mistake for theirs. */
+  /**
+   * Encodes the report as one word, which other readers of the offset metadata cannot mistake for
+   * their own data.
+   */
   public String word() {
     StringBuilder encoded = new StringBuilder();
     for (int point : cause.codePoints().toArray()) {

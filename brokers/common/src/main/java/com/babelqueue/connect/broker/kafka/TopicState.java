@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.kafka;
 
 /** Whether a topic would accept a record, as known before the record is written. */
 public enum TopicState {
-  /** The topic accepts records, or the first one would create it. */
+  /** The topic accepts records, or the first record would create it. */
   OPEN,
 
   /** The topic is compacted, so it accepts only records with a key. */
@@ -11,7 +11,10 @@ public enum TopicState {
   /** The topic does not exist, and would not be created. */
   MISSING,
 
-  /** Kafka refuses the name, perhaps since another topic's differs only in {@code .} and _. */
+  /**
+   * Kafka refuses the name, perhaps since another topic's name differs only in periods and
+   * underscores.
+   */
   ILLEGAL,
 
   /** The user of {@code kafka.client.*} may not write to the topic, or create it. */

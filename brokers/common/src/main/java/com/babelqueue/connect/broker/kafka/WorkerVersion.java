@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.Producer;
 
-/** The version of the worker's Kafka client, which decides what its producer is safe with. */
+/** The version of the worker's Kafka client, which decides which producer settings are safe. */
 public final class WorkerVersion {
   private static final Pattern VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.\\d+(.*)");
 

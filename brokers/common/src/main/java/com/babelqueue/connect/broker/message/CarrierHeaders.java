@@ -10,11 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The headers in which the bridge carries properties and types, in Kafka and on a broker alike. A
- * message's own header that would be mistaken for one is escaped with a prefix. Stateless.
+ * producer's header with such a name is escaped with a prefix. Stateless.
  */
 public final class CarrierHeaders {
 
-  /** The header whose JSON object gives the types of headers that could not keep theirs. */
+  /**
+   * The header whose JSON object gives the original types of headers that were converted to another
+   * type.
+   */
   public static final String TYPES = MessageProperty.HEADER_PREFIX + "types";
 
   private static final String ESCAPE = MessageProperty.HEADER_PREFIX + "header_";

@@ -62,7 +62,10 @@ public final class HeaderRenames {
     return rules.stream().anyMatch(rule -> !rule.prefixes && rule.from.equals(name));
   }
 
-  /** Returns the names that end up as this one, including itself unless it is renamed. */
+  /**
+   * Returns the original header names that result in this name, including the name itself unless a
+   * rule renames it.
+   */
   public List<String> originsOf(String name) {
     Stream<String> renamed =
         rules.stream()
@@ -86,7 +89,10 @@ public final class HeaderRenames {
     return name;
   }
 
-  /** Renames headers and their type entries. A renamed header replaces others of its new name. */
+  /**
+   * Renames headers and their type entries. A renamed header replaces any header that already has
+   * the new name.
+   */
   public List<NativeHeader> apply(List<NativeHeader> headers) {
     if (rules.isEmpty()) {
       return headers;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes a name or property that is bytes on its broker and must be text in Kafka. Bytes that are
  * not UTF-8 become {@code mq_hex_} and their hexadecimal digits, which every broker accepts in a
- * name. So does text that would be mistaken for that. Stateless.
+ * name. Text that already looks like this encoding is encoded too. Stateless.
  */
 public final class HexText {
   /** The prefix of every encoded text. */

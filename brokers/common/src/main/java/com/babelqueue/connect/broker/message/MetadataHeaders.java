@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The headers that sources add with {@code headers.metadata}, which a sink leaves out. A producer's
- * header of such a name is recognized by its entry in {@link CarrierHeaders#TYPES}, which metadata
- * never has. Stateless.
+ * header with such a name has an entry in {@link CarrierHeaders#TYPES}; a metadata header never
+ * does. Stateless.
  */
 public final class MetadataHeaders {
   /** The names of all metadata headers. */

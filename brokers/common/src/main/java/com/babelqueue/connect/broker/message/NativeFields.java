@@ -101,7 +101,10 @@ public final class NativeFields {
     return (value instanceof LabeledValue labeled ? labeled.value() : value) instanceof byte[];
   }
 
-  /** Returns the nearest value with the same text that the broker holds, or else that text. */
+  /**
+   * Returns the closest value that the broker supports and that has the same text, or else the text
+   * itself.
+   */
   private Object substitute(Object value) {
     String text = NativeText.of(value);
     List<@Nullable Object> candidates = new ArrayList<>();
@@ -221,7 +224,7 @@ public final class NativeFields {
 
     /**
      * Declares the header values, null included, that the source reads back equal and in the same
-     * type. Text always counts as one.
+     * type. Text is always supported.
      */
     public Builder headers(Predicate<@Nullable Object> exact) {
       this.holds = value -> value instanceof String || exact.test(value);

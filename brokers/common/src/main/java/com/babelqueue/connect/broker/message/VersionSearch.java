@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Looks for the name {@code schema_version} in JSON without parsing it. This reads every byte of an
- * ordinary message, so it takes eight at a time. Stateless.
+ * Looks for the name {@code schema_version} in JSON without parsing it. The search covers an
+ * ordinary message's whole body, so it reads eight bytes at a time. Stateless.
  */
 final class VersionSearch {
   private static final byte[] NAME_END = "_version".getBytes(StandardCharsets.US_ASCII);
@@ -26,7 +26,8 @@ final class VersionSearch {
   static boolean mayOccurIn(byte[] json) {
     int at = 0;
     for (; at <= json.length - Long.BYTES - ASCII_ESCAPE.length; at += Long.BYTES) {
-      // Searches for pairs, since single underscores, backslashes and other escapes are common.
+      // Searches for byte pairs, since single underscores, backslashes and other escapes are
+      // common.
       boolean escape = hasPair(json, at, '\\', 'u') && hasPair(json, at + 2, '0', '0');
       if ((escape || hasPair(json, at, '_', 'v')) && startsBetween(json, at, at + Long.BYTES)) {
         return true;
@@ -40,7 +41,7 @@ final class VersionSearch {
     long bytes = (long) LONGS.get(json, at);
     long following = (long) LONGS.get(json, at + 1);
     long difference = (bytes ^ (EACH_BYTE * first)) | (following ^ (EACH_BYTE * second));
-    // Only a zero byte starts a borrow that sets a high bit which was clear.
+    // Tests for a zero byte: only that starts a borrow, which sets a high bit that was clear.
     return ((difference - EACH_BYTE) & ~difference & (EACH_BYTE << 7)) != 0;
   }
 

@@ -8,8 +8,8 @@ import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one of the counters that Connect keeps for a task. They are the only sign of some failures
- * (CONNECT-5, CONNECT-17), and of what a sink's transforms drop. Thread-safe.
+ * Reads one of the counters that Connect keeps for a task. These counters are the only sign of some
+ * failures (CONNECT-5, CONNECT-17), and of records that a sink's transforms drop. Thread-safe.
  */
 public final class ErrorCounter {
   private final String group;

@@ -5,9 +5,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices a task whose transforms have dropped many messages and passed none, as a wrong filter
- * does. That is no stall, since a right filter may drop most messages. Written by the thread that
- * works for the task, read by any.
+ * Detects a task whose transforms have dropped many messages and passed none, as a misconfigured
+ * filter does. That is not a stall, since a correct filter may drop most messages. Written by the
+ * thread that works for the task, read by any thread.
  */
 final class FilterWatch {
   private static final EscapingLogger LOG = EscapingLogger.of(FilterWatch.class);

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.metrics;
 
 /**
- * The kinds of permanent message loss that a task can detect. Filtering is no loss. The names are
- * sent to the command line, so they never change.
+ * The kinds of permanent message loss that a task can detect. Filtering is not a loss. The names
+ * are sent to the command line, so they never change.
  */
 public enum Loss {
   /** The metric {@code DeletedUnread}. */

@@ -29,8 +29,8 @@ public final class MetricsRegistration implements AutoCloseable {
   private static final Map<ObjectName, Object> REGISTERED = new ConcurrentHashMap<>();
 
   /**
-   * Unregisters a failed task's metrics when it is garbage collected, since Connect does not notify
-   * it of a deletion or move.
+   * Unregisters a failed task's metrics when the task is garbage collected, since Connect does not
+   * tell a failed task that it was deleted or moved.
    */
   private static final Cleaner CLEANER = Cleaner.create();
 

@@ -40,7 +40,7 @@ public final class SinkPause {
     this.status = status;
   }
 
-  /** Reads from Connect's metrics whether a task is paused. Without JMX it never is. */
+  /** Reads from Connect's metrics whether a task is paused. Always false without JMX. */
   public static BooleanSupplier status(String connector, int task) {
     ErrorCounter metric = new ErrorCounter("connector-task-metrics", connector, task, "status");
     return () -> "paused".equals(metric.value());
@@ -76,8 +76,8 @@ public final class SinkPause {
   /**
    * Rewinds a partition at the end of a {@code put} while the connector is paused.
    *
-   * @param holds whether a partition has unfinished records. No other stays rewound, since its last
-   *     record could not be committed
+   * @param holds whether a partition has unfinished records. Only such a partition stays rewound,
+   *     since a rewind keeps the last record from being committed
    * @param restored as for {@link #resume}
    */
   public void awaitResume(Predicate<TopicPartition> holds, Consumer<TopicPartition> restored) {

@@ -4,15 +4,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What has become of a task's messages since it started. {@code apply} waits for this, since a task
- * that runs may still deliver nothing. Its line is no {@link TaskReport}, so command lines before
- * 1.7.0 ignore it.
+ * What has become of a task's messages since it started. {@code apply} waits for this, since a
+ * running task may still deliver nothing. Its line does not parse as a {@link TaskReport}, so
+ * command lines before 1.7.0 ignore it.
  *
  * @param text why nothing was delivered, or empty; it follows "its task" in a sentence
  */
 public record TaskProgress(Stage stage, String text) {
 
-  /** The stages of a task. Of a connector's tasks, the one that is listed first decides. */
+  /**
+   * The stages of a task. A connector's stage is the first in this list that any of its tasks has.
+   */
   public enum Stage {
     DELIVERED,
     /** The broker has refused a message, and accepted none. */

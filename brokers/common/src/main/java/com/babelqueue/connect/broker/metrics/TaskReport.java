@@ -69,7 +69,7 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
     return Optional.of(new Config(List.of(CheckKey.REPORTS.answer(reports))));
   }
 
-  /** Whether this report is a warning and no stall. Older command lines ignore such warnings. */
+  /** Whether this report is a warning and not a stall. Older command lines ignore such warnings. */
   public boolean isWarning() {
     return code == Code.OK && !text.isEmpty() && !text.equals(LIMITED);
   }

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 public class TaskState implements TaskStateMXBean {
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** How long an outage must last to count as a stall, so that one lost connection does not. */
+  /**
+   * How long an outage must last to count as a stall, so that a single lost connection is not
+   * reported.
+   */
   private static final Duration BROKER_GRACE_PERIOD = Duration.ofSeconds(2);
 
   /** The number of consecutive undelivered messages that counts as a stall. */
@@ -54,7 +57,7 @@ public class TaskState implements TaskStateMXBean {
   /** The ticker's value at the first failure since the broker last worked; null without one. */
   private volatile @Nullable Long outageFrom;
 
-  /** The ticker's value at the last connect; null from a failure until the next one. */
+  /** The ticker's value at the last connect; null from a failure until the next connect. */
   private volatile @Nullable Long openedAt;
 
   /** The total time that settled messages spent in flight. One thread writes it. */
@@ -102,7 +105,7 @@ public class TaskState implements TaskStateMXBean {
 
   /**
    * How long the task has been unable to use its broker. Zero once a connection has lasted a
-   * second, since a refusal of its first request would have ended it by then.
+   * second, since a refused first request would have closed the connection by then.
    */
   private Duration outage() {
     @Nullable Long from = outageFrom;
@@ -169,12 +172,11 @@ public class TaskState implements TaskStateMXBean {
     return starting ? Intake.STARTING : Intake.BROKER_AWAY;
   }
 
-  /** The ticker's value. */
+  /** The current monotonic time in nanoseconds. */
   public final long now() {
     return ticker.getAsLong();
   }
 
-  /** Notes that messages came in. */
   public final void receivedNow() {
     receivedAt = ticker.getAsLong();
   }
@@ -189,7 +191,7 @@ public class TaskState implements TaskStateMXBean {
   }
 
   /** Adds the total time that newly settled messages spent in flight. */
-  @SuppressWarnings("NonAtomicVolatileUpdate") // There is one writer.
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only one thread writes the field.
   public final void settledAfter(long nanos) {
     settledAfterNanos += nanos;
   }
@@ -225,7 +227,7 @@ public class TaskState implements TaskStateMXBean {
   }
 
   /**
-   * The text of the task's report to {@code status}: that of a stall, or else a warning, if any.
+   * The text of the task's report to {@code status}: the stall's text, or else a warning, if any.
    */
   public final String reportText(Stall stall) {
     return stall.code() == Code.OK ? filter.warning() : stall.text();
@@ -306,7 +308,6 @@ public class TaskState implements TaskStateMXBean {
     lastFailure = PrintableText.of(String.valueOf(cause.getMessage()));
   }
 
-  /** Whether {@link #failed} was called. */
   public final boolean hasFailed() {
     return intake == Intake.FAILED;
   }

@@ -48,7 +48,7 @@ public final class WorkerMetrics {
     try {
       registration = worker.get();
     } catch (LinkageError e) {
-      // An older worker has neither the method nor the class.
+      // A worker before Kafka 4.1 has no pluginMetrics().
       return depths -> {};
     }
     if (registration.metrics() == null) {
@@ -83,7 +83,8 @@ public final class WorkerMetrics {
   }
 
   /**
-   * One task's plugin metrics. A separate class, so that only it needs the API of newer workers.
+   * One task's plugin metrics. A separate class, so that no other class needs the API of newer
+   * workers.
    */
   private record Registration(PluginMetrics metrics, Map<String, Long> depths) {
     static Registration of(SourceTaskContext context) {
@@ -110,8 +111,8 @@ public final class WorkerMetrics {
     }
 
     /**
-     * Adds and removes depth gauges to match the measured queues; one of unknown depth has none.
-     * Reporters read them on their own threads.
+     * Adds and removes depth gauges to match the measured queues; a queue of unknown depth has no
+     * gauge. Reporters read the gauges on their own threads.
      */
     void showDepths(Map<String, Long> measured) {
       try {

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A factor that extends a client's configured timeout while its broker is slow. A broker that
- * responds late has usually done the work, so timing out as early each time would repeat it for
- * ever. Thread-safe.
+ * responds late has usually done the work, so a fixed timeout would repeat that work for ever.
+ * Thread-safe.
  */
 public final class AdaptiveTimeout {
   private final int largest;

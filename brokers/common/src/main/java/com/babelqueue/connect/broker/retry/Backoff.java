@@ -40,7 +40,7 @@ public final class Backoff {
   /** Whether new credentials have had their one extra attempt after {@code fatal.after.ms}. */
   private boolean extended;
 
-  /** Whether the next attempt comes early, since it has new credentials. */
+  /** Whether the next attempt uses the initial delay, since there are new credentials to try. */
   private boolean early;
 
   private boolean lastWasEarly;
@@ -135,7 +135,7 @@ public final class Backoff {
       extended = true;
       fatal = false;
     }
-    // For the same reason, two attempts in a row never come early.
+    // Dynamic secrets change at each read, so the delay is never shortened twice in a row.
     early = version != refusedVersion && !lastWasEarly;
     refusedVersion = version;
     return fatal ? failure : BrokerException.outage(failure.getMessage(), failure);

@@ -75,7 +75,6 @@ public final class OutageLog {
     return first;
   }
 
-  /** Whether there is an outage. */
   public boolean isOn() {
     return !causes.isEmpty();
   }

@@ -39,10 +39,12 @@ public final class Reconnector {
   /** How many attempts have failed in this outage. */
   private int attempts;
 
-  /** Whether the start of this outage was logged, and not only counted. */
+  /** Whether the start of this outage was logged, and not suppressed as a repeated warning. */
   private boolean logged;
 
-  /** Whether an idle connection would not show the latest failure. */
+  /**
+   * Whether the latest failure occurs only with messages, so an idle connection proves no recovery.
+   */
   private boolean needsMessage;
 
   /** Starts disconnected, with the first attempt due at once. */
@@ -60,7 +62,6 @@ public final class Reconnector {
     this.outage = new OutageLog(LOG, "Task " + task + " still cannot use its broker");
   }
 
-  /** Whether there is a connection. */
   public boolean isOpen() {
     return open;
   }
@@ -91,7 +92,10 @@ public final class Reconnector {
     open = false;
   }
 
-  /** Ends an outage if the connection has lasted, unless only messages cause the failure. */
+  /**
+   * Ends an outage once the connection has stayed open long enough, unless the failure occurs only
+   * with messages.
+   */
   public void check() {
     if (isInOutage()
         && open

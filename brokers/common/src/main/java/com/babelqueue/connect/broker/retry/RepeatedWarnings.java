@@ -16,14 +16,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Used by one thread at a time, which calls {@link #logSums()} regularly.
  */
 public final class RepeatedWarnings {
-  /** How long a kind is counted before its next line. */
+  /** How long repeats of a warning are counted before a summary line is logged. */
   public static final Duration INTERVAL = Duration.ofMinutes(1);
 
   private final EscapingLogger log;
   private final LongSupplier ticker;
   private final Map<String, Repeated> kinds = new HashMap<>();
 
-  /** The ticker's value at which the next sum may be due; meaningless while there are no kinds. */
+  /**
+   * The ticker's value at which the next summary line may be due; meaningless while no warning is
+   * tracked.
+   */
   private long due;
 
   /** Creates an instance for a logger. The ticker gives monotonic nanoseconds. */
@@ -55,7 +58,7 @@ public final class RepeatedWarnings {
     return true;
   }
 
-  /** Logs the sums that are due. */
+  /** Logs the summary lines that are due. */
   public void logSums() {
     long now = ticker.getAsLong();
     if (kinds.isEmpty() || due - now > 0) {
@@ -76,7 +79,7 @@ public final class RepeatedWarnings {
     }
   }
 
-  /** Logs the remaining sums, even if they are not due. */
+  /** Logs the remaining summary lines, even if they are not due. */
   public void close() {
     kinds.values().stream().filter(repeated -> repeated.count > 0).forEach(this::logSum);
     kinds.clear();

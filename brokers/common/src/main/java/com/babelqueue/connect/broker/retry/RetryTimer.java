@@ -20,12 +20,10 @@ public final class RetryTimer {
     this.ticker = ticker;
   }
 
-  /** Whether the last attempt failed. */
   public boolean hasFailed() {
     return backoff.failures() > 0;
   }
 
-  /** Whether the next attempt may be made. */
   public boolean isDue() {
     return untilDue().isZero();
   }

@@ -69,7 +69,10 @@ public record BrokerFacts(
     QUALIFIED_NAMES,
     /** Every message has a number, by which a redelivery is recognized. */
     NUMBERED_MESSAGES,
-    /** Any message may have a group or key, so no setting shows whether some do. */
+    /**
+     * Groups or keys are optional per message, so the settings do not show whether a queue has
+     * grouped messages.
+     */
     OPTIONAL_GROUPS
   }
 
@@ -249,8 +252,8 @@ public record BrokerFacts(
       List.of(SQS, RABBITMQ, SERVICE_BUS, PULSAR, REDIS, ARTEMIS);
 
   /**
-   * Finds a connector's row by its class, or without one by its keys. Any other broker gets the
-   * usual keys.
+   * Finds a connector's row by its class, or by its keys if no class is set. An unlisted broker
+   * gets conventional key names.
    */
   static BrokerFacts of(ConnectorSettings settings) {
     String name = settings.text(Keys.CLASS).replaceAll(".*\\.|(Source|Sink)(Connector)?$", "");
@@ -325,7 +328,10 @@ public record BrokerFacts(
         .anyMatch(value -> value.matches(get(READS_GROUPS_VALUE)));
   }
 
-  /** Whether any message may have a group or key, so that no setting shows whether some do. */
+  /**
+   * Whether groups or keys are optional per message, so the settings do not show whether a queue
+   * has grouped messages.
+   */
   public boolean hasOptionalGroups() {
     return traits.contains(Trait.OPTIONAL_GROUPS);
   }
@@ -357,8 +363,8 @@ public record BrokerFacts(
   }
 
   /**
-   * Returns a source's subscription or group, or "" for a plain queue. Sources of one queue that
-   * differ in it each get all messages.
+   * Returns a source's subscription or group, or "" for a plain queue. Sources of one queue with
+   * different subscriptions each get all messages.
    */
   public String subscriptionOf(ConnectorSettings source) {
     boolean hasStreams = facts.containsKey(STREAM_KEY);

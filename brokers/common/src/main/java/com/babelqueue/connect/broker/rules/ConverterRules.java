@@ -169,7 +169,7 @@ public final class ConverterRules {
 
   /** Whether the value converter has a format of its own, such as Avro, even for bytes. */
   public static boolean isTyped(ConnectorSettings settings) {
-    // Without transforms, an unknown converter writes dead letters as it writes all other records.
+    // Without transforms, an unknown converter writes dead letters like all other records.
     return settings.has(VALUE)
         && !uses(settings, VALUE, BYTE_ARRAY, STRING)
         && (settings.transforms().changesBody()
@@ -295,8 +295,8 @@ public final class ConverterRules {
   }
 
   /**
-   * Notes a value converter that may change bodies, on a sink without transforms that would need
-   * it.
+   * Returns a note if a sink's value converter may change bodies although no transform needs them
+   * decoded.
    */
   private static Optional<Finding> needlessDecoding(ConnectorSettings sink) {
     String change;
@@ -427,7 +427,10 @@ public final class ConverterRules {
                         "add " + lacking)));
   }
 
-  /** The JSON that lets ordinary messages through, for a source or sink that names no format. */
+  /**
+   * Returns the JSON setting {@code message.format=auto} to suggest if a source or sink sets no
+   * format.
+   */
   public static Optional<String> lackingFormat(ConnectorSettings settings) {
     boolean bridge = settings.has(Keys.CLASS) && !settings.isReinjector();
     return bridge && !settings.has(FORMAT)

@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * Rules for the age of a sink's dead letters. Connect gives a dead letter its record's timestamp,
- * so Kafka deletes that of an old record at its next retention check. Stateless.
+ * so Kafka deletes an old record's dead letter at the next retention check. Stateless.
  */
 public final class DeadLetterAge {
   /** Kafka's default {@code retention.ms}. */

@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Finds filters whose settings alone decide the outcome for every record. One that drops all is
- * refused, since a source acknowledges what it drops. One that drops none gets a warning.
- * Stateless.
+ * Finds filters whose settings alone decide the outcome for every record. A filter that drops all
+ * records is refused, since a source acknowledges what it drops. A filter that drops none gets a
+ * warning. Stateless.
  */
 final class FilterRules {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
@@ -41,8 +41,7 @@ final class FilterRules {
                   filter.prefix() + "predicate",
                   "A Filter without a predicate would drop every message",
                   "set " + filter.prefix() + "predicate to one of the names in predicates")
-              // If no predicates are defined, none was forgotten: this is a working way to discard
-              // a queue.
+              // Without any predicates, a bare Filter may be a deliberate way to discard a queue.
               .warningIf(!filter.settings().has("predicates")));
     }
     Step predicate = filter.predicate();
@@ -138,8 +137,8 @@ final class FilterRules {
   }
 
   /**
-   * Reports a topic filter that drops all of the connector's topics. One that drops none is not
-   * reported, since it may be meant for dead letters.
+   * Reports a topic filter that drops all of the connector's topics. A filter that drops no topic
+   * is not reported, since it may be meant for dead letters.
    */
   private static Optional<Finding> ofTopics(Step filter, List<Step> before) {
     ConnectorSettings settings = filter.settings();
@@ -174,7 +173,8 @@ final class FilterRules {
   }
 
   /**
-   * Words a refusal for a Filter's effect. The cause of {@code why} follows the predicate's name.
+   * Builds the refusal that describes a Filter's effect. The cause of {@code why} follows the
+   * predicate's name.
    */
   private static Finding outcome(String effect, String predicate, Finding why) {
     return Finding.refusal(

@@ -48,7 +48,10 @@ public final class GroupRules {
     return source.broker().readsGroups(source) && !new SourceTopics(source).maySpread();
   }
 
-  /** The topics that get groups without a key, as far as the settings name them. */
+  /**
+   * The topics that receive grouped messages without a record key, as far as the settings name
+   * them.
+   */
   public static Set<String> topicsWithoutKey(ConnectorSettings source) {
     if (!lacksKey(source)) {
       return Set.of();
@@ -99,7 +102,7 @@ public final class GroupRules {
    * @param sessions whether the broker was seen to refuse messages without a session
    */
   public static boolean needsSample(ConnectorSettings sink, boolean sessions) {
-    // A setting that names the header, or another project's transform, may add it.
+    // A setting that names the group header, or another project's transform, may add that header.
     boolean mayAddGroup =
         sink.asMap().values().stream().anyMatch(value -> value.contains(GROUP_HEADER))
             || sink.transforms().steps().stream().anyMatch(TransformChain.Step::isForeign);

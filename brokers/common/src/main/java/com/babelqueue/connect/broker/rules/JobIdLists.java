@@ -21,7 +21,7 @@ public final class JobIdLists {
 
   private JobIdLists() {}
 
-  /** Warns of each such list among those that a sink's setting names. */
+  /** Warns of each job-id list that a sink's setting names. */
   static Stream<Finding> ofSink(ConnectorSettings sink, String setting) {
     String cause =
         "List %s looks like a queue of %s, which holds only job ids. A worker would take each message for the id of a job without data";

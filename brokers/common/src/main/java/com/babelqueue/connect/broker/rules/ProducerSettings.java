@@ -28,8 +28,8 @@ public final class ProducerSettings {
   private static final String SEND_BUFFER = PREFIX + "send.buffer.bytes";
 
   /**
-   * The examples' batch size. It fits a topic that is limited to 128 KB, and 512 fit the producer's
-   * buffer.
+   * The batch size in bytes of the example configurations. It fits a topic limited to 128 KB, and
+   * 512 such batches fit the producer's buffer.
    */
   public static final int EXAMPLE_BATCH = 65_536;
 
@@ -72,7 +72,9 @@ public final class ProducerSettings {
   /** The highest size limit among the topics of ordinary records. */
   private final int largestRecord;
 
-  /** Why the recommendation falls back to the examples' values; empty if it does not. */
+  /**
+   * Why the recommendation falls back to the example configurations' values; empty if it does not.
+   */
   private final String fallbackReason;
 
   private ProducerSettings(
@@ -189,9 +191,11 @@ public final class ProducerSettings {
   private boolean addsCodec() {
     return choosesCodec()
         && topicsKeepCodec()
-        // Several partitions get small batches with a nearby Kafka, which compression slows.
+        // With several partitions and a nearby Kafka, batches are small and compression lowers
+        // throughput.
         && partitions == 1
-        // Compression puts more records into a batch, as a larger batch does.
+        // Compression puts more records into a batch, and errors.tolerance=all resends a refused
+        // batch record by record.
         && !settings.toleratesErrors()
         && (!settings.has(Keys.MAX_RECORD_BYTES) || ownRecordLimit() <= recordLimit(true));
   }
@@ -237,7 +241,8 @@ public final class ProducerSettings {
   }
 
   private long limit() {
-    // A larger request is meant for single large messages, and every reader would need the memory.
+    // A larger max.request.size is meant for single large messages; batches that large would cost
+    // every consumer memory.
     long request = Math.min(DEFAULT_REQUEST, number(PREFIX + "max.request.size", DEFAULT_REQUEST));
     return topics.stream()
         .mapToLong(topic -> Math.min(topic.maxBytes(), topic.segmentBytes()))
@@ -279,8 +284,8 @@ public final class ProducerSettings {
   }
 
   /**
-   * Whether the recommendation is much faster with a distant Kafka than the source's settings, or
-   * those exhaust the buffer.
+   * Whether the recommended settings are much faster with a distant Kafka than the current ones, or
+   * the current batches exhaust the producer's buffer.
    */
   public boolean areMuchFaster() {
     // A config provider may hide the size.

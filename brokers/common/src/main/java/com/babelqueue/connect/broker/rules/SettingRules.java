@@ -78,11 +78,13 @@ public final class SettingRules {
     if (property == MessageProperty.ID && !sink.is("idempotency.store", "", "none")) {
       return "";
     } else if (own != null) {
-      // A template does not override it when a variable has no value.
+      // The broker's own key may not override the property if it is a template, whose variable may
+      // have no value.
       return sink.has(own) && !sink.text(own).contains("${") ? ": " + own + " overrides it" : "";
     }
     String header = property.header();
-    // These need the broker to act. The others only inform a consumer, which their header does too.
+    // These properties need the broker to act. The other properties only inform consumers, which a
+    // header can do too.
     if (property.key().matches("ttl.ms|priority|persistent|group|partition.key|body.kind")) {
       return " on " + sink.broker() + ", which has no such field and ignores the header " + header;
     }

@@ -97,8 +97,8 @@ public final class SourceSettingRules {
   }
 
   /**
-   * Returns advice for the readers of an exactly-once source's topic. It is no finding, since no
-   * setting is wrong.
+   * Returns advice for the readers of an exactly-once source's topic. The advice is not a finding,
+   * since no setting is wrong.
    */
   public static Optional<String> forReaders(ConnectorSettings settings) {
     if (!settings.isExactlyOnceSource()) {
@@ -145,7 +145,7 @@ public final class SourceSettingRules {
   }
 
   /**
-   * Whether a transform masks or removes data. Another project's is recognized only by its name.
+   * Whether a transform masks or removes data. Third-party transforms are recognized only by name.
    */
   private static boolean masks(Step step) {
     return step.name().matches(".*(Mask|Redact|Encrypt|Cipher|Anonymi[sz]e)[^.]*")

@@ -61,7 +61,8 @@ public final class SourceTopics {
   }
 
   /**
-   * Whether records may go to all partitions at once. Without a key they fill one after another.
+   * Whether records may go to all partitions at once. Records without a key fill one partition
+   * after another.
    */
   public boolean maySpread() {
     return !areKeyless() || settings.has(ProducerSettings.PREFIX + "partitioner.class");
@@ -188,8 +189,8 @@ public final class SourceTopics {
   }
 
   /**
-   * Applies a router to dead-letter topics, except that it cannot give them the ordinary topic,
-   * which a source prevents.
+   * Applies a router to the dead-letter topics. A name that would become the ordinary records'
+   * topic stays unchanged, since a source prevents that.
    */
   private static Map<String, String> renamed(
       Map<String, String> letters, Step router, String ordinary) {
@@ -209,7 +210,7 @@ public final class SourceTopics {
 
   /**
    * Finds a dead-letter topic that Connect would create compacted and that is not among the {@link
-   * #named} ones, such as a TimestampRouter's. It is named as at the epoch.
+   * #named} ones, such as a TimestampRouter's. The returned name uses timestamp 0.
    */
   Optional<String> compactedBehindRouters() {
     Set<String> certain = deadLetters(List.of("QUEUE"));

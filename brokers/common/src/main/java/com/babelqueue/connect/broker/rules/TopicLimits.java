@@ -75,8 +75,8 @@ public record TopicLimits(
 
   /**
    * Whether Kafka stores a batch of this codec as it is. Otherwise the limit applies after Kafka
-   * has recompressed it. A compressed batch can also exceed the producer's estimate, and the
-   * producer splits one above {@code max.message.bytes}, but not one above {@code segment.bytes}.
+   * has recompressed the batch. A compressed batch can also exceed the producer's estimate; the
+   * producer splits a batch above {@code max.message.bytes}, but not above {@code segment.bytes}.
    */
   boolean keeps(String compression) {
     return (codec.equals("producer") || codec.equals(compression)) && segmentBytes >= maxBytes;

@@ -48,7 +48,8 @@ public final class TopicRules {
   /**
    * Returns the rules for the topics of a source's records and dead letters.
    *
-   * @param queues the known queues. One queue's topic causes only a warning, since others may work.
+   * @param queues the known queues. A fault in one queue's topic causes only a warning, since the
+   *     other queues may work.
    */
   public static TopicRules ofSource(ConnectorSettings settings, Collection<String> queues) {
     SourceTopics source = new SourceTopics(settings);
@@ -144,7 +145,7 @@ public final class TopicRules {
   }
 
   private Optional<Finding> unwritable(WrittenTopic target, TopicState state) {
-    // Workers have always accepted a sink that may not write its dead letters.
+    // Earlier releases accepted a sink that may not write its dead letters, so workers still do.
     Severity severity =
         source == null && state != TopicState.MISSING ? Severity.PROBLEM : target.severity();
     BiFunction<String, String, Optional<Finding>> finding =

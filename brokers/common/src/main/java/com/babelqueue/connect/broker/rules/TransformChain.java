@@ -109,8 +109,9 @@ public final class TransformChain {
   }
 
   /**
-   * Returns the prefixes of the transforms that get an earlier one's dead letters, and may fail on
-   * them or route them back. A source itself keeps Connect's transforms from doing so.
+   * Returns the prefixes of the transforms that get an earlier transform's dead letters, and may
+   * fail on them or route them back. A source already protects its dead letters from Connect's
+   * transforms.
    */
   List<String> endangerDeadLetters(boolean sink) {
     return afterRouting()

@@ -40,7 +40,7 @@ public abstract class BridgeConfig extends RotatableConfig {
    */
   private final String connectorName;
 
-  /** The findings that {@link PluginFindings} keeps. Any thread of a validation may add to them. */
+  /** The findings that {@link PluginFindings} keeps. Any validation thread may add findings. */
   final Set<Finding> warnings = new CopyOnWriteArraySet<>();
 
   protected BridgeConfig(ConfigDef definition, Map<String, String> props) {
@@ -109,7 +109,6 @@ public abstract class BridgeConfig extends RotatableConfig {
     return new IdempotencySettings(this, connectorName);
   }
 
-  /** Whether the connector has transforms. */
   public final boolean hasTransforms() {
     return ConnectorSettings.of(this).has(Keys.TRANSFORMS);
   }

@@ -64,7 +64,7 @@ public final class QueueFacts {
 
   public @Nullable Boolean sessions;
 
-  /** The type of its schema. */
+  /** The type of the topic's schema. */
   public @Nullable String schema;
 
   public @Nullable List<Subscription> subscriptions;
@@ -121,16 +121,16 @@ public final class QueueFacts {
 
     public State state = State.EXISTS;
 
-    /** Whether the source that is described reads through it. */
+    /** Whether the described source reads through this subscription. */
     public boolean ours;
 
-    /** True if the broker shows that one of this project's sources has used it. */
+    /** True if the broker shows that one of this project's sources has used this subscription. */
     public @Nullable Boolean ofSource;
 
-    /** The queue that holds its messages, if that has another name. */
+    /** The queue that holds this subscription's messages, if its name differs. */
     public @Nullable String queue;
 
-    /** The position at which it starts, if it is new or recreated. */
+    /** The start position of a new or recreated subscription. */
     public @Nullable String start;
 
     /** The subscription type, such as {@code Key_Shared}. */
@@ -142,7 +142,7 @@ public final class QueueFacts {
     /** The number of running consumers. */
     public @Nullable Integer consumers;
 
-    /** The most recent consumers, if the broker also remembers those that have gone. */
+    /** The most recent consumers, if the broker also remembers disconnected consumers. */
     public @Nullable List<Member> members;
 
     public Subscription(@JsonProperty("name") String name) {

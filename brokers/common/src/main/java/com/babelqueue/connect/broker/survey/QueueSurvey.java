@@ -22,11 +22,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the facts that a broker reports about a connector's queues. Each fact is kept once it is
- * added, so a request that fails or hangs loses only its own. The survey's threads add, the
- * validation's thread ends it, and all state is guarded by this.
+ * added, so a request that fails or hangs does not affect other facts. The survey's threads add
+ * facts, the validation's thread ends the survey, and all state is guarded by this.
  */
 public final class QueueSurvey {
-  /** The maximum number of used queues that a result lists, and again of skipped ones. */
+  /**
+   * The maximum number of used queues that a result lists. The same limit applies to skipped
+   * queues.
+   */
   public static final int MOST_LISTED = 1_000;
 
   /**
@@ -119,7 +122,7 @@ public final class QueueSurvey {
   /**
    * Notes facts that the broker does not reveal.
    *
-   * @param what the facts and what they need, as in "what waits (needs the Manage permission)"
+   * @param what the facts and what they need, as in "message counts (needs the Manage permission)"
    */
   public synchronized void unseen(String what) {
     unseen.add(what);

@@ -43,8 +43,8 @@ public record SurveyResult(
   }
 
   /**
-   * Returns the validation entries for a command line's request. That of 1.5.0 understands only
-   * consumers and sessions.
+   * Returns the validation entries for a command line's request. The 1.5.0 command line understands
+   * only consumers and sessions.
    */
   public List<ConfigValue> answers(ConnectorSettings asked) {
     if (CheckKey.QUEUES.isAskedIn(asked.asMap())) {

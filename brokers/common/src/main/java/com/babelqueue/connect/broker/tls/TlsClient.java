@@ -210,8 +210,8 @@ public final class TlsClient {
   }
 
   /**
-   * Tries a handshake, for a client that does not report why its own failed. Takes three seconds at
-   * most.
+   * Tries a handshake, for a client that does not report why its handshake failed. Takes three
+   * seconds at most.
    *
    * @throws BrokerException naming the setting at fault; transient failures are left to the client
    */

@@ -14,7 +14,6 @@ import org.apache.kafka.common.config.types.Password;
  * prefix. Without a trust store the JDK's authorities are trusted.
  */
 public final class TlsSettings {
-  /** Switches TLS on. */
   public final Setting<Boolean> enabled;
 
   /** Whether host names are verified. */

@@ -78,7 +78,7 @@ public final class TlsStore {
         : "PKCS12";
   }
 
-  /** Returns the keys of those of the two settings that are set. */
+  /** Returns the keys of the location and password settings, where set. */
   List<String> given() {
     return Stream.of(
             location() == null ? null : locationKey(), password() == null ? null : passwordKey())

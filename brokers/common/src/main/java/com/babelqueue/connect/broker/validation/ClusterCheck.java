@@ -59,7 +59,8 @@ public final class ClusterCheck {
 
   private static String idOf(KafkaSettings cluster, Duration limit)
       throws BrokerException, InterruptedException {
-    // Validations run in parallel, and Kafka's clients register their id over JMX.
+    // The client id must be unique: validations run in parallel, and clients register their id over
+    // JMX.
     try (KafkaAdmin kafka =
         KafkaAdmin.open(cluster, "babelqueue-check-" + UUID.randomUUID(), limit)) {
       return kafka.clusterId();

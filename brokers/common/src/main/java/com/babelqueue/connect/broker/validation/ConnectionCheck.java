@@ -59,7 +59,7 @@ public final class ConnectionCheck {
   /** The JVM's count of loaded classes at {@link #loadedAt}. */
   private long classes;
 
-  /** When many more classes were last seen, or else when the attempt began. */
+  /** When the loaded-class count last rose sharply, or else when the attempt began. */
   private long loadedAt;
 
   /** The setting of the server at which the last attempt failed. */
@@ -106,8 +106,8 @@ public final class ConnectionCheck {
   /**
    * Like {@link #run}, but repeats an attempt that ended in an outage while the worker was loading
    * classes. Loading a client takes seconds of CPU time, which count against the limit and against
-   * the client's own timeouts. A flag for the first check would not do: TLS, a credential chain or
-   * Kafka's client may be new in a later one.
+   * the client's own timeouts. A later check may also load classes, for TLS, a credential chain or
+   * Kafka's client.
    *
    * @param others tried after the broker, in order and within the same limit
    */

@@ -97,8 +97,9 @@ public final class MisreadValues {
   }
 
   /**
-   * Adds each message to the error that it may explain: that of its own key, or else of another key
-   * of the same client, as when a broker refuses the URI's user because of the password.
+   * Appends each message to the error that it may explain: the error of the same key, or else of
+   * another key of the same client, as when a broker refuses the URI's user because of the
+   * password.
    */
   static void explain(Map<String, String> misread, List<ConfigValue> values) {
     List<ConfigValue> wrong = values.stream().filter(v -> !v.errorMessages().isEmpty()).toList();

@@ -141,8 +141,8 @@ public final class SettingsValidation {
                   "The connection check of {} failed: {}",
                   settings.text("name", "a connector"),
                   failure.message());
-              // Skipping the check is no remedy for a setting that the server has refused, which
-              // begins the message, nor for a running connector, about which status asks.
+              // The hint to skip the check is omitted if the server refused a setting (the message
+              // then begins with its key), or if status is checking a running connector.
               problems.add(
                   failure.setting(),
                   failure.message().startsWith(failure.setting() + ": ")

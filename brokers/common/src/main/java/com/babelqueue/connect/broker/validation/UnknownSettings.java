@@ -92,7 +92,7 @@ public final class UnknownSettings {
 
   /**
    * Keys whose prefix does not make an unknown key a mistake: before 1.6.0 Pulsar's source had no
-   * key with that prefix, and ran with unknown ones.
+   * {@code queues.} key, and accepted unknown keys with that prefix.
    */
   private static final Set<String> ADDED_IN_1_6 = Set.of(EXCLUDE, "queues.include.dead.letters");
 

@@ -92,7 +92,6 @@ public final class EncryptionKeys implements CryptoKeyReader {
     return files;
   }
 
-  /** Whether no key is configured. */
   public boolean isEmpty() {
     return files.isEmpty();
   }
@@ -100,7 +99,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
   /**
    * Reads all keys.
    *
-   * @throws BrokerException naming the setting when one cannot be read
+   * @throws BrokerException naming the setting if a key cannot be read
    */
   public void load() throws BrokerException {
     for (String name : files.keySet()) {

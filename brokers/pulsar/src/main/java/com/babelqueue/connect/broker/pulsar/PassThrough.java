@@ -11,10 +11,10 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 
 /**
- * The Pulsar client settings that are passed to its {@code loadConf} from under a prefix. Only
- * those are allowed that have no connector setting and break no delivery guarantee. So a typo is
- * noticed, which {@code loadConf} would ignore, and no password is given outside a password
- * setting.
+ * The client settings under one prefix that are passed to Pulsar's {@code loadConf}. A setting is
+ * allowed only if the connector has no equivalent and it breaks no delivery guarantee. The
+ * allow-list catches typos, which {@code loadConf} would ignore, and keeps passwords out of
+ * unmasked settings.
  *
  * <p>Immutable and thread-safe.
  */

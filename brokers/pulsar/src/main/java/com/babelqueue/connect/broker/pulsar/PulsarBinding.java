@@ -27,7 +27,8 @@ public final class PulsarBinding {
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
   /**
-   * The binding that the runtimes use. They do not read attempts from {@code bq-attempts} (PUL-3).
+   * The binding that the source and sink runtimes use. Attempts are not read from {@code
+   * bq-attempts} (PUL-3).
    */
   public static final BrokerBinding BINDING =
       new BrokerBinding(

@@ -49,7 +49,6 @@ public final class PulsarClients {
     return settings;
   }
 
-  /** The failure table for these settings. */
   public PulsarFailures failures() {
     return failures;
   }
@@ -104,7 +103,7 @@ public final class PulsarClients {
   private static void fetchToken(PulsarClient client, Authentication authentication)
       throws PulsarClientException {
     try {
-      // The token is the same for all brokers, and the plugin keeps it.
+      // The host is empty because all brokers use the same token, which the plugin caches.
       authentication.getAuthData("");
     } catch (PulsarClientException | RuntimeException e) {
       close(client);
@@ -176,7 +175,7 @@ public final class PulsarClients {
     }
   }
 
-  /** Closes a client and all that came from it; bounded, and never throws. */
+  /** Closes a client with its producers and consumers, within a timeout. Never throws. */
   public static void close(PulsarClient client) {
     CompletableFuture<Void> closed = client.closeAsync();
     try {

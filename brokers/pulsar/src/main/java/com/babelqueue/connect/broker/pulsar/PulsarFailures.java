@@ -45,7 +45,7 @@ public final class PulsarFailures {
     return topicsKey.equals(setting);
   }
 
-  /** Notes that the settings work. */
+  /** Records that the settings have worked, so that later ambiguous failures count as outages. */
   public void prove() {
     proven = true;
   }
@@ -71,7 +71,7 @@ public final class PulsarFailures {
       return BrokerException.outage(
           doing + ": the host name in " + PulsarSettings.SERVICE_URL + " is unknown", failure);
     }
-    // The client says no more than this about a failed handshake.
+    // The client reports a failed TLS handshake only as "Connection already closed".
     if (settings.proxyUrl() != null
         && String.valueOf(failure).contains("Connection already closed")) {
       return BrokerException.outage(

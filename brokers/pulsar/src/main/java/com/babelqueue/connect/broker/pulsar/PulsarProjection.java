@@ -78,8 +78,8 @@ public final class PulsarProjection {
         properties.put(header.name(), text);
       }
     }
-    // Pulsar's retries always carry both. Without them, a name such as DELAY_TIME is the
-    // application's.
+    // Pulsar's retries always carry the real topic and the origin id. Without these two, a name
+    // such as DELAY_TIME is the application's.
     if (properties.containsKey("REAL_TOPIC")
         && (properties.containsKey("ORIGIN_MESSAGE_ID")
             || properties.containsKey("ORIGIN_MESSAGE_IDY_TIME"))) {
@@ -118,7 +118,6 @@ public final class PulsarProjection {
     }
   }
 
-  /** Whether a delay is positive. */
   private static boolean isDelay(Duration delay) {
     return !delay.isZero() && !delay.isNegative();
   }

@@ -33,7 +33,8 @@ public final class PulsarProperties {
   private PulsarProperties() {}
 
   /**
-   * Truncates a time to milliseconds. Returns null unless they are positive, as Pulsar requires.
+   * Truncates a time to milliseconds. Returns null unless it is after the epoch, as Pulsar
+   * requires.
    */
   private static @Nullable Instant eventTime(Instant time) {
     return time.isAfter(Instant.EPOCH) && time.isBefore(LATEST)

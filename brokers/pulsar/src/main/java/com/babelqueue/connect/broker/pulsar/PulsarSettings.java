@@ -81,8 +81,8 @@ public final class PulsarSettings {
           "proxyServiceUrl");
 
   /**
-   * The client's operation timeout, which is below a validation's. The default of 30 s would block
-   * a task for that long.
+   * The client's operation timeout, shorter than the validation timeout. Pulsar's default would
+   * block a task for 30 s.
    */
   private static final int OPERATION_TIMEOUT_MS = 4_000;
 

@@ -69,7 +69,7 @@ public record PulsarTopic(String name) {
         .anyMatch(part -> part.isEmpty() || part.chars().anyMatch(Character::isWhitespace));
   }
 
-  /** The last part of the name, which the contract takes for the queue's name (PUL-2). */
+  /** The last part of the topic name, which the contract uses as the queue name (PUL-2). */
   public String queue() {
     return name.substring(name.lastIndexOf('/') + 1);
   }

@@ -27,10 +27,11 @@ import org.apache.pulsar.common.schema.SchemaType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header that carries the schema under which a message was written. A version number would mean
- * something else on every other topic, so it holds the schema itself, as a JSON object: {@code
- * {"type":"AVRO","definition":"...","properties":{}}}. A binary definition is the member {@code
- * base64} instead, and a long one {@code gzip}. Further members are ignored. Stateless.
+ * The header that carries the schema under which a message was written. Version numbers differ
+ * between topics, so the header holds the schema itself, as a JSON object: {@code
+ * {"type":"AVRO","definition":"...","properties":{}}}. A binary definition goes in the member
+ * {@code base64} instead, and a long definition in {@code gzip}. Other members are ignored.
+ * Stateless.
  */
 public final class SchemaHeader {
   public static final ReservedHeader HEADER = new ReservedHeader(HeaderFilter.PULSAR_SCHEMA);

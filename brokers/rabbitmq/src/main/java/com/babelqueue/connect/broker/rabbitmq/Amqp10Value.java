@@ -58,7 +58,7 @@ public record Amqp10Value(@Nullable Object value, BodyKind kind) {
     return NativeText.of(value).getBytes(UTF_8);
   }
 
-  /** Adds the body's kind to the properties. For AMQP's null, the runtime does that. */
+  /** Adds the body's kind to the properties. The runtime adds the kind of an AMQP null. */
   public void describe(MessageProperties.Builder properties) {
     if (kind == BodyKind.TEXT) {
       properties.set(MessageProperty.BODY_KIND, kind);
@@ -71,7 +71,10 @@ public record Amqp10Value(@Nullable Object value, BodyKind kind) {
   private static final class Decoder {
     private static final int MAX_DEPTH = 32;
 
-    /** The most elements to decode. One may take no bytes on the wire, but dozens on the heap. */
+    /**
+     * The most elements to decode. An element may take no bytes on the wire, but dozens on the
+     * heap.
+     */
     private static final int MAX_ELEMENTS = 250_000;
 
     private final ByteBuffer in;

@@ -17,7 +17,8 @@ import org.apache.kafka.common.config.types.Password;
 /**
  * A broker URI of the form {@code amqp[s]://user:password@host:port/vhost}.
  *
- * <p>It holds a password, so errors never quote it, nor wrap the client's exceptions, which do.
+ * <p>The URI holds a password, so errors neither quote the URI nor wrap the client's exceptions,
+ * which quote it.
  */
 final class AmqpUri {
   private static final String TLS_SCHEME = "amqps";
@@ -55,7 +56,7 @@ final class AmqpUri {
     return parsed;
   }
 
-  /** Whether the address asks for TLS. */
+  /** Whether the URI's scheme is amqps. */
   boolean tls() {
     return uri.getScheme().equalsIgnoreCase(TLS_SCHEME);
   }
@@ -83,7 +84,8 @@ final class AmqpUri {
   /** Sets host, port, credentials, virtual host and query parameters as far as they are given. */
   void applyTo(String setting, ConnectionFactory factory) {
     try {
-      // No virtual host has an empty name, so treat / and Celery's // as the default one.
+      // No virtual host has an empty name, so / and Celery's double slash mean the default virtual
+      // host.
       String path = uri.getRawPath().matches("/{1,2}") ? "/%2F" : uri.getRawPath();
       String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
       // With the TLS scheme the client would trust any certificate; TLS has its own settings.

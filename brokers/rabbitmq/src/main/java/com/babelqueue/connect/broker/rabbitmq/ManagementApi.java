@@ -71,8 +71,8 @@ public final class ManagementApi {
 
   /**
    * Returns the queues, plus one copy per matching policy of each queue that lacks {@link #POLICY}.
-   * Statistics have that field too, but they lag and may be disabled. Priorities are ignored, since
-   * a broker skips a policy with a key that the queue's type does not support.
+   * Queue statistics also have that field, but they lag and may be disabled. Policy priorities are
+   * ignored, since a broker skips a policy with a key that the queue's type does not support.
    *
    * @throws BrokerException an outage
    */
@@ -104,7 +104,7 @@ public final class ManagementApi {
     }
   }
 
-  /** Compiles a policy's pattern. One that Java cannot compile matches every queue. */
+  /** Compiles a policy's pattern. A pattern that Java cannot compile matches every queue. */
   private static Predicate<String> matcher(String pattern) {
     try {
       return Pattern.compile(pattern).asPredicate();

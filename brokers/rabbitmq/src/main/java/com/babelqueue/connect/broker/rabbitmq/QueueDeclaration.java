@@ -132,7 +132,7 @@ public final class QueueDeclaration {
   }
 
   /**
-   * Reports what single-key validators cannot see.
+   * Reports invalid combinations of settings.
    *
    * @param problems takes the key at fault and a message
    */
@@ -235,7 +235,7 @@ public final class QueueDeclaration {
    * Checks that the bindings' exchanges exist.
    *
    * @param connection as for {@link #probe}
-   * @throws BrokerException if one is missing, or the broker is unavailable
+   * @throws BrokerException if an exchange is missing, or the broker is unavailable
    */
   public void probeExchanges(Connection connection, RabbitMqFailures failures)
       throws BrokerException {

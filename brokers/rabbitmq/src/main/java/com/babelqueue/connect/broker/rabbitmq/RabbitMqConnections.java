@@ -46,7 +46,7 @@ public final class RabbitMqConnections {
   /** Whether these settings have connected at least once; owned by the calling thread. */
   private boolean proven;
 
-  /** How far the node list is rotated before connecting; owned by the calling thread. */
+  /** The index of the node to try first; owned by the calling thread. */
   private int nodeOffset;
 
   /**
@@ -152,7 +152,8 @@ public final class RabbitMqConnections {
   }
 
   /**
-   * Logs a lost connection only at debug level, since its user sees the failure in the next call.
+   * Logs a lost connection only at debug level, since the next call on the connection reports the
+   * failure.
    */
   private static final class Quiet extends DefaultExceptionHandler {
     @Override

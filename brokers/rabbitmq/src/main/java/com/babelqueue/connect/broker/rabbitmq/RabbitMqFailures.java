@@ -88,7 +88,8 @@ public final class RabbitMqFailures {
     Refusal refusal = Refusal.orNone(failure);
     String what = "queue " + queue + ": " + refusal.text();
     if (refusal.says("Feature `transient_nonexcl_queues` is deprecated")) {
-      // From 4.3 on RabbitMQ refuses these by default, and calls it an internal error.
+      // RabbitMQ 4.3 and later refuse transient non-exclusive queues by default, with an internal
+      // error.
       return BrokerException.misconfigured(QueueDeclaration.DURABLE.key(), what, failure);
     }
     return switch (refusal.code()) {
@@ -227,8 +228,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Whether a declaration was refused because the existing object differs in another argument than
-   * this one.
+   * Whether a declaration was refused because the existing object differs in an argument other than
+   * {@code argument}.
    *
    * @param argument a property's name, such as {@code type}
    */
@@ -246,7 +247,7 @@ public final class RabbitMqFailures {
    */
   public static boolean isQueueTypeDisabled(Throwable failure) {
     return Refusal.in(failure, AMQP.INTERNAL_ERROR)
-        // Without the type, the same words mean that the queue's node is down.
+        // Without "of type", the same text means that the queue's node is down.
         .filter(refusal -> refusal.says("Cannot declare a queue '") && refusal.says(" of type '"))
         .isPresent();
   }
@@ -279,7 +280,8 @@ public final class RabbitMqFailures {
    *
    * @param destinationSetting the key that says where messages go
    * @param fixed whether all messages have one destination, whose absence is then a
-   *     misconfiguration; a dynamic one was just deleted, which its next check detects
+   *     misconfiguration; a missing dynamic destination was just deleted, which its next check
+   *     detects
    */
   public BrokerException publishing(String destinationSetting, boolean fixed, Throwable failure) {
     Refusal refusal = Refusal.orNone(failure);
@@ -324,7 +326,7 @@ public final class RabbitMqFailures {
 
   /**
    * Classifies a failure of an open channel, always as an outage. The broker closes a channel for
-   * causes that a new one does not have, such as deliveries unsettled for too long
+   * causes that a new channel does not share, such as deliveries unsettled for too long
    * (consumer_timeout).
    *
    * @param doing what was attempted
@@ -333,7 +335,10 @@ public final class RabbitMqFailures {
     return outage(doing, failure);
   }
 
-  /** Opens a channel. The client returns null at the broker's limit, which is an outage here. */
+  /**
+   * Opens a channel. The client returns null at the broker's channel limit, which counts as an
+   * outage.
+   */
   public Channel channelOf(Connection connection) throws IOException, BrokerException {
     Channel channel = connection.createChannel();
     if (channel == null) {
@@ -348,8 +353,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Names the client's exception. Only a malformed frame's text is added, which holds nothing but
-   * sizes.
+   * Names the client's exception. The exception's message is added only for a malformed frame,
+   * where it holds nothing but sizes.
    */
   private static String name(@Nullable Throwable failure) {
     if (failure == null) {

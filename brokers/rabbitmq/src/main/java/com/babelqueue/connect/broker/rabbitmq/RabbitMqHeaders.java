@@ -91,7 +91,7 @@ public final class RabbitMqHeaders {
     return Objects.requireNonNullElse(HeaderText.of(bytes), bytes);
   }
 
-  /** Whether a header is read back with the same value and type. */
+  /** Whether a header value survives a round trip with the same value and type. */
   static boolean holds(@Nullable Object value) {
     return holds(value, 1);
   }

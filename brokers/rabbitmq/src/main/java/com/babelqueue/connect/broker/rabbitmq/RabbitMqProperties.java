@@ -52,7 +52,7 @@ public final class RabbitMqProperties {
 
   /**
    * Fits an id into a short string; null if too long. Bytes that are UTF-8 count as text, since
-   * they are read back so.
+   * they are read back as text.
    */
   private static @Nullable Object id(Object value) {
     if (value instanceof byte[] bytes && HeaderText.of(bytes) == null) {

@@ -143,7 +143,7 @@ public final class RabbitMqSettings {
   }
 
   /**
-   * Reports what single-key validators cannot see.
+   * Reports invalid combinations of settings.
    *
    * @param problems takes the key at fault and a message
    */
@@ -178,7 +178,7 @@ public final class RabbitMqSettings {
   }
 
   /**
-   * Warns if the broker does not support streams, which it may create all the same.
+   * Warns if the broker does not support streams, even though declaring a stream may succeed.
    *
    * @param setting the key that asks for streams
    */
@@ -202,7 +202,7 @@ public final class RabbitMqSettings {
     return uri == null ? ADDRESSES.key() : URI.key();
   }
 
-  /** The key that holds the password in use; with OAuth 2, that of the client id. */
+  /** The key that holds the password in use; with OAuth 2, the client id's key. */
   String passwordKey() {
     return login() == Login.OAUTH2
         ? OAUTH2.clientId.key()
@@ -290,8 +290,8 @@ public final class RabbitMqSettings {
     // Automatic recovery would hide that the old channel's delivery tags are invalid.
     factory.setAutomaticRecoveryEnabled(false);
     factory.setTopologyRecoveryEnabled(false);
-    // The client's limit would end the connection at every redelivery of a larger message. The
-    // runtime decides what is too large.
+    // The client's default size limit would end the connection at every redelivery of a larger
+    // message. The runtime decides what is too large.
     factory.setMaxInboundMessageBodySize(LARGEST_MESSAGE_BYTES + 1);
     return factory;
   }

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param layout the header that tells a sink to write them as fields again
  */
 public record EntryFields(String json, NativeHeader layout) {
-  /** The name of the layout header. */
   public static final String HEADER = "redis.layout";
 
   private static final String TEXT = "fields";

@@ -26,7 +26,7 @@ public record HashSlots(List<Range> ranges, List<HostAndPort> members) {
 
   /**
    * Whether all these keys are in one hash slot, so that one command may name them together. Keys
-   * with the same hash tag are.
+   * with the same hash tag share a slot.
    */
   public static boolean same(List<String> keys) {
     return keys.stream().mapToInt(JedisClusterCRC16::getSlot).distinct().count() <= 1;
@@ -86,7 +86,7 @@ public record HashSlots(List<Range> ranges, List<HostAndPort> members) {
     throw new JedisClusterException("CLUSTERDOWN no node serves hash slot " + slot);
   }
 
-  /** The nodes that serve keys; null among them stands for the one that was asked. */
+  /** The nodes that serve keys; a null element stands for the queried node. */
   Set<@Nullable HostAndPort> nodes() {
     Set<@Nullable HostAndPort> nodes = new HashSet<>();
     ranges.forEach(range -> nodes.add(range.node()));

@@ -16,7 +16,8 @@ import redis.clients.jedis.Protocol.Command;
  * <p>Each queue has a list of ready jobs, sorted sets of delayed and of reserved jobs, scored by
  * the second at which they are due, and a notification list with one element per ready job, on
  * which workers block. Each command is atomic and uses the server's clock. If scripts may not read
- * it, as on ElastiCache Serverless, the local clock is used, as Laravel's workers do. Stateless.
+ * that clock, as on ElastiCache Serverless, the local clock is used, as in Laravel's workers.
+ * Stateless.
  */
 public final class LaravelQueue {
   /** The setting that marks queues as Laravel's. */
@@ -29,7 +30,10 @@ public final class LaravelQueue {
 
   private static final Clock FALLBACK_CLOCK = Clock.systemUTC();
 
-  /** The start of each script. Its first argument, the local time, is the fallback. */
+  /**
+   * The start of each script, which reads the server's time. The first argument, the local time, is
+   * the fallback.
+   */
   private static final String NOW =
       """
       local now = redis.pcall('TIME')[1] or ARGV[1]
@@ -37,7 +41,7 @@ public final class LaravelQueue {
 
   /**
    * The script that moves due jobs to the ready list. It also trims surplus notifications, since a
-   * source takes jobs without consuming them.
+   * source takes jobs without consuming their notifications.
    */
   private static final byte[] BRING_DUE =
       (NOW
@@ -94,8 +98,8 @@ public final class LaravelQueue {
   /**
    * Returns the command that adds jobs.
    *
-   * @param jobs for each its delay in ms, then its bytes: JSON whose {@code attempts} is a number,
-   *     without which a worker loses it
+   * @param jobs for each job, the delay in ms and then the JSON, whose {@code attempts} must be a
+   *     number or a worker loses the job
    */
   public static CommandArguments push(String queue, List<byte[]> jobs) {
     return UncopiedArgument.addAll(script(PUSH, queue), jobs);

@@ -22,7 +22,7 @@ public enum ListEnd {
     return this == LEFT ? RIGHT : LEFT;
   }
 
-  /** The command that adds elements here. */
+  /** The command that pushes to this end. */
   public Command push() {
     return this == LEFT ? Command.LPUSH : Command.RPUSH;
   }

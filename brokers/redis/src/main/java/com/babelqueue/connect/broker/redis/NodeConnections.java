@@ -32,7 +32,7 @@ public final class NodeConnections implements AutoCloseable {
   private @Nullable HashSlots slots;
 
   /**
-   * @param keySetting the setting that keys come from, for messages
+   * @param keySetting the setting that keys come from, for error messages
    */
   public NodeConnections(RedisConnections connections, String keySetting) {
     this.connections = connections;

@@ -15,7 +15,7 @@ final class RedisAddresses extends AddressList<HostAndPort> {
     int colon = entry.lastIndexOf(':');
     String host = withoutBrackets(entry.substring(0, Math.max(0, colon)));
     int port = Integer.parseInt(entry.substring(colon + 1));
-    // No port is assumed here, so a negative one is as wrong as zero.
+    // There is no default port, so a negative port is rejected like zero.
     check(host, Math.max(0, port));
     return new HostAndPort(host, port);
   }

@@ -31,10 +31,10 @@ import redis.clients.jedis.exceptions.JedisException;
 /**
  * Finds the node that holds a key, by {@link RedisMode}, and opens connections to it.
  *
- * <p>After a failover or a moved slot the next connection goes to the right node, except that all
- * go to the watched master while a {@link #watch} is open. A connection does not recover by itself:
- * its user classifies the failure with {@link #failures()} and closes it. Any thread may open
- * connections.
+ * <p>After a failover or a moved slot the next connection goes to the right node, except that
+ * connections go to the watched master while a {@link #watch} is open. A connection does not
+ * recover by itself: the caller classifies the failure with {@link #failures()} and closes the
+ * connection. Any thread may open connections.
  */
 public final class RedisConnections {
   private static final EscapingLogger LOG = EscapingLogger.of(RedisConnections.class);
@@ -115,7 +115,7 @@ public final class RedisConnections {
   }
 
   /**
-   * Groups keys by the node that holds them, so that a connection for one serves its whole group.
+   * Groups keys by the node that holds them, so that one connection serves a whole group.
    *
    * @param keys at least one
    * @throws BrokerException an outage, or the setting that is wrong
@@ -172,7 +172,7 @@ public final class RedisConnections {
   }
 
   /**
-   * Connects to a node that another one has named, and authenticates.
+   * Connects to a node that another cluster node has named, and authenticates.
    *
    * @throws BrokerException an outage, or the setting that is wrong
    */
@@ -233,7 +233,7 @@ public final class RedisConnections {
                       .add(EnumSetting.text(type)));
       cursor = (byte[]) page.get(0);
       for (Object key : (List<?>) page.get(1)) {
-        // A name that is not UTF-8 would be decoded to that of another key.
+        // Skip names that are not UTF-8, which would decode to another key's name.
         if (Arrays.equals(text(key).getBytes(UTF_8), (byte[]) key)) {
           queues.add(text(key));
         }

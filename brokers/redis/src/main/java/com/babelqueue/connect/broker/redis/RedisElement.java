@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Makes list elements: the bare body, or a frame around it where headers have to travel (RED-1,
- * RED-6). What {@link RedisFrame} reads is what was given. Stateless; for any thread.
+ * Encodes list elements: the bare body, or a frame that adds headers (RED-1, RED-6). {@link
+ * RedisFrame} decodes them. Stateless; for any thread.
  */
 public final class RedisElement {
   private static final JsonFactory JSON =

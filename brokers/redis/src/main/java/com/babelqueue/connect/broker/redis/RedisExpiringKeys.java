@@ -30,7 +30,7 @@ import redis.clients.jedis.exceptions.JedisException;
  */
 public final class RedisExpiringKeys implements AutoCloseable {
   /**
-   * The keys per round trip. They fit into the socket buffers, so a hung server cannot block a
+   * The keys per round trip. A batch fits into the socket buffers, so a hung server cannot block a
    * write.
    */
   static final int BATCH = 500;
@@ -126,8 +126,8 @@ public final class RedisExpiringKeys implements AutoCloseable {
   }
 
   /**
-   * Runs one batch, and retries once if a reused connection was lost. A server may have closed it
-   * while idle, and the commands are idempotent.
+   * Runs one batch, and retries once if a reused connection was lost. A server may have closed the
+   * idle connection, and the commands are idempotent.
    */
   private List<Object> batch(
       String doing, List<String> keys, Function<String, CommandArguments> command)

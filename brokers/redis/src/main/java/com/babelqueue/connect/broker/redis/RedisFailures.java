@@ -115,7 +115,10 @@ public final class RedisFailures {
     return refused(doing, refusal.get(), settings.usernameKey(), settings.passwordKey());
   }
 
-  /** Judges a failed check of one key, and names a wrong type if the user may ask for it. */
+  /**
+   * Classifies a failed check of one key. For WRONGTYPE, names the key's actual type if the user
+   * may run TYPE.
+   */
   public BrokerException ofKey(
       Connection connection, String key, String doing, String keySetting, JedisException failure) {
     try {
@@ -191,7 +194,10 @@ public final class RedisFailures {
     return BrokerException.outage(what, refusal);
   }
 
-  /** Returns the server's error from its code on, without a transaction's or script's prefix. */
+  /**
+   * Returns the server's error text, starting at its code, without a transaction's or script's
+   * prefix.
+   */
   public static String text(JedisDataException refusal) {
     String detail = refusal.getMessage() == null ? "" : refusal.getMessage().replace(ABORTED, "");
     return BEFORE_CROSS_SLOT

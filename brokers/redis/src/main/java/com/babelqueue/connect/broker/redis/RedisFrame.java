@@ -42,7 +42,7 @@ public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable Stri
 
   /**
    * The member that replaces {@code body} for a body that is not UTF-8. A reader that does not know
-   * it sees no frame, so it cannot mistake the Base64 for the body.
+   * this member sees no frame, and so cannot mistake the Base64 for the body.
    */
   static final String BINARY_BODY = "body_base64";
 
@@ -127,7 +127,7 @@ public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable Stri
             headers = token == JsonToken.START_OBJECT ? readHeaders(parser) : Map.of();
         default -> {}
       }
-      // Does nothing where the value is no object or array, or has been read to its end.
+      // Does nothing if the value is a scalar or has already been read.
       parser.skipChildren();
     }
 

@@ -54,7 +54,7 @@ public final class RedisSettings {
   /**
    * @param config parsed with a definition that {@link #define(ConfigDef, String)} added the keys
    *     to
-   * @param prefix the same one, with its dot
+   * @param prefix the keys' prefix, including its dot
    * @throws ConfigException naming the setting at fault
    */
   public RedisSettings(AbstractConfig config, String prefix) {
@@ -96,7 +96,7 @@ public final class RedisSettings {
   }
 
   /**
-   * Reports what single-key validators cannot see.
+   * Reports invalid combinations of settings.
    *
    * @param problems takes the key at fault and a message
    */

@@ -49,7 +49,7 @@ final class RedisStore implements IdempotencyStore {
         .collect(Collectors.toSet());
   }
 
-  /** The key of an id, and those that earlier releases have stored it under. */
+  /** Returns an id's Redis key, and the keys that earlier releases used for the id. */
   private List<String> forms(String id) {
     return IdempotencyKeys.withFormer(id).stream().map(this::key).toList();
   }

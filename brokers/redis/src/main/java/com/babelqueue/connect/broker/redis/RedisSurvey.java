@@ -27,8 +27,8 @@ public final class RedisSurvey {
   public static final long MAX_SCANNED_KEYS = 100_000;
 
   /**
-   * How recently a consumer must have been seen to count as running. Redis keeps those that have
-   * gone.
+   * How recently a consumer must have been seen to count as running. Redis also lists disconnected
+   * consumers.
    */
   private static final Duration ACTIVE = Duration.ofMinutes(1);
 

@@ -59,7 +59,7 @@ final class RedisTokens {
     return login == Login.OAUTH2 ? keys.oauth2.clientId.key() : keys.tokenFile.key();
   }
 
-  /** Reports what single-key validators cannot see. */
+  /** Reports invalid combinations of settings. */
   void check(BiConsumer<String, String> problems) {
     oauth2.check(login == Login.OAUTH2, problems);
     if (file.isEmpty() == (login == Login.TOKEN_FILE)) {
@@ -84,8 +84,8 @@ final class RedisTokens {
   }
 
   /**
-   * Returns the token for an open connection, refreshed if due. If that fails, the old one is used
-   * for as long as the server allows.
+   * Returns the token for an open connection, refreshed if due. If the refresh fails, the old token
+   * is used for as long as the server allows.
    */
   synchronized String latest() {
     try {
@@ -97,7 +97,7 @@ final class RedisTokens {
   }
 
   /**
-   * Reads the token file. Every failure is an outage, since its writer may be late or still
+   * Reads the token file. Every failure is an outage, since the file's writer may be late or still
    * writing.
    */
   private String read() throws BrokerException {

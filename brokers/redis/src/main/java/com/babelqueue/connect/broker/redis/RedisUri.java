@@ -82,7 +82,7 @@ final class RedisUri {
         return number;
       }
     } catch (NumberFormatException e) {
-      // Refused below, without the exception's own text, which quotes what it was given.
+      // Refused below without this exception's message, which quotes the input.
     }
     throw new ConfigException(
         setting + " must be an address of the form " + FORM + "; the database is a number from 0");

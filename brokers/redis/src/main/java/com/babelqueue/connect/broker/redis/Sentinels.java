@@ -21,13 +21,13 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Asks all sentinels for the master, and trusts the highest epoch. At first only a failover's
- * leader knows of it, and a partitioned sentinel still names the old master. Thread-safe.
+ * Asks all sentinels for the master, and trusts the highest epoch. At first only the leading
+ * sentinel knows of a failover, and a partitioned sentinel still names the old master. Thread-safe.
  */
 final class Sentinels {
   private static final EscapingLogger LOG = EscapingLogger.of(Sentinels.class);
 
-  /** A failed sentinel is skipped for this many times as long as its failure took. */
+  /** A failed sentinel is skipped for this multiple of the failed call's duration. */
   private static final int PAUSE_FACTOR = 20;
 
   private static final long SHORTEST_PAUSE = TimeUnit.SECONDS.toNanos(1);
@@ -47,8 +47,8 @@ final class Sentinels {
    * Asks the sentinels that have not failed recently, or all if none is left.
    *
    * @param open the connections to reuse; new ones are added and broken ones removed
-   * @throws BrokerException if none knows the master's name
-   * @throws JedisException if none responds
+   * @throws BrokerException if no sentinel knows the master's name
+   * @throws JedisException if no sentinel responds
    */
   Master find(Map<HostAndPort, Connection> open) throws BrokerException {
     try {

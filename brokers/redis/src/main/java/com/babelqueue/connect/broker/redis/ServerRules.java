@@ -18,9 +18,9 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * The limits in which managed services differ from a plain server, and read-only probes for them. A
- * probe that the user may not run finds nothing; {@link #keepsApart} throws {@link JedisException}
- * if its connection is lost. Stateless.
+ * The limits of managed Redis services, and read-only probes for them. A probe that the user may
+ * not run finds nothing; {@link #keepsApart} throws {@link JedisException} if its connection is
+ * lost. Stateless.
  */
 public final class ServerRules {
   /** The most arguments that ElastiCache Serverless accepts in a request. */
@@ -41,8 +41,8 @@ public final class ServerRules {
    * address, and may use a different hash function.
    */
   public static boolean keepsApart(Connection connection, String key, String other) {
-    // LMOVE is the fallback for a user who may not run scripts. It is malformed, so it moves
-    // nothing.
+    // LMOVE is the fallback for a user who may not run scripts. This LMOVE is malformed, so it
+    // moves nothing.
     for (CommandArguments probe :
         List.of(
             new CommandArguments(Command.EVAL).addObjects("return 0", 2, key, other),
@@ -100,7 +100,7 @@ public final class ServerRules {
           .filter(policy -> !policy.equals("noeviction") && !NO_MEMORY_LIMIT.matcher(memory).find())
           .findFirst();
     } catch (JedisException e) {
-      // Some proxies close the connection at a command that they lack, so this probe comes last.
+      // Some proxies close the connection on an unsupported command, so this probe comes last.
       return Optional.empty();
     }
   }

@@ -52,13 +52,14 @@ public record StreamEntry(String id, List<byte[]> fields) {
     return withHeaders(fields, escaped(bodyField, headers));
   }
 
-  /** The fields of an entry that has exactly these names and values. */
+  /** Converts headers to an entry's fields, without a body field. */
   public static List<byte[]> fields(List<NativeHeader> all) {
     return withHeaders(new ArrayList<>(), all);
   }
 
   /**
-   * Returns the fields for an ordinary message, restoring those of an entry that had no body field.
+   * Returns the fields for an ordinary message. A message read from an entry without a body field
+   * gets its original fields back.
    */
   public static List<byte[]> fieldsOfAny(
       String bodyField, byte[] body, List<NativeHeader> headers) {

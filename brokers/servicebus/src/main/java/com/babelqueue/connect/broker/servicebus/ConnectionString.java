@@ -36,7 +36,9 @@ final class ConnectionString {
   private static final String KEY = "sharedaccesskey";
   private static final String SIGNATURE = "sharedaccesssignature";
 
-  /** A part that only the older .NET SDKs know. It is read here and not passed to the SDK. */
+  /**
+   * A connection string part that only the older .NET SDKs know. It is not passed to the Java SDK.
+   */
   private static final String TRANSPORT = "transporttype";
 
   private static final Set<String> FOR_THE_SDK =
@@ -47,7 +49,7 @@ final class ConnectionString {
           "amqptcp", AmqpTransportType.AMQP,
           "amqpwebsockets", AmqpTransportType.AMQP_WEB_SOCKETS);
 
-  /** The remedies for other parts of those .NET SDKs, which are not supported. */
+  /** The error texts for unsupported connection string parts from the older .NET SDKs. */
   private static final Map<String, String> REMEDIES =
       Map.of(
           "operationtimeout",

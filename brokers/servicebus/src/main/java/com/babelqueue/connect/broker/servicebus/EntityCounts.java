@@ -24,9 +24,9 @@ public final class EntityCounts {
   private final Duration limit;
 
   /**
-   * Whether the current response has no usable counts. A throttled namespace omits them, and the
-   * SDK then reports 0. A topic's response has counts, but the SDK fails on it when asked for a
-   * queue. Written by the HTTP client's thread.
+   * Whether the current response has no usable message counts. A throttled namespace omits the
+   * counts, and the SDK then reports 0. A topic has counts, but the SDK fails if a queue request
+   * returns a topic. Written by the HTTP client's thread.
    */
   private volatile boolean uncounted;
 

@@ -20,8 +20,8 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Tests the proxy tunnel and the TLS handshake before the SDK connects. The SDK retries a refusal
- * of either until it times out, and then reports only the timeout. Immutable.
+ * Tests the proxy tunnel and the TLS handshake before the SDK connects. The SDK retries a refused
+ * tunnel or handshake until it times out, and then reports only the timeout. Immutable.
  *
  * @param setting the key that holds the namespace's address
  * @param verifies whether the SDK verifies the certificate, which it does not for an emulator

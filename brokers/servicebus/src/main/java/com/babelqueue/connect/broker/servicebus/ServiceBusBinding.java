@@ -46,8 +46,8 @@ public final class ServiceBusBinding {
 
   /**
    * Returns the bytes of a message's body. A data section is returned unchanged; the SDK returns
-   * only the first of several. An AMQP value or sequence becomes UTF-8 text unless it is binary,
-   * which keeps as much as possible although a map or list is no envelope.
+   * only the first of several sections. An AMQP value or sequence becomes UTF-8 text unless it is
+   * binary. This preserves the content, although a map or list is not an envelope.
    */
   public static byte[] body(ServiceBusReceivedMessage message) {
     AmqpMessageBody body = message.getRawAmqpMessage().getBody();

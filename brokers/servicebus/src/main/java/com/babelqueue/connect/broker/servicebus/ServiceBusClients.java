@@ -27,9 +27,9 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Builds the SDK's clients from the settings, all on one connection.
  *
- * <p>The clients never settle messages or renew locks automatically: the SDK's renewal ends with
- * its callback, but a message must stay locked until Kafka has it. The connection opens at the
- * first use and closes with the last client. Used by one thread at a time.
+ * <p>The clients never settle messages or renew locks automatically: the SDK stops renewing when
+ * its message callback returns, but a message must stay locked until it is written to Kafka. The
+ * connection opens at the first use and closes with the last client. Used by one thread at a time.
  */
 public final class ServiceBusClients {
   /**
@@ -81,8 +81,8 @@ public final class ServiceBusClients {
   }
 
   /**
-   * Prepares clients for sending, without SDK retries. The SDK would first wait over four seconds,
-   * and could repeat a send that has arrived.
+   * Prepares clients for sending, without SDK retries. The SDK waits over four seconds before a
+   * retry, and could resend a message that has arrived.
    *
    * @param timeout the timeout of one send
    */

@@ -135,7 +135,7 @@ public final class ServiceBusFailures {
 
   /**
    * Classifies the failure of a receiver's link to an entity that could be peeked. Such an entity
-   * does not forward, so a link that is not allowed has the wrong sessions setting.
+   * does not auto-forward, so a "not allowed" error means that the sessions setting is wrong.
    */
   public BrokerException ofReceiver(String attempted, Throwable failure) {
     return isNotAllowed(failure)
@@ -146,7 +146,8 @@ public final class ServiceBusFailures {
 
   /**
    * Whether Microsoft Entra or the management API responded with a refusal. The SDK also reports an
-   * authentication error if they, or the machine's managed identity service, do not respond.
+   * authentication error if either service, or the machine's managed identity endpoint, does not
+   * respond.
    */
   private static boolean isRefusedLogin(@Nullable Throwable failure) {
     int status = status(failure);
@@ -230,7 +231,10 @@ public final class ServiceBusFailures {
     return is(AmqpErrorCondition.SESSION_CANNOT_BE_LOCKED, failure);
   }
 
-  /** Whether the wording of a refused send says that a session id is missing; the last resort. */
+  /**
+   * Whether a refused send's error text says that a session id is missing. Matching text is a last
+   * resort.
+   */
   public static boolean namesMissingSession(Throwable failure) {
     String reason = reason(failure);
     return reason.contains(SESSION_ID) && !reason.contains(MESSAGE_ID);

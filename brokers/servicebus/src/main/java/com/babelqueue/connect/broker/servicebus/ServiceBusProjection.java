@@ -44,8 +44,8 @@ public record ServiceBusProjection(
 
   /**
    * The properties in which Service Bus records why it dead-lettered a message. They are not sent,
-   * since they would mark a live message as a dead letter. Its other bookkeeping is in annotations,
-   * which no header can set.
+   * since they would mark a live message as a dead letter. Service Bus's other bookkeeping is in
+   * annotations, which no header can set.
    */
   private static final Set<String> DEAD_LETTER_NOTES =
       Set.of("DeadLetterReason", "DeadLetterErrorDescription");

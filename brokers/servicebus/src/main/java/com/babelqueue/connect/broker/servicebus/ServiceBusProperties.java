@@ -49,8 +49,8 @@ public final class ServiceBusProperties {
   private static final Pattern SYMBOL = Pattern.compile("[ -~]{1,255}");
 
   /**
-   * The body kinds that are sent as such. A data section, the SDKs' default, has no particular
-   * kind. A null body is sent as an empty one, since the Java SDK cannot receive it.
+   * The body kinds that are sent as an AMQP value or sequence. A data section, the SDKs' default,
+   * has no kind. A null body is sent as an empty body, since the Java SDK cannot receive null.
    */
   private static final Set<BodyKind> KINDS =
       Set.of(BodyKind.TEXT, BodyKind.MAP, BodyKind.LIST, BodyKind.SEQUENCE, BodyKind.VALUE);
@@ -228,8 +228,8 @@ public final class ServiceBusProperties {
     if (session == null || session.equals(ownKey)) {
       message.setPartitionKey(key == null || session != null ? ownKey : key);
     } else if (ownKey != null) {
-      // Service Bus allows no partition key that differs from the session id, so it travels as a
-      // property.
+      // Service Bus refuses a partition key that differs from the session id, so the key is sent as
+      // an application property.
       message
           .getApplicationProperties()
           .putIfAbsent(MessageProperty.PARTITION_KEY.header(), ownKey);

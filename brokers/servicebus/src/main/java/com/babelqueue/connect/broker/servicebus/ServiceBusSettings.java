@@ -167,7 +167,6 @@ public final class ServiceBusSettings {
         : CONNECTION_STRING.key();
   }
 
-  /** How long one operation may take. */
   public Duration operationTimeout() {
     return Duration.ofMillis(OPERATION_TIMEOUT.of(config));
   }
@@ -224,7 +223,7 @@ public final class ServiceBusSettings {
   }
 
   Optional<String> connectionString() {
-    // Parsed again, since its key may have been rotated.
+    // Parses the connection string again, since its access key may have been rotated.
     return Optional.ofNullable(CONNECTION_STRING.of(config))
         .map(text -> ConnectionString.parse(CONNECTION_STRING.key(), text).text());
   }

@@ -17,9 +17,9 @@ import reactor.core.publisher.Sinks;
 
 /**
  * The HTTP client of one credential. It reaches Microsoft Entra through the connector's proxy, and
- * the machine's identity endpoint directly, since no proxy can reach that. It also records the two
- * refusals whose status Azure's libraries drop: the proxy's 407 and the identity endpoint's 400.
- * Thread-safe.
+ * the machine's identity endpoint directly, since no proxy can reach that endpoint. It also records
+ * the two refusals whose status Azure's libraries drop: the proxy's 407 and the identity endpoint's
+ * 400. Thread-safe.
  */
 final class TokenRequests implements HttpClient {
   private final HttpClient defaultClient = HttpClient.createDefault();
@@ -27,8 +27,8 @@ final class TokenRequests implements HttpClient {
   private final @Nullable String authorityHost;
 
   /**
-   * The last response if it was one of those refusals, otherwise null. Written by the HTTP clients'
-   * threads.
+   * The last response if it was the proxy's 407 or the identity endpoint's 400, otherwise null.
+   * Written by the HTTP clients' threads.
    */
   private volatile @Nullable HttpResponse refusal;
 
@@ -73,8 +73,8 @@ final class TokenRequests implements HttpClient {
   }
 
   /**
-   * Whether a URL is the machine's identity endpoint. Entra always uses TLS, and an identity
-   * endpoint only if the environment names it.
+   * Whether a URL is the machine's identity endpoint. Entra always uses HTTPS; an identity endpoint
+   * uses HTTP unless the environment sets its URL.
    */
   private static boolean isIdentityEndpoint(String url) {
     String named =

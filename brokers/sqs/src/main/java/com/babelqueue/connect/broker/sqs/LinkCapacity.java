@@ -74,8 +74,8 @@ public final class LinkCapacity {
       synchronized (LinkCapacity.this) {
         decay();
         inFlight -= expected;
-        // The bytes travelled throughout the call, so the earliest have already decayed in the
-        // average.
+        // The bytes were transferred throughout the call, so the earliest bytes are added with
+        // their decay.
         double periods = Math.max(1, updatedAt - startNanos) / periodNanos;
         carried += bytes * -Math.expm1(-periods) / periods;
       }

@@ -130,7 +130,7 @@ public final class PackedAttribute {
     return new Contents(body(message, packed), headers(message, packed), null);
   }
 
-  /** The beginning of a member's value; null where it is missing or null. */
+  /** Returns the beginning of a member's value; null if the member is missing or null. */
   private static @Nullable String json(JsonMembers packed, String name) {
     byte[] value = packed.bytes(name);
     String text =

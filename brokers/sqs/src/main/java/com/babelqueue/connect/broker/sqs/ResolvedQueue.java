@@ -29,7 +29,7 @@ public record ResolvedQueue(
     boolean contentDeduplication,
     boolean highThroughput,
     Duration retention) {
-  /** Whether it has a redrive policy. */
+  /** Whether the queue has a redrive policy. */
   public boolean redrives() {
     return maxReceives > 0;
   }

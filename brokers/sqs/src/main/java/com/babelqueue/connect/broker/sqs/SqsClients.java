@@ -59,7 +59,7 @@ public final class SqsClients implements AutoCloseable {
    */
   private static final String DEFAULT_MAX_MESSAGE_BYTES = "262144";
 
-  /** Four days. */
+  /** The retention assumed for a server that reports none: four days. */
   private static final String DEFAULT_RETENTION_SECONDS = "345600";
 
   /** The region that signs requests to SQS-compatible servers, which accept any region. */
@@ -156,8 +156,8 @@ public final class SqsClients implements AutoCloseable {
   }
 
   /**
-   * Returns the client for the messages of queues that were looked up here; valid until {@link
-   * #close()}.
+   * Returns the client that sends, receives and settles messages, for queues already looked up;
+   * valid until {@link #close()}.
    */
   public DirectClient direct() {
     return direct;
@@ -203,7 +203,10 @@ public final class SqsClients implements AutoCloseable {
     }
   }
 
-  /** Adds whether queues exist and about how many messages wait or are in flight. */
+  /**
+   * Adds to the survey whether each queue exists, and its approximate counts of visible and
+   * in-flight messages.
+   */
   public void describe(List<String> names, String setting, QueueSurvey survey)
       throws BrokerException {
     ParallelCalls.ask(
@@ -273,8 +276,8 @@ public final class SqsClients implements AutoCloseable {
   }
 
   /**
-   * Checks that SQS responds and accepts the credentials, for use when no queue is known. They need
-   * no permission to list queues.
+   * Checks that SQS responds and accepts the credentials, for use when no queue is known.
+   * Permission to list queues is not required.
    *
    * @throws BrokerException if the credentials are refused or SQS is unreachable
    */
@@ -444,8 +447,8 @@ public final class SqsClients implements AutoCloseable {
 
   /**
    * Returns a builder for the deprecated Apache HTTP client. Its successor, the Apache 5 client,
-   * logs request headers with the session token to slf4j at DEBUG. This one logs through
-   * commons-logging, which the plugin jar carries and has switched off.
+   * logs request headers with the session token to slf4j at DEBUG. The deprecated client logs
+   * through commons-logging, which is bundled and switched off.
    */
   @SuppressWarnings("deprecation")
   private static SdkHttpClient.Builder<?> http(SqsSettings settings) {

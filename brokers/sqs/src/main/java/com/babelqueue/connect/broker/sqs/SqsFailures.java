@@ -131,8 +131,8 @@ public final class SqsFailures {
   }
 
   /**
-   * Whether the error code of a call or batch entry points at the queue, even if SQS calls it the
-   * sender's fault: throttling, or the queue's KMS key.
+   * Whether the error code of a call or batch entry concerns the queue (throttling or its KMS key),
+   * even if SQS calls it the sender's fault.
    */
   public static boolean isOfQueue(String code) {
     return isThrottling(code) || code.toLowerCase(Locale.ROOT).startsWith("kms");
@@ -284,11 +284,14 @@ public final class SqsFailures {
           ? SqsSettings.ROLE_ARN.key()
           : SqsSettings.ACCESS_KEY_ID.key();
     }
-    // SQS gives each of its errors a code, so a response without one is from another server.
+    // SQS gives every error a code, so a response without a code is from another server.
     return code.startsWith(NO_CODE) ? SqsSettings.ENDPOINT.key() : queueSetting;
   }
 
-  /** Returns the given key if static credentials are in use, and otherwise the access key id's. */
+  /**
+   * Returns the given setting if static credentials are in use, otherwise {@code
+   * sqs.access.key.id}.
+   */
   private String credentialSetting(String key) {
     return settings.accessKeyId().isPresent() ? key : SqsSettings.ACCESS_KEY_ID.key();
   }

@@ -66,7 +66,10 @@ public record SqsProjection(
                 headers.stream().filter(header -> !isReserved(header.name())).toList(), encoded);
   }
 
-  /** Projects an ordinary message: its own headers come before those that carry its properties. */
+  /**
+   * Projects an ordinary message. Its own headers take precedence over headers that carry its
+   * properties.
+   */
   public static SqsProjection ofRaw(List<NativeHeader> headers) {
     return ofRaw(headers, MAX_ATTRIBUTES);
   }
@@ -79,7 +82,9 @@ public record SqsProjection(
         : ofRaw(headers, MAX_ATTRIBUTES - 1).packing(headers, encoded);
   }
 
-  /** Whether the message's own headers fill all ten attributes, and only its id is dropped. */
+  /**
+   * Whether the message's own headers fill all ten attributes, and only the message id is dropped.
+   */
   public boolean dropsOnlyTheId() {
     return dropped.size() == 1
         && dropped.get(0).name().equals(MessageProperty.ID.header())

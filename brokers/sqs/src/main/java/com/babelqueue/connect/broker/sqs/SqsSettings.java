@@ -235,9 +235,9 @@ public final class SqsSettings {
   /**
    * Returns how many calls of one kind may be in flight at once.
    *
-   * @param wanted the number that their own setting allows
-   * @param connections the connections available to them; {@link #checkConnections} reports a
-   *     number that is too low
+   * @param wanted the configured number of calls
+   * @param connections the connections available for these calls; {@link #checkConnections} reports
+   *     a number that is too low
    */
   public static int calls(int wanted, int connections) {
     return Math.min(wanted, Math.max(MIN_CALLS, connections));

@@ -62,7 +62,7 @@ final class ArtemisSender implements Sender {
 
   private boolean warnedOfClassic;
 
-  /** The logged findings about destinations. Task thread only. */
+  /** The findings about destinations that were already logged. Task thread only. */
   private final Set<Finding> warned = new HashSet<>();
 
   ArtemisSender(ArtemisSinkConfig config) {

@@ -84,7 +84,10 @@ public final class ArtemisSinkConfig extends SinkConfig {
   private final ArtemisSettings broker;
   private final NameTemplate destination;
 
-  /** The configured priority. It and the time to live are null if each message keeps its own. */
+  /**
+   * The configured priority and time to live. Each is null if not set, so that messages keep their
+   * own value.
+   */
   private final @Nullable Integer priority;
 
   private final @Nullable Long timeToLive;

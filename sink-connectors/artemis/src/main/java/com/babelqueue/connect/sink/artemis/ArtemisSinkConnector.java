@@ -55,7 +55,7 @@ public final class ArtemisSinkConnector extends BridgeSinkConnector {
         new ArtemisConnections(config.broker(), config.connectorName() + "-validation");
     Consumer<Finding> findings =
         finding -> {
-          // Outside a check, the task logs the findings.
+          // Findings are reported here only for a check. Otherwise the task logs them.
           if (PluginFindings.areWanted(config)) {
             PluginFindings.report(config, finding);
           }

@@ -20,8 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.qpid.jms.JmsConnection;
 
 /**
- * The JMS producer of one destination. It has a session to itself, because the client matches
- * confirmations to sends across a session, by a number that is unique only within a producer.
+ * The JMS producer of one destination. Each producer has its own session, because the client
+ * matches confirmations to sends across a session, by a number that is unique only within a
+ * producer.
  *
  * <p>Owned by the task thread. Confirmations arrive on the session's thread, which makes no JMS
  * call.
@@ -109,8 +110,8 @@ final class DestinationProducer {
   }
 
   /**
-   * Checks that an address has a queue. If it is a topic with subscriptions, Artemis accepts and
-   * discards messages sent to a queue of that name.
+   * Checks that an address has an anycast queue. If the address is a topic with subscriptions,
+   * Artemis accepts and discards messages sent to a queue of that name.
    *
    * @throws JMSException if there is no queue; other failures, such as a missing browse permission,
    *     are left to the producer
@@ -136,7 +137,7 @@ final class DestinationProducer {
     return found.isCurrent(now);
   }
 
-  /** Adopts a newer lookup, or returns false if that needs another producer. */
+  /** Adopts a newer lookup result, or returns false if its route needs another producer. */
   boolean renew(Routes.Found newer) {
     boolean same = found.route().leadsTo(newer.route());
     if (same) {

@@ -124,15 +124,15 @@ final class RouteRules {
               "Queue " + name.name() + " does not exist",
               "the broker creates it when the task starts, if the user may create queues"));
     } else if (lookup.createsAddress(name.address()) && lookup.knowsPrefixes()) {
-      // The broker would create the address, and then refuse.
+      // The broker would create the address, and then refuse the producer.
       throw refusal("queue " + name.name() + " does not exist; create it, or correct the name");
     }
     return new Route(name.name(), type, false, creates);
   }
 
   /**
-   * Returns the route to a topic without subscriptions. Subscribers come and go, so it is refused
-   * only if a queue was meant.
+   * Returns the route to a topic without subscriptions. Subscribers come and go, so the route is
+   * refused only if the name is really a queue's.
    */
   private Route toEmptyTopic(DestinationName name, @Nullable QueueDescription named)
       throws JMSException, BrokerException {
@@ -154,7 +154,7 @@ final class RouteRules {
       if (!isTopic) {
         throw refusal(name.name() + " is a queue, not a topic; " + remedy);
       }
-      // An earlier sink with this mistake has turned the address into a topic too.
+      // An earlier sink that sent multicast to this queue has made its address a topic too.
       findings.accept(
           Finding.problem(SETTING, cause, "for the queue of that name, " + remedy)
               .warningIf(name.type() != null));

@@ -208,9 +208,9 @@ final class Routes {
   }
 
   /**
-   * A route with its age.
+   * A cached route.
    *
-   * @param at the ticker's value when it was looked up
+   * @param at the ticker's value at the route's lookup
    */
   record Found(Route route, long at) {
     boolean isCurrent(long now) {

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class SendingConnection {
-  /** The limit of open producers, exceeded only by those that await confirmations. */
+  /** The limit of open producers. It is exceeded only while producers await confirmations. */
   private static final int MAX_PRODUCERS = 50;
 
   /** The maximum delay. AMQP gives delivery times as a signed 64-bit number of ms. */
@@ -204,7 +204,7 @@ final class SendingConnection {
     }
   }
 
-  /** Whether the broker can accept a message. If not, this rejects it. */
+  /** Whether the broker can accept a message. If not, the send is rejected. */
   static boolean isSendable(ArtemisSinkConfig config, boolean classic, Send send) {
     OutboundMessage message = send.message();
     if (message.destination().isBlank()) {
@@ -226,7 +226,7 @@ final class SendingConnection {
       return false;
     }
     if (message.isRaw() && !message.headers().stream().allMatch(SendingConnection::isWellFormed)) {
-      // A property that its field cannot hold is among the headers too.
+      // The headers include any property that did not fit its native field.
       send.rejected("invalid_message", "a header or property has an unpaired surrogate");
       return false;
     }
@@ -362,8 +362,8 @@ final class SendingConnection {
     if (ArtemisSinkConfig.CORE_IDS.of(config)) {
       head = ArtemisProperties.withCoreId(head);
     }
-    // Only a message that came over AMQP 1.0 has a body kind, and its consumers know all AMQP
-    // types.
+    // Only a message that came over AMQP 1.0 has a body kind. Consumers of such messages support
+    // all AMQP types.
     return message.header(MessageProperty.BODY_KIND.header()) == null
         ? ArtemisProperties.forCore(head)
         : head;

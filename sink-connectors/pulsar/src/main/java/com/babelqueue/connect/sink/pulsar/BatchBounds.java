@@ -2,7 +2,9 @@ package com.babelqueue.connect.sink.pulsar;
 
 /** Predicts where the client starts a new batch, erring on the early side. */
 final class BatchBounds {
-  /** Half the client's batch size, since it counts more than bodies, keys and properties. */
+  /**
+   * Half the client's batch size, since the client counts more than bodies, keys and properties.
+   */
   private static final int BYTES = PulsarSinkConfig.BATCH_BYTES / 2;
 
   private int messages;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topic the topic's full name
  * @param name null for a producer without deduplication
- * @param from the Kafka partition of its records, which all go to one partition of the topic; null
- *     without a name
+ * @param from the Kafka partition of the producer's records, which all go to one Pulsar partition;
+ *     null for an unnamed producer
  */
 record ProducerKey(String topic, @Nullable String name, @Nullable TopicPartition from) {
   /** Returns the key of an unnamed producer, without deduplication. */

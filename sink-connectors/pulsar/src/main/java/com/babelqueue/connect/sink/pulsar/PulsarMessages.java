@@ -16,7 +16,7 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.SchemaSerializationException;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
 
-/** Passes messages to Pulsar's client with their projection (PRJ-5). Stateless. */
+/** Maps messages to Pulsar messages (PRJ-5) and passes them to the client. Stateless. */
 final class PulsarMessages {
   static final String MALFORMED =
       "a property holds half a surrogate pair, which UTF-8 cannot encode";
@@ -57,7 +57,8 @@ final class PulsarMessages {
    * @param hasSchema whether it is sent under the schema that its header describes
    */
   static Map<String, String> properties(OutboundMessage from, boolean hasSchema) {
-    // A schema header that does not describe the current body stays, for whoever decodes the body.
+    // A schema header that does not describe the current body is kept for the consumer that decodes
+    // the body.
     List<NativeHeader> headers =
         !hasSchema && NativeHeader.valueOf(from.headers(), SchemaHeader.HEADER.name()) != null
             ? from.headers()

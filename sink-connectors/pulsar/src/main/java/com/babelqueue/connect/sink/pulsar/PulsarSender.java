@@ -66,7 +66,9 @@ final class PulsarSender implements Sender {
     return true;
   }
 
-  /** Closes the partitions' producers, whose names the next task needs. */
+  /**
+   * Closes the producers of revoked partitions, since the next task needs the same producer names.
+   */
   @Override
   public void revoked(Collection<TopicPartition> partitions) {
     if (session != null) {

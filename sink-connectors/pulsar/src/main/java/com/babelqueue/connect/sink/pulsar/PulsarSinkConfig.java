@@ -126,7 +126,7 @@ public final class PulsarSinkConfig extends SinkConfig {
     return defineCommon(def, IN_FLIGHT);
   }
 
-  /** Reports what single-key validators cannot see. */
+  /** Reports errors that involve several settings. */
   void check(BiConsumer<String, String> problems) {
     String text = TOPIC.of(this).strip();
     if (topic.isFixed()) {
@@ -206,7 +206,9 @@ public final class PulsarSinkConfig extends SinkConfig {
     return keys;
   }
 
-  /** Returns a new client factory, whose failure table has not yet seen these settings work. */
+  /**
+   * Returns a new client factory, which classifies failures as if no connection had succeeded yet.
+   */
   PulsarClients clients() {
     return new PulsarClients(settings, TOPIC.key(), null);
   }
@@ -229,7 +231,8 @@ public final class PulsarSinkConfig extends SinkConfig {
 
   /**
    * Returns a configured producer builder. The client's queue is unlimited, since the engine limits
-   * what is in flight. The client times out before the engine does, so that it reports the cause.
+   * the messages in flight. The client times out before the engine does, so that the client's error
+   * reports the cause.
    *
    * @param batched whether messages may share batches
    * @param timeoutFactor the multiplier of the send timeout

@@ -48,7 +48,9 @@ final class TopicProducer {
 
   private final BatchBounds batch = new BatchBounds();
 
-  /** The last message's schema, tracked for named producers; null for the producer's own. */
+  /**
+   * The previous message's schema, tracked for named producers; null means the producer's schema.
+   */
   private @Nullable EncodedSchema lastSchema;
 
   /** Completes when every send so far has its outcome. */
@@ -143,7 +145,7 @@ final class TopicProducer {
   /**
    * Waits until messages can be sent.
    *
-   * @throws BrokerException as the failure table classifies it
+   * @throws BrokerException if creating the producer fails or times out
    */
   void open(Duration limit) throws BrokerException {
     if (producer == null) {
@@ -334,8 +336,8 @@ final class TopicProducer {
   }
 
   /**
-   * Rejects a message. A named producer retries later ones: if they were stored first, the next
-   * task would skip this one.
+   * Rejects a message. A named producer then retries later messages: if they were stored first, the
+   * next task would skip the rejected message.
    */
   private void reject(Send send, String reason, String detail) {
     if (key.isNamed()) {

@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * A session's cache of producers, one for each topic. It closes those that are idle for long, and
- * the least recently used beyond a limit. Owned by the task thread.
+ * A session's cache of producers, one for each topic. It closes long-idle producers, and the least
+ * recently used producers beyond a limit. Owned by the task thread.
  */
 final class TopicProducers {
-  /** The limit of open producers, exceeded only by those with messages in flight. */
+  /** The limit of open producers. It is exceeded only while producers have messages in flight. */
   static final int MAX_IDLE = 100;
 
   static final Duration IDLE_LIMIT = Duration.ofMinutes(5);
@@ -29,7 +29,7 @@ final class TopicProducers {
     this.clock = clock;
   }
 
-  /** Returns a producer, which may not be ready yet. An unusable one is replaced. */
+  /** Returns a producer, which may not be ready yet. An unusable producer is replaced. */
   TopicProducer of(ProducerKey key) {
     TopicProducer producer = producers.get(key);
     if (producer == null || producer.isUnusable()) {

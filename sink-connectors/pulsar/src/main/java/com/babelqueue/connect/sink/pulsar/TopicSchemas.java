@@ -21,9 +21,9 @@ import org.apache.pulsar.common.schema.SchemaType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the schema of each message to one topic. A record's schema is registered before the
- * client sees its message, since a refusal there would delay or fail other messages. Owned by the
- * task thread.
+ * Chooses the schema of each message to one topic. A record's schema is registered before the send,
+ * since a schema refused during a send would delay or fail other messages. Owned by the task
+ * thread.
  */
 final class TopicSchemas {
   private static final Duration REGISTER_LIMIT = Duration.ofSeconds(8);
@@ -97,7 +97,7 @@ final class TopicSchemas {
 
   private Choice plain() {
     if (plain == null) {
-      // The client checks other types well enough.
+      // Only Avro is checked here; the client checks other schema types well enough.
       SchemaInfo info = ofProducer.getSchemaInfo();
       boolean avro = info != null && info.getType() == SchemaType.AVRO;
       plain = new Choice(null, avro ? BodyCheck.of(info) : BodyCheck.NONE, null);
@@ -159,17 +159,20 @@ final class TopicSchemas {
   }
 
   /**
-   * How a message is sent.
+   * The schema and body check for a message.
    *
-   * @param schema null for the producer's own
-   * @param refusal why it cannot be sent; null if it can
+   * @param schema null to use the producer's schema
+   * @param refusal why the message cannot be sent, or null
    */
   record Choice(@Nullable EncodedSchema schema, BodyCheck check, @Nullable String refusal) {
     static Choice refused(String why) {
       return new Choice(null, BodyCheck.NONE, why);
     }
 
-    /** Whether the message key is the encoded key of a pair, and so a part of the value. */
+    /**
+     * Whether the message key holds the encoded key of a KeyValue pair, and so is part of the
+     * value.
+     */
     boolean isKeyInMessageKey() {
       return schema != null
           && "SEPARATED".equals(schema.getSchemaInfo().getProperties().get(PAIR_ENCODING));

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Declares the queue in which messages wait for one delay, and from which they expire into their
- * own queue (DLY-3).
+ * Declares the queue that holds messages of one delay until they expire into their destination
+ * queue (DLY-3).
  *
  * <p>A delay queue with {@code x-expires} has to be classic, because a declaration renews only that
  * type. A quorum queue is renewed only by a fetch, which lets later messages overtake the fetched
@@ -34,7 +34,7 @@ final class DelayQueueDeclaration {
   private final String queue;
   private final long delayMs;
 
-  /** Opens a channel for one request, since a refusal closes it. */
+  /** Opens a channel for one request, since a refusal closes the channel. */
   interface Channels {
     Channel open() throws IOException, BrokerException;
   }
@@ -51,7 +51,7 @@ final class DelayQueueDeclaration {
 
   /** Declares a delay queue for {@code rabbitmq.delay=quorum}. */
   void declareQuorum(String name) throws BrokerException {
-    // No x-expires: it would delete the messages that wait for capacity in their queue.
+    // No x-expires: expiry would delete messages that wait for capacity in the destination queue.
     declare(
         name,
         Map.of(
@@ -74,17 +74,18 @@ final class DelayQueueDeclaration {
    */
   Target chooseAndDeclare(String name) throws BrokerException {
     // With quorum_relaxed_checks_on_redeclaration, as on Amazon MQ, a quorum queue accepts both
-    // types. So only the refusal of the second one proves that the queue is classic.
+    // types. So only a refused quorum declaration proves that the queue is classic.
     if (acceptsType(name, CLASSIC) && refusesQuorumType(name)) {
       return new Target(name, true);
     }
-    // Only a leading zero differs, so the permissions and wildcard rules for delay queues cover it.
+    // The substitute's name only adds a leading zero, so permissions and wildcard rules for delay
+    // queues cover it.
     String substitute = queue + ".delay.0" + delayMs;
     if (RabbitMqProjection.isTooLong(substitute)) {
       return keepQuorumQueue(name, false, "the name " + substitute + " is too long");
     }
-    // One renewal outlasts all waiting messages. The substitute's existence shows later tasks that
-    // it was done.
+    // One renewal keeps the quorum queue until all its messages are due. If the substitute exists,
+    // an earlier task has done that renewal.
     boolean isFirstTask = !exists(substitute);
     if (isFirstTask) {
       renewByFetch(name);
@@ -146,7 +147,8 @@ final class DelayQueueDeclaration {
     try {
       return !acceptsType(name, QUORUM);
     } catch (BrokerException e) {
-      // Only the relaxed check of a quorum queue can have passed over another difference.
+      // If another argument differs, the queue is a quorum queue: only its relaxed check could have
+      // accepted the classic declaration.
       if (RabbitMqFailures.differsElsewhere(e, TYPE)) {
         return false;
       }
@@ -167,7 +169,7 @@ final class DelayQueueDeclaration {
     }
   }
 
-  /** Restarts a quorum queue's {@code x-expires}, at the cost of one delivery of its head. */
+  /** Restarts a quorum queue's {@code x-expires} by fetching and requeuing its first message. */
   private void renewByFetch(String name) throws BrokerException {
     try (Channel channel = channels.open()) {
       GetResponse first = channel.basicGet(name, false);

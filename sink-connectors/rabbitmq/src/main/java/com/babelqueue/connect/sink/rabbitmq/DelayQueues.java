@@ -25,7 +25,10 @@ final class DelayQueues {
   private final LongSupplier millis;
   private final Map<String, Declared> declared = new HashMap<>();
 
-  /** Whether the broker creates no classic queues. Finding that out costs the connection. */
+  /**
+   * Whether the broker refuses to create classic queues. Remembered because that refusal closes the
+   * connection.
+   */
   boolean isClassicDisabled;
 
   /**

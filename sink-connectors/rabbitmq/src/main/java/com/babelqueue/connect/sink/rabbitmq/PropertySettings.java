@@ -14,8 +14,8 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The AMQP basic properties that {@code rabbitmq.property.<name>} sets on each message, besides the
- * contract's. Their names match the source's headers. Immutable.
+ * The AMQP basic properties that {@code rabbitmq.property.<name>} sets on each message, in addition
+ * to those of the BabelQueue contract. The names match the source's headers. Immutable.
  */
 final class PropertySettings {
   static final String PREFIX = "rabbitmq.property.";
@@ -23,7 +23,10 @@ final class PropertySettings {
   /** The time-to-live property, which would also expire a message in a delay queue. */
   static final String EXPIRATION = "expiration";
 
-  /** The setters of the configurable properties. The contract or the broker sets the others. */
+  /**
+   * The setters of the configurable properties. The BabelQueue contract or the broker sets all
+   * other properties.
+   */
   private static final Map<String, Property> KNOWN =
       new TreeMap<>(
           Map.of(
@@ -58,7 +61,6 @@ final class PropertySettings {
     }
   }
 
-  /** Whether this property is configured. */
   boolean has(String name) {
     return templates.containsKey(name);
   }

@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lifetime of one channel with publisher confirms, and so of its publish sequence numbers.
+ * A publishing session, which lasts as long as one channel with publisher confirms and its sequence
+ * numbers.
  *
  * <p>The task thread opens it, publishes and closes it. The client's thread delivers confirms,
  * returns, resource alarms and the shutdown.
@@ -83,7 +84,8 @@ final class PublishSession {
   void listen() {
     channel.listen(
         topology::markMissing,
-        // Treating the returned message's confirm as a success would lose it.
+        // Fails the connection, since treating the returned message's confirm as a success would
+        // lose the message.
         () ->
             lost.accept(
                 failures.inUse("the broker returned a message that matches no publish", null)),
@@ -130,7 +132,7 @@ final class PublishSession {
         unavailable.put(destination, e.getMessage());
       }
     }
-    // A publish without the preceding declaration would have got the same reason code.
+    // Uses the reason code that a publish to the unavailable queue would get.
     send.refused("nacked", Objects.requireNonNull(unavailable.get(destination)));
   }
 
@@ -144,7 +146,7 @@ final class PublishSession {
       sizes.check(message.body(), properties, connection.getFrameMax());
     } catch (UnfitMessageException e) {
       if (e.reason().equals(Topology.NO_EXCHANGE)) {
-        // The exchange may still be declared.
+        // Unroutable rather than rejected, since the exchange may be declared later.
         send.unroutable(e.reason(), String.valueOf(e.getMessage()));
       } else {
         send.rejected(e.reason(), String.valueOf(e.getMessage()));
@@ -199,7 +201,8 @@ final class PublishSession {
     sizes.learn(failure);
     Optional<String> refusal = failures.forbidden(failure).filter(this::isChosenByRecords);
     refusal.ifPresent(forbidden::add);
-    // The task thread and the client's may both see the shutdown, but only one finds the messages.
+    // The task thread and the client's thread may both see the shutdown, but only the first finds
+    // the forbidden messages.
     closedByForbiddenRoute |= refusal.isPresent() && channel.unconfirmed().forbidden(refusal.get());
     if (closedByForbiddenRoute) {
       return failures.inUse(

@@ -89,8 +89,8 @@ public final class RabbitMqSinkConfig extends SinkConfig {
                   + "delay plus about two hours, except with rabbitmq.delay=quorum.");
 
   /**
-   * The largest body to send. The default is RabbitMQ's own before version 4, which lowered it to
-   * 16 MiB.
+   * The largest body to send. The default is RabbitMQ's limit before version 4, which lowered the
+   * limit to 16 MiB.
    */
   private static final Setting<Integer> MAX_MESSAGE_BYTES =
       Setting.integer(
@@ -186,7 +186,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return List.of("amq.rabbitmq.*", "amq.gen*");
   }
 
-  /** Reports what single-key validators cannot see. */
+  /** Reports errors that involve several settings. */
   void check(ConfigErrors problems) {
     broker.check(problems::add);
     declaration.check(problems::add);
@@ -326,7 +326,8 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     QUEUE,
 
     /**
-     * Messages wait in a quorum queue, which keeps an expired one until the work queue confirms it.
+     * Messages wait in a quorum queue, which keeps an expired message until the work queue confirms
+     * it.
      */
     QUORUM;
 

@@ -24,7 +24,10 @@ record Route(
     this(exchange, routingKey, mandatory, delayMs, false);
   }
 
-  /** Whether the broker's refusal names this exchange, and this routing key if it names one. */
+  /**
+   * Whether the broker's error names this exchange and, if it names a routing key, this routing
+   * key.
+   */
   boolean isNamedIn(String refusal) {
     return refusal.contains("exchange '" + exchange + "'")
         && (!isKeyNamedIn(refusal) || refusal.contains(TOPIC + routingKey + "'"));

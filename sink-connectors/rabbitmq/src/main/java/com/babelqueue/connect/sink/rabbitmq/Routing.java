@@ -74,8 +74,8 @@ final class Routing {
   }
 
   /**
-   * Returns the routing key, which is empty if a variable has no value. The broker reports whether
-   * that has a route.
+   * Returns the routing key, which is empty if a variable has no value. The broker returns the
+   * message if no binding matches.
    */
   private String routingKey(OutboundMessage message) throws UnfitMessageException {
     NameTemplate template = config.routingKey();
@@ -115,7 +115,8 @@ final class Routing {
       throw new UnfitMessageException(
           DELAY, "a delay of " + ms + " ms is longer than a delay queue can be kept");
     }
-    // A queue cannot change its type, so the names differ. A source's wildcard skips both.
+    // Quorum and classic delay queues have different names, since a queue cannot change its type. A
+    // source's wildcard skips both kinds.
     String infix = config.delayMode() == DelayMode.QUORUM ? ".quorum.delay." : ".delay.";
     String waiting = name("the delay queue's name", routingKey + infix + ms);
     String queue = topology == null ? waiting : topology.needDelayQueue(waiting, routingKey, ms);

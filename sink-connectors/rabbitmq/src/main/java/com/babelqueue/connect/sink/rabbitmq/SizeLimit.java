@@ -7,7 +7,8 @@ import com.rabbitmq.client.BasicProperties;
 
 /**
  * Rejects oversized messages, for which the broker would close the channel with all its unconfirmed
- * publishes. It outlives channels, since it learns the broker's limit from such a closure.
+ * publishes. One instance serves all channels, since it learns the broker's limit from such a
+ * closure.
  *
  * <p>Thread-safe.
  */

@@ -159,7 +159,7 @@ final class Topology {
    */
   String needDelayQueue(String name, String queue, long delayMs)
       throws BrokerException, UnfitMessageException {
-    // Only a probe has no delay queues, and it sends nothing.
+    // delayQueues is null only during validation, which sends nothing.
     DelayQueues queues = Objects.requireNonNull(delayQueues);
     Target target = queues.target(name);
     boolean wasDeleted = gone.remove(target.queue());
@@ -202,7 +202,8 @@ final class Topology {
       return declaration.declareWithoutClassic(name);
     }
     try {
-      // A task stays with a substitute, since messages in two queues could overtake each other.
+      // Once a task uses a substitute queue it keeps doing so, since messages in two queues could
+      // overtake each other.
       if (!target.queue().equals(name) || (!wasDeleted && queues.isKnownAsClassic(name))) {
         declaration.declareClassic(target.queue());
         return target;
@@ -289,7 +290,7 @@ final class Topology {
   /**
    * Checks that an existing exchange delays messages, since any other type would deliver
    * immediately (DLY-2). Only a declaration reveals the type. The broker compares the type first,
-   * so any other difference means that it is right.
+   * so an error about another attribute means that the type is right.
    */
   private void requireDelayed(String exchange) throws BrokerException {
     try (Channel channel = failures.channelOf(connection)) {

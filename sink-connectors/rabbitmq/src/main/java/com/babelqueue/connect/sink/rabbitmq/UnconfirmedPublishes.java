@@ -19,15 +19,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unconfirmed publishes of one channel, by sequence number, to which it matches confirms and
- * returns.
+ * Matches confirms and returns to the unconfirmed publishes of one channel.
  *
- * <p>A return has no sequence number, and none may be added to the message. But returns arrive in
- * publishing order, each before its confirm. So a return belongs to the first publish after the
- * last returned one with the same exchange, routing key and body. Among several, the closest
- * properties decide, since a headers exchange routes by them; fully equal publishes are
- * interchangeable. A returned message is unroutable, whether the broker then confirms it positively
- * (RabbitMQ) or negatively (Qpid).
+ * <p>A return has no sequence number, and the sink must not add one to the message. But returns
+ * arrive in publishing order, each before its confirm. So a return belongs to the first publish
+ * after the last returned one with the same exchange, routing key and body. If several publishes
+ * match, the closest properties decide, since a headers exchange routes by them; fully equal
+ * publishes are interchangeable. A returned message is unroutable, whether the broker then confirms
+ * it positively (RabbitMQ) or negatively (Qpid).
  *
  * <p>Thread-safe: the task thread adds, and the client's thread delivers responses one at a time in
  * wire order. Outcomes are reported outside the lock.

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteDeadline implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(WriteDeadline.class);
 
-  /** How long after its deadline a write may be aborted. */
+  /** The interval between deadline checks, and so the most by which an abort is late. */
   private static final Duration PRECISION = Duration.ofMillis(250);
 
   private static final long NONE = Long.MIN_VALUE;
@@ -36,7 +36,7 @@ final class WriteDeadline implements AutoCloseable {
 
   /**
    * The current write's deadline on the nanosecond clock, or {@link #NONE} if there is no write or
-   * it was aborted. Set by the task thread, and cleared by that or the timer.
+   * it was aborted. Set by the task thread, and cleared by the task thread or the timer.
    */
   private final AtomicLong end = new AtomicLong(NONE);
 

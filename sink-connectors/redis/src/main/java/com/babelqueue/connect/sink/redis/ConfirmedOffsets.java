@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * The offsets of one partition that Redis has confirmed, for each queue. If the offset stored
  * beside a queue is lower, Redis has lost messages. Owned by the task thread.
  *
- * <p>There is no stored offset to rewind to if Redis has none for the queue, or if the queue was
- * evicted here. Then only the <i>recent</i> records are resent, those of the last one or two {@link
- * #WINDOW}s. A replica lags less; a server without older offsets was emptied or replaced, and must
- * not get the whole topic again.
+ * <p>There is no stored offset to rewind to if Redis has none for the queue, or if this class no
+ * longer tracks the queue. Then only the <i>recent</i> records are resent, those of the last one or
+ * two {@link #WINDOW}s. Replication lag is shorter than that; a server without older offsets was
+ * emptied or replaced, and must not get the whole topic again.
  *
  * <p>A checkpoint is {@code redis/1 <partition id> <recent from> <forgotten up to>}, then {@code
  * <queue>:<first>:<last>} for the most recently written queues, newest first, with URL-encoded
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ConfirmedOffsets {
   static final Duration WINDOW = Duration.ofMinutes(10);
 
-  /** A checkpoint's prefix, which its version follows. */
+  /** The prefix of a checkpoint, followed by the format version. */
   static final String FORMAT = "redis/";
 
   private static final String VERSION = FORMAT + 1;
@@ -43,8 +43,8 @@ final class ConfirmedOffsets {
   private static final int MAX_CHARACTERS = 1_000;
 
   /**
-   * The length limit of id and queues on Event Hubs, which allows 1,024 in all, a stall report
-   * included.
+   * The most characters for a checkpoint's partition id and queue list on Event Hubs. Its offset
+   * metadata holds only 1,024, and must also hold a stall report.
    */
   private static final int MAX_CHARACTERS_ON_EVENT_HUBS = 300;
 
@@ -53,7 +53,10 @@ final class ConfirmedOffsets {
   /** The confirmed range of each queue, least recently written first. */
   private final Map<String, Range> queues = new LinkedHashMap<>();
 
-  /** The partition's field in the hashes; empty before the first confirmation. */
+  /**
+   * The partition id, which is the field name in Redis's offset hashes; empty before the first
+   * confirmation.
+   */
   private String id = "";
 
   private long recentFrom = NONE;
@@ -61,7 +64,7 @@ final class ConfirmedOffsets {
   /** The highest offset of a queue that is no longer remembered. */
   private long forgottenUpTo = NONE;
 
-  /** The first offset of the current window, and the ticker value at which that began. */
+  /** The first offset of the current window, and the ticker value when the window began. */
   private long windowFrom = NONE;
 
   private long windowBegan;

@@ -5,9 +5,9 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
 
 /**
- * Decides whether a message is pushed in a frame. Consumers of envelopes understand frames.
- * Ordinary consumers do not, so their messages are framed only on request. Owned by the task
- * thread.
+ * Decides whether a message is pushed in a frame, which wraps the body with its headers. Consumers
+ * of envelopes understand frames. Ordinary consumers do not, so their messages are framed only on
+ * request. Owned by the task thread.
  */
 final class ListElements {
   private static final EscapingLogger LOG = EscapingLogger.of(ListElements.class);

@@ -71,7 +71,7 @@ class ListPush {
     return 1;
   }
 
-  /** Schedules another push to the same list for when this one is accepted. */
+  /** Schedules another push to the same list, to be written once this push is accepted. */
   void followWith(ListPush following) {
     next = following;
   }

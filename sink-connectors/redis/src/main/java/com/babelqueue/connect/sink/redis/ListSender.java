@@ -30,7 +30,7 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * Pushes messages to the tails of lists (RED-1) and streams. A call pipelines the commands for all
- * lists, and their replies are read once the engine has gathered the next call. Used by one thread
+ * lists, and their replies are read once the engine has gathered the next batch. Used by one thread
  * at a time.
  *
  * <p>A delay is rejected (DLY-2), unless the queue is Laravel's. A transient server error is
@@ -56,7 +56,7 @@ final class ListSender implements Sender {
   /** The loss detection, or null without deduplication. */
   private final @Nullable OffsetAudit audit;
 
-  /** Whether the connection broke during a push, or one was refused without a known reason. */
+  /** Whether the connection broke during a push, or a push was refused without a known reason. */
   private boolean suspicious;
 
   /** Whether the server refused a push for its size. */
@@ -199,7 +199,8 @@ final class ListSender implements Sender {
   }
 
   /**
-   * Groups sends into pushes, and returns each list's first. Unsendable records are rejected here.
+   * Groups sends into pushes, and returns the first push of each list. Unsendable records are
+   * rejected here.
    */
   private Collection<ListPush> pushes(List<Send> sends)
       throws BrokerException, InterruptedException {

@@ -32,7 +32,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Compares the offsets stored in Redis with those that it has confirmed, to this task or to the
+ * Compares the offsets stored in Redis with the offsets that Redis confirmed to this task or to the
  * partition's previous owner. A queue and its offsets are replicated together, so the difference is
  * exactly what a failover has lost. Owned by the task's thread.
  */
@@ -207,7 +207,7 @@ final class OffsetAudit implements LossDetection {
       }
     } catch (JedisDataException e) {
       if (failed(e).isOfPlace()) {
-        // The next send to this queue reports it.
+        // The next send to this queue reports the error.
         return;
       }
       throw e;

@@ -19,10 +19,10 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /**
- * Pushes all elements in one atomic script, optionally exactly once. For that, a hash beside the
- * list holds each partition's last pushed offset, and the script pushes only later records and
- * advances it. So neither a crash, a retry nor a zombie task duplicates an element. Used by the
- * task thread.
+ * Pushes all elements in one atomic script, optionally exactly once. For exactly-once, a hash
+ * beside the list holds each partition's last pushed offset; the script pushes only later records
+ * and advances that offset. So neither a crash, a retry nor a zombie task duplicates an element.
+ * Used by the task thread.
  */
 class OncePush extends ListPush {
   private static final EscapingLogger LOG = EscapingLogger.of(OncePush.class);
@@ -174,7 +174,6 @@ class OncePush extends ListPush {
     super.confirm();
   }
 
-  /** The state that exactly-once pushes need. */
   record Once(PartitionIds partitions, OffsetAudit audit) {}
 
   private record Element(String partition, long offset, List<byte[]> pushed) {}

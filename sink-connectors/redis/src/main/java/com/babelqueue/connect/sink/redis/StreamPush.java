@@ -18,7 +18,7 @@ import redis.clients.jedis.Protocol.Command;
  * StreamTransaction} where that is possible, and otherwise with the script.
  */
 final class StreamPush extends OncePush {
-  /** The most headers of an entry. More do not fit into one command of a script. */
+  /** The most headers per entry that fit into one command of a script. */
   static final int MAX_HEADERS = 3_000;
 
   private final String bodyField;

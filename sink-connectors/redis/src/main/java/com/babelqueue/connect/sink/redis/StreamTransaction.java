@@ -15,13 +15,13 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Adds entries to one stream with MULTI, an XADD for each, and EXEC, in one round trip. That spares
- * the server a script's copies of each body.
+ * Adds entries to one stream with MULTI, an XADD for each, and EXEC, in one round trip. Unlike a
+ * script, this does not make the server copy each body.
  *
- * <p>The server discards all of them if it refuses one while it queues them (memory, permission,
- * role, hash slot), if such a state holds at EXEC, or if the connection ends before EXEC. An error
- * within EXEC rolls nothing back, but those of XADD concern the key, so they also meet every later
- * entry. Used by the task's thread.
+ * <p>The server discards all entries if it refuses one while queuing (memory, permission, role,
+ * hash slot), if such a state holds at EXEC, or if the connection ends before EXEC. An error within
+ * EXEC rolls nothing back, but XADD errors concern the key, so every later entry fails too. Used by
+ * the task's thread.
  */
 final class StreamTransaction {
   private static final byte[] QUEUED = "QUEUED".getBytes(UTF_8);

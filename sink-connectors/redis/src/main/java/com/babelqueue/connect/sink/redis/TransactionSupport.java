@@ -21,7 +21,7 @@ import redis.clients.jedis.exceptions.JedisException;
 final class TransactionSupport {
   private static final EscapingLogger LOG = EscapingLogger.of(TransactionSupport.class);
 
-  /** Whether transactions are enabled. A second stream disables them permanently. */
+  /** Whether transactions are enabled. Writing to a second stream disables them permanently. */
   private boolean wanted;
 
   /** The latest stream; null before the first message. */
@@ -48,7 +48,7 @@ final class TransactionSupport {
 
   /**
    * Records a stream before its batch is written. A second stream disables transactions: a sharding
-   * proxy such as Envoy sends commands pipelined after one to that transaction's shard.
+   * proxy such as Envoy sends commands pipelined after a transaction to that transaction's shard.
    */
   void writesTo(String next) {
     wanted &= stream == null || stream.equals(next);
@@ -78,7 +78,7 @@ final class TransactionSupport {
         return connection;
       }
     } catch (JedisException e) {
-      // Some proxies close the connection at a command that they lack.
+      // Some proxies close the connection on an unsupported command.
       refused();
     }
     // Where EXEC was renamed, the transaction is still open.
@@ -86,7 +86,10 @@ final class TransactionSupport {
     return nodes.holding(key);
   }
 
-  /** A proxy that refuses one command for its many arguments might still run the others. */
+  /**
+   * Whether this transaction may be used. Oversized commands are excluded, since a proxy that
+   * refuses one for its argument count might still run the rest of the transaction.
+   */
   boolean allows(Connection connection, StreamTransaction transaction) {
     return wanted
         && !refused
@@ -122,7 +125,8 @@ final class TransactionSupport {
   }
 
   /**
-   * Forgets the probes, since the next connections may have another server or other permissions.
+   * Clears the probe results, since the next connections may have another server or other
+   * permissions.
    */
   void disconnected() {
     proven.clear();

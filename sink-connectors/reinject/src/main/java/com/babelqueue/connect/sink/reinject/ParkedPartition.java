@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The records of one partition between their consumption and their acknowledged write, in order
  * (REI-6, REI-7). Owned by the task thread.
  *
- * <p>After a failed write, no other starts until all writes in flight have their result. The failed
- * ones then return to the front, in order. So no result can belong to an earlier attempt.
+ * <p>After a failed write, no write starts until all writes in flight have their result. The failed
+ * records then return to the front, in order. So no result can belong to an earlier attempt.
  */
 final class ParkedPartition {
   private final TopicPartition at;
@@ -21,8 +21,8 @@ final class ParkedPartition {
   private final Deque<Parked> waiting = new ArrayDeque<>();
 
   /**
-   * The records passed to the producer, in order. An acknowledged one is removed once it is the
-   * first.
+   * The records passed to the producer, in order. Acknowledged records are removed from the front
+   * only.
    */
   private final Deque<Parked> writing = new ArrayDeque<>();
 
@@ -105,8 +105,8 @@ final class ParkedPartition {
   }
 
   /**
-   * Returns the offset to commit: the lowest of an unwritten record. That need not be the oldest
-   * record, since a consumer rewinds if a log was truncated or recreated.
+   * Returns the offset to commit: the lowest offset of an unwritten record. That need not be the
+   * oldest record, since a consumer rewinds if a log was truncated or recreated.
    *
    * @param consumed Connect's position
    */
@@ -146,7 +146,7 @@ final class ParkedPartition {
       return decision;
     }
 
-    /** Names the record in messages. */
+    /** Returns the record's position, for logs and errors. */
     @Override
     public String toString() {
       return "topic "

@@ -48,7 +48,7 @@ final class ParkedRecords {
   private final Clock clock;
   private final Map<TopicPartition, ParkedPartition> partitions = new HashMap<>();
 
-  /** The same partitions, rotated for each round of writes. */
+  /** The values of the partition map, rotated before each round of writes. */
   private final List<ParkedPartition> turns = new ArrayList<>();
 
   /** The write results, added by the producer's thread and taken by the task thread. */
@@ -76,8 +76,8 @@ final class ParkedRecords {
   }
 
   /**
-   * Accepts records, even with offsets seen before, which mean that the log was truncated or
-   * recreated. Connect repeats no record, since no put asks it to (CONNECT-7).
+   * Accepts records. An offset seen before is accepted too, since it means that the log was
+   * truncated or recreated: this task never asks Connect to redeliver (CONNECT-7).
    *
    * @throws ConnectException if a record cannot be copied
    */
@@ -111,7 +111,8 @@ final class ParkedRecords {
     for (ParkedPartition partition : turns) {
       while (fault == null && hasCapacity() && isDue(partition.next(), now)) {
         begin(partition.begin());
-        // A topic that fails at once blocks for seconds: the next record must not try it too.
+        // A write to a failing topic can block for seconds, so apply its failure before the next
+        // record tries that topic.
         applyResults();
       }
     }
@@ -239,8 +240,8 @@ final class ParkedRecords {
   }
 
   /**
-   * Returns the offsets to commit, never beyond an unwritten record (REI-6). Their metadata is the
-   * version, or Connect would not commit the initial offset (CONNECT-24).
+   * Returns the offsets to commit, never beyond an unwritten record (REI-6). The metadata is the
+   * plugin version, since Connect does not commit the initial offset without metadata (CONNECT-24).
    */
   Map<TopicPartition, OffsetAndMetadata> committable(
       Map<TopicPartition, OffsetAndMetadata> consumed) {

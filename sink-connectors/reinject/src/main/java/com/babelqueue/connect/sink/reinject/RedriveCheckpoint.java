@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /**
  * A redrive's progress, stored in the metadata of a partition's offset, so that the next task
- * continues it and ends at the same offset (RDV-1). Immutable.
+ * continues the redrive and ends at the same offset (RDV-1). Immutable.
  *
  * @param selection a digest of the settings that select dead letters; other settings mean another
  *     redrive
@@ -35,8 +35,8 @@ record RedriveCheckpoint(String selection, int partitions, long end, long redriv
   }
 
   /**
-   * Returns the stored form. It has no space, so that earlier releases still recognize the version
-   * before it.
+   * Returns the checkpoint as a metadata suffix. It has no space, so that earlier releases still
+   * recognize the preceding version.
    */
   String suffix() {
     return ";run/1:" + selection + ":" + partitions + ":" + end + ":" + redriven;

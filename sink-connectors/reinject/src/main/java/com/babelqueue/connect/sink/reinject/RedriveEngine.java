@@ -56,15 +56,15 @@ final class RedriveEngine implements TaskEngine {
   private final Clock clock;
   private final Map<TopicPartition, Assigned> assigned = new HashMap<>();
 
-  /** How many dead letters of each revoked partition already count towards the maximum. */
+  /** How many dead letters of each revoked partition already count towards {@code redrive.max}. */
   private final Map<TopicPartition, Long> counted = new HashMap<>();
 
   /** When a partition was last started, or a record seen or held, in ms since the epoch. */
   private long busyAt;
 
   /**
-   * Whether a summary is pending. It is false until the task has a partition, since joining the
-   * group can take any time.
+   * Whether a summary is pending. False until the task has a partition, since joining the group can
+   * take arbitrarily long.
    */
   private boolean summaryDue;
 
@@ -105,7 +105,7 @@ final class RedriveEngine implements TaskEngine {
       assigned.computeIfAbsent(at, Assigned::new).unread.add(record);
     }
     boolean hadWork = assigned.values().stream().anyMatch(Assigned::isBehind);
-    // The maximum is for all partitions, so all their checkpoints come before any record.
+    // redrive.max covers all partitions, so read all checkpoints before processing any record.
     assigned.values().forEach(partition -> attempt(partition, partition::start));
     long held = 0;
     for (Assigned partition : assigned.values()) {
@@ -141,7 +141,7 @@ final class RedriveEngine implements TaskEngine {
   }
 
   /**
-   * Runs a step, and backs off after an outage. It does not throw then, since Connect would log
+   * Runs a step, and backs off after an outage. An outage is not thrown, since Connect would log
    * each exception (CONNECT-18).
    */
   private void attempt(Assigned partition, Step step) {
@@ -242,7 +242,9 @@ final class RedriveEngine implements TaskEngine {
     return offsets;
   }
 
-  /** Waits for writes in flight, so that a stop or a rebalance repeats nothing that Kafka has. */
+  /**
+   * Waits for writes in flight, so that a stop or a rebalance does not duplicate written records.
+   */
   private static void settle(PartitionRedrive redrive) {
     try {
       redrive.settle(WRITE_WAIT);
@@ -293,7 +295,8 @@ final class RedriveEngine implements TaskEngine {
         earlier = Math.max(known, origin.checkpoint().redriven());
         run.countEarlier(earlier - known);
         redrive = run.open(at, origin.checkpoint().end(), origin.ledger());
-        // Connect would commit a minute later, and a crash until then would move the end.
+        // Commit the checkpoint now. Connect would wait a minute, and a crash meanwhile would move
+        // the redrive's end offset.
         context.requestCommit();
       }
       return redrive;

@@ -36,7 +36,9 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   private final RecordWriter writer;
   private final Clock clock;
 
-  /** The dead-letter topics, kept across rebalances so that the redrive's end does not move. */
+  /**
+   * The dead-letter topics, kept across rebalances so that the redrive's end offsets do not move.
+   */
   private final Map<String, Topic> topics = new HashMap<>();
 
   private final List<TopicLedger> opened = new ArrayList<>();
@@ -53,7 +55,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   /**
    * The state from which a partition's redrive starts.
    *
-   * @param newer how many offsets lie beyond its end
+   * @param newer how many offsets lie beyond the redrive's end
    */
   record Start(Ledger ledger, RedriveCheckpoint checkpoint, long newer) {}
 
@@ -85,7 +87,8 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   private Start start(KafkaAdmin reader, TopicPartition at)
       throws BrokerException, InterruptedException {
     Topic topic = topic(reader, at.topic());
-    // Read for each partition, since another task may have had it a moment ago.
+    // Rereads the checkpoints for each partition, since another task may have owned the partition a
+    // moment ago.
     Map<Integer, RedriveCheckpoint> stored = checkpoints(reader, at.topic());
     int partitions =
         stored.values().stream()
@@ -176,7 +179,8 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       if (!TopicLedger.isForbidden(e)) {
         throw e;
       }
-      // The permissions that release 1.0.0 asked for must keep working.
+      // Continue without a ledger, since the permissions documented for release 1.0.0 must still
+      // suffice.
       LOG.warn(
           "Kafka denies access to topic {}, so this redrive copies skipped dead letters to the end of {},"
               + " and another redrive returns the same dead letters again. Grant Create, Read and"
@@ -189,8 +193,8 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   }
 
   /**
-   * Imports the connector's offsets into the ledger, if permitted. Only other redrives need that;
-   * this connector starts at its offsets anyway.
+   * Imports the connector's offsets into the ledger, if permitted. Only other redrives need the
+   * import; this connector starts at its offsets anyway.
    */
   private void takeOver(TopicLedger ledger, boolean store)
       throws BrokerException, InterruptedException {

@@ -216,7 +216,7 @@ final class ReinjectConfig extends RotatableConfig {
     return CREATE_TOPICS.of(this);
   }
 
-  /** Returns the topics that {@code topics} lists, without those of a pattern. */
+  /** Returns the topics that {@code topics} lists, without matches of {@code topics.regex}. */
   List<String> topics() {
     return ConnectorSettings.of(this).list(Keys.TOPICS);
   }
@@ -258,8 +258,8 @@ final class ReinjectConfig extends RotatableConfig {
   }
 
   /**
-   * Returns a digest that distinguishes this redrive from the connector's others. It is stored, so
-   * it must not change.
+   * Returns a digest of the settings that distinguish this redrive from the connector's other
+   * redrives. Checkpoints store it, so the computation must not change.
    */
   String selectionDigest() {
     Map<String, String> selecting = new TreeMap<>(originalsStrings());

@@ -81,7 +81,8 @@ final class ReinjectEngine implements TaskEngine {
   public Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> consumed) {
     parked.awaitWrites(COMMIT_WAIT_MS);
-    // A pause may have caused this commit, and has dropped the last timeout (CONNECT-32).
+    // Set the timeout again: a connector pause may have caused this commit and discarded the last
+    // timeout (CONNECT-32).
     context.timeout(1);
     return parked.committable(pause.limit(consumed));
   }

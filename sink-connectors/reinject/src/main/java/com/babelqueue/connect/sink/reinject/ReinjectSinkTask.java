@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReinjectSinkTask extends SinkTask {
   private static final EscapingLogger LOG = EscapingLogger.of(ReinjectSinkTask.class);
 
-  /** The mode's engine. Like the writer and the registration, it is null until {@code start}. */
+  /** The mode's engine. The engine, writer and registration are null until {@code start}. */
   private TaskEngine engine;
 
   /** The redrive's ledgers, or null in mode retry. */

@@ -85,8 +85,8 @@ final class Reinjection {
   }
 
   /**
-   * Returns the target topic. A header may choose only an allowed one, and never a retry or
-   * dead-letter topic, which would loop (REI-9).
+   * Returns the target topic. A header may choose only a topic in {@code work.topics}, and never a
+   * retry or dead-letter topic, which would loop (REI-9).
    */
   private String target(@Nullable String original, RetryTopic parked) {
     return original != null

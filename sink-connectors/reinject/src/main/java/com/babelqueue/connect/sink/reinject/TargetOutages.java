@@ -46,7 +46,7 @@ final class TargetOutages {
             ? new Outage(
                 backoffs.get(), new OutageLog(LOG, task + " still cannot write to topic " + topic))
             : known;
-    // An oversized record never fits; Kafka's other refusals may be temporary.
+    // An oversized record fails permanently; Kafka's other refusals may be temporary.
     BrokerException cause =
         KafkaWriter.isTooLarge(failure) ? failure : outage.backoff.judge(failure);
     if (!cause.isRetriable()) {

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * record fails the task.
  *
  * <p>The reporter completes immediately both when there is nothing to write and when its producer
- * refused the record (CONNECT-17). So with a topic, Connect's counters decide which it was. Without
- * JMX there are none, and the record counts as refused: a very quick write then costs a duplicate
- * dead letter, and two in a row fail the task.
+ * refused the record (CONNECT-17). So with a topic, Connect's counters tell the cases apart.
+ * Without JMX there are no counters, and the record counts as refused: a very quick write then
+ * costs a duplicate dead letter, and two such writes in a row fail the task.
  */
 final class ConnectErrorReporter implements ErrantRecordHandler {
 

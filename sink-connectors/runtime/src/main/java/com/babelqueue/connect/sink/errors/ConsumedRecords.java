@@ -14,9 +14,9 @@ import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Passes each record to a retry or dead-letter topic as it was before the transforms. It goes
- * through them again when it returns, and their output could be filtered or changed twice. Owned by
- * the task thread.
+ * Passes each record to a retry or dead-letter topic as it was before the transforms. A returning
+ * record is transformed again, so an already transformed record could be filtered or changed twice.
+ * Owned by the task thread.
  */
 final class ConsumedRecords implements ErrantRecordHandler {
   private final ErrantRecordHandler topic;

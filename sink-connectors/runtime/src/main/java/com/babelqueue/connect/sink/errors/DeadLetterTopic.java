@@ -82,8 +82,8 @@ final class DeadLetterTopic implements ErrantRecordHandler {
   }
 
   /**
-   * Adds the header that names this sink, unless the record returns to a topic that possibly only
-   * other sinks read.
+   * Adds the header that names this sink, unless the record returns to a work topic that this sink
+   * may not be reading.
    */
   void nameOwner(ProducerRecord<byte[], byte[]> record, WorkTopic work) {
     record.headers().remove(ContractHeaders.SINK);

@@ -31,8 +31,8 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks errant records, and refused ones if there are retry topics, until a retry or dead-letter
- * topic has them. Only then are their offsets done. Owned by the task thread.
+ * Tracks errant records, and refused records if there are retry topics, until a retry or
+ * dead-letter topic has them. Only then are their offsets done. Owned by the task thread.
  */
 public final class ErrantRecords {
   private static final EscapingLogger LOG = EscapingLogger.of(ErrantRecords.class);

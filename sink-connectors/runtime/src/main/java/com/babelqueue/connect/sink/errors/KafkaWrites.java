@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes retries and dead letters to Kafka until all replicas have them: a retriable failure is
  * retried with a backoff for each topic, and nothing is skipped (SET-1). Owned by the task's
- * thread; results come from the producer's by way of {@link OutcomeQueue}.
+ * thread; results come from the producer's thread through {@link OutcomeQueue}.
  */
 public final class KafkaWrites {
   private static final EscapingLogger LOG = EscapingLogger.of(KafkaWrites.class);
@@ -151,7 +151,7 @@ public final class KafkaWrites {
   }
 
   private void begin(TopicWrites topic) {
-    // Read the clock for each write, since a failing one may block for seconds.
+    // Read the clock for each write, since a failing write may block for seconds.
     for (Write next = topic.next(ticker.getAsLong());
         next != null;
         next = topic.next(ticker.getAsLong())) {
@@ -198,7 +198,8 @@ public final class KafkaWrites {
   }
 
   /**
-   * Fails a write, unless it is too large only with our additions: then the original is written.
+   * Fails a write. If the record is too large, it first tries the original record without the error
+   * details.
    */
   private void giveUp(Write write, BrokerException failure) {
     ProducerRecord<byte[], byte[]> smaller = write.smaller();

@@ -41,7 +41,7 @@ public final class OwnTopics {
     try {
       return Pattern.compile(regex);
     } catch (PatternSyntaxException e) {
-      // Connect itself refuses it, if validation gets that far.
+      // Connect itself refuses the invalid pattern, if validation gets that far.
       return null;
     }
   }

@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The headers that describe an earlier delivery of a message and would be false on a new one: what
- * the sources add with {@code headers.metadata}, and what RabbitMQ writes among a message's own.
- * Names are exact, since a user's header may begin with a broker's name too. Stateless.
+ * The headers that describe an earlier delivery of a message and would be false on a new delivery:
+ * the sources' {@code headers.metadata} headers, and those that RabbitMQ adds to a message. Names
+ * are exact, since a user's header may begin with a broker's name too. Stateless.
  */
 final class BookkeepingHeaders {
   private static final Set<String> NAMES =

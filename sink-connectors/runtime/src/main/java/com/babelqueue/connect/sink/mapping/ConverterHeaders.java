@@ -9,7 +9,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
  * The headers in which a registry's serializer names the schema of a key or value. They are stale
- * once a converter has decoded it, and needed if its bytes are passed on. Immutable.
+ * once a converter has decoded the data, and needed if the bytes are passed on. Immutable.
  */
 final class ConverterHeaders {
 

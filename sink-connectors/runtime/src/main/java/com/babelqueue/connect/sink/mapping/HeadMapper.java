@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds a message's properties and headers, in the form that its broker supports. Immutable. */
 final class HeadMapper {
 
-  /** The header for a tombstone's key, since only Pulsar has a field for it. */
+  /** The header for a tombstone's key, since only Pulsar has a key field. */
   private static final String KEY_HEADER = "mq_key";
 
   private final boolean typedFormat;

@@ -43,7 +43,10 @@ public final class HeaderMapper {
           ContractHeaders.ORIGINAL_TOPIC,
           ContractHeaders.SINK);
 
-  /** The headers that Kafka's binding owns. Delays and tiers are not forwarded (HDR-3, CON-5). */
+  /**
+   * The headers that the BabelQueue contract defines for Kafka records. Delay and retry headers are
+   * not forwarded (HDR-3, CON-5).
+   */
   private static final Set<String> OWNED =
       Stream.concat(ContractHeaders.PROJECTED.stream(), RETRY.stream())
           .collect(Collectors.toUnmodifiableSet());
@@ -62,7 +65,7 @@ public final class HeaderMapper {
     this.renames = new HeaderRenames(config);
   }
 
-  /** Whether a name is one that Kafka's binding owns. */
+  /** Whether the BabelQueue contract defines this Kafka header. */
   public static boolean isOfContract(String name) {
     return OWNED.contains(name);
   }
@@ -90,7 +93,9 @@ public final class HeaderMapper {
     return headers;
   }
 
-  /** Whether a header is copied. Renaming one selects it, even if it is a broker's bookkeeping. */
+  /**
+   * Whether a header is copied. A renamed header is copied even if it is a broker's bookkeeping.
+   */
   private boolean isWanted(String name, SinkRecord record) {
     return (travels(name) && !ofConverters.isStale(name, record))
         || (renames.names(name) && filter.carries(name));
@@ -112,7 +117,7 @@ public final class HeaderMapper {
     for (Header header : record.headers()) {
       String name = header.key();
       if (bookkeeping.contains(name) && filter.carries(name) && isOfSender(name, record)) {
-        // The source's metadata of that name comes later.
+        // Keep the first value: the source appends its own metadata header of that name later.
         last.putIfAbsent(name, new NativeHeader(name, plain(header.value(), false)));
         continue;
       }

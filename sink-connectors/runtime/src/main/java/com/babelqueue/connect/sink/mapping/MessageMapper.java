@@ -98,7 +98,7 @@ public final class MessageMapper {
    */
   public SinkRecord styled(SinkRecord consumed) {
     SinkRecord record = style == JsonStyle.PLAIN ? PlainJson.of(consumed) : consumed;
-    // A returned record is routed as its original was.
+    // A record from a return topic is routed by its work topic's name.
     return record.topic() == null || !record.topic().contains(ReturnAddress.INFIX)
         ? record
         : record.newRecord(
@@ -124,8 +124,8 @@ public final class MessageMapper {
       return withoutValue(record, origin);
     }
     if (PutAsideHeaders.areOf(record) && !routesByTopic) {
-      // A transform rerouted this dead letter to another topic, which would not change its
-      // destination here.
+      // A transform rerouted this record to a dead-letter topic, but this sink's destination
+      // ignores the topic.
       return new MessageMappingResult.Errant(
           new RecordError(
               header(record, DeadLetterHeaders.REASON), header(record, DeadLetterHeaders.DETAIL)));

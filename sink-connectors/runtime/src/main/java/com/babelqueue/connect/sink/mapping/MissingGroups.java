@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Warns once for each template of a group, session or routing key that has no value. The message is
- * still sent, so nothing else shows that it has lost its order or route. Thread-safe.
+ * still sent, so only this warning shows that its order or route is lost. Thread-safe.
  */
 final class MissingGroups {
 

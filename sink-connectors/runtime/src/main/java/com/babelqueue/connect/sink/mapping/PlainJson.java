@@ -16,7 +16,7 @@ final class PlainJson {
     try {
       Object value = PlainData.of(record.valueSchema(), record.value());
       if (RawBody.isData(record.value()) && !RawBody.isData(value)) {
-        // A lone timestamp or union is still sent as JSON, and is no tombstone.
+        // A lone timestamp or union is still sent as JSON, and a null union is not a tombstone.
         value =
             new PayloadText.Fragment(
                 (value == null ? "null" : PayloadText.of(value)).getBytes(UTF_8));

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Renders the templates of ids, properties and headers so that two records never share a position
- * (SINK-7). In a template with {@code ${offset}}, {@code ${topic}} is the consumed topic. A
- * router's name is kept if it can only mean that topic, since consumers have stored such ids.
- * Immutable.
+ * (SINK-7). In a template with {@code ${offset}}, {@code ${topic}} is the consumed topic. A name
+ * from a routing transform is kept if it can only mean that topic, since consumers have stored such
+ * ids. Immutable.
  */
 final class PositionTemplates {
   /**
@@ -28,7 +28,7 @@ final class PositionTemplates {
    */
   private final List<String> workTopics;
 
-  /** The work topics that have each name, or are routed to it. */
+  /** For each topic name, the work topics that have that name or that transforms route to it. */
   private final Map<String, Set<String>> topicsByName = new HashMap<>();
 
   PositionTemplates(SinkConfig config) {

@@ -34,7 +34,9 @@ final class PropertyOverrides {
     return id != null && !id.takesMoreThan(Set.of(SinkConfig.VARIABLE_TOPIC));
   }
 
-  /** Whether a record's id is its position, which a recreated topic gives to another record. */
+  /**
+   * Whether the message id is the record's position, which is not unique if the topic is recreated.
+   */
   boolean givesPositionAsId(UnaryOperator<String> variables) {
     NameTemplate id = templates.get(MessageProperty.ID);
     return id != null

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * <p>Owned by the task thread.
  */
 final class DestinationQueue {
-  /** The sequence that means that no failure has left a message unconfirmed. */
+  /** The value of {@code recoverUpTo} while no failure has left a message unconfirmed. */
   private static final long NOT_RECOVERING = -1;
 
   /**
@@ -157,7 +157,7 @@ final class DestinationQueue {
     return holdsBack && waiting.peek().sequence <= recoverUpTo;
   }
 
-  /** Whether messages wait only for the confirmation of others. */
+  /** Whether messages wait only for earlier messages to be confirmed. */
   boolean waitsForConfirmations() {
     return inFlight > 0 && !waiting.isEmpty();
   }
@@ -198,7 +198,8 @@ final class DestinationQueue {
   }
 
   /**
-   * Releases the queue after a failed message is abandoned, since later ones need not wait for it.
+   * Releases the queue after a failed message is abandoned, since later messages need not wait for
+   * it.
    */
   void gaveUp() {
     held = false;

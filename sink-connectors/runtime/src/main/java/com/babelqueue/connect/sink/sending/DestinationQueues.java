@@ -29,7 +29,8 @@ final class DestinationQueues {
   private static final int MAX_IDLE_HISTORIES = 1_000;
 
   /**
-   * The initial window. It is small, since a destination that is already full refuses all of it.
+   * The initial send window in messages. It is small, since a full destination refuses the whole
+   * window.
    */
   private static final int FIRST_WINDOW = 32;
 
@@ -57,9 +58,9 @@ final class DestinationQueues {
    *
    * @param backoffs creates each queue's backoff
    * @param holdsBack see {@link Sender#holdsBack}
-   * @param dynamicRouting whether records choose their destination. Several routing keys can lead
-   *     to one queue, whose order a small window for each would change, so their windows narrow
-   *     only at a refusal
+   * @param dynamicRouting whether records choose their destination. Windows then start wide and
+   *     narrow only at a refusal, since small windows would reorder messages whose routing keys
+   *     lead to one queue
    */
   DestinationQueues(
       String task,
@@ -111,15 +112,15 @@ final class DestinationQueues {
     return queues.values().stream().anyMatch(queue -> queue.isSendable(now));
   }
 
-  /** Whether anything waits only for the confirmation of others to its destination. */
+  /** Whether a message waits only for earlier messages to its destination to be confirmed. */
   boolean waitsForConfirmations() {
     return queues.values().stream().anyMatch(DestinationQueue::waitsForConfirmations);
   }
 
   /**
-   * Takes the messages that may be sent, oldest first across all queues. The first one that does
-   * not fit ends the call, or smaller ones could overtake it for ever. A destination that has used
-   * its share is skipped.
+   * Takes the messages that may be sent, oldest first across all queues. The first message that
+   * does not fit ends the call, or smaller messages could overtake it for ever. A destination that
+   * has used its share of the limits is skipped.
    *
    * @param inFlight the messages in flight and their limits
    * @param each receives the messages, and adds them to those in flight
@@ -167,8 +168,8 @@ final class DestinationQueues {
   void attemptEnded(PendingMessage pending) {
     DestinationQueue queue = queue(pending);
     queue.attemptEnded(pending);
-    // This includes messages for a retry or dead-letter topic, which a narrow window would only
-    // slow.
+    // Messages moved to a retry or dead-letter topic also count as successes, since a narrow window
+    // would only slow them.
     queue.history.window.succeeded();
     dropIfIdle(queue);
   }

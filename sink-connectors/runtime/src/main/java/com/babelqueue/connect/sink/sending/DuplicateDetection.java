@@ -31,7 +31,7 @@ public final class DuplicateDetection {
   private final StoreRetries store;
   private final SinkMetrics metrics;
 
-  /** Whether there are ids of sent messages that the store lacks. */
+  /** Whether ids of sent messages still have to be written to the store. */
   private boolean unwritten;
 
   private long waitingBytes;

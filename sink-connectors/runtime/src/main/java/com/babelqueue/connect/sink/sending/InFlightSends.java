@@ -58,10 +58,10 @@ final class InFlightSends {
   }
 
   /**
-   * Whether a destination may have more in flight: at most three times what it leaves free. So an
-   * unresponsive one leaves a quarter to the others, and several still leave a part.
+   * Whether a destination may have more in flight: at most three times the remaining free capacity.
+   * So one unresponsive destination leaves a quarter to the others, and several still leave a part.
    *
-   * @param messages how many it has in flight
+   * @param messages how many messages the destination has in flight
    * @param destinationBytes their bytes
    */
   boolean isShareFree(int messages, long destinationBytes) {
@@ -127,8 +127,9 @@ final class InFlightSends {
   }
 
   /**
-   * Returns the oldest attempt if its response is overdue, or null. While others get responses the
-   * connection is alive, and resending over a new one would only create duplicates.
+   * Returns the oldest attempt if its response is overdue, or null. While other attempts get
+   * responses the connection is alive, and resending over a new connection would only create
+   * duplicates.
    *
    * @param alive whether the connection is otherwise known to be alive
    * @param timeoutFactor the multiplier of the timeout
@@ -145,7 +146,7 @@ final class InFlightSends {
   }
 
   private void updateGauges() {
-    // Gauges need not be visible immediately, which would cost more than the rest of this class.
+    // lazySet, since immediate visibility would cost more than the rest of this class.
     metrics.inFlightMessages.lazySet(attempts.size());
     metrics.inFlightBytes.lazySet(bytes);
   }

@@ -22,30 +22,27 @@ public final class PendingMessage {
   /** The approximate size in bytes. */
   final int size;
 
-  /**
-   * Whether it waits in its destination's queue; otherwise an attempt is in flight or it is
-   * settled.
-   */
+  /** Whether the message waits in its destination's queue; otherwise it is in flight or settled. */
   boolean waiting;
 
   /**
-   * How many connections in a row this message has ended with evidence against it; see {@link
-   * Suspects}.
+   * How many consecutive connection losses are attributed to this message; see {@link Suspects}.
    */
   int endings;
 
   /**
-   * The ticker's value at its last trial, or when a connection first ended with it alone in flight.
+   * The ticker's value at this message's last {@code Suspects} trial, or when a connection first
+   * ended with only this message in flight.
    */
   @Nullable Long failingSince;
 
-  /** How many messages that trial skipped. */
+  /** How many messages the last trial for this message skipped. */
   int skippedInTrial;
 
   /** Whether a later message to its destination was sent first in a successful trial. */
   boolean overtaken;
 
-  /** Whether it needs no further send: confirmed, a duplicate, errant or revoked. */
+  /** Whether the message needs no further send: confirmed, a duplicate, errant or revoked. */
   boolean settled;
 
   PendingMessage(
@@ -59,8 +56,8 @@ public final class PendingMessage {
     this.entry = entry;
     this.message = message;
     this.sequence = sequence;
-    // A value that is text, a structure or has another attempts counter takes memory besides the
-    // body.
+    // Count the body twice if it is a copy of the value: for text, a structure or a changed
+    // attempts counter.
     this.size =
         message.size() + (record.value() == (Object) message.body() ? 0 : message.body().length);
   }

@@ -88,7 +88,8 @@ final class RefusedDeliveries {
         AttemptsRule.KAFKA.reconcile(
             pending.message.attempts(),
             HeaderText.last(pending.record.headers(), ContractHeaders.ATTEMPTS));
-    // A queue that has drained while the record waited is slow, and no reason for a dead letter.
+    // Before the last attempt, allow the previous retry delay: a queue that accepted messages
+    // meanwhile is only slow.
     return attempts < Math.max(1, maxAttempts - 1)
         ? MIN_GRACE_NANOS
         : Math.max(MIN_GRACE_NANOS, tiers.delay(tiers.afterFailure(attempts - 1)).toNanos());

@@ -48,7 +48,7 @@ public final class SendPipeline {
 
   /**
    * The messages being written to a retry or dead-letter topic under exactly-once. Nothing is sent
-   * meanwhile: the broker would store a later offset, and the next task would skip these.
+   * meanwhile: the broker would store a later offset, and the next task would skip these messages.
    */
   private final List<PendingMessage> awaitingKafka = new ArrayList<>();
 
@@ -139,12 +139,12 @@ public final class SendPipeline {
     return sends;
   }
 
-  /** Whether something waits for capacity only. */
+  /** Whether a message waits only for in-flight capacity. */
   public boolean waitsForCapacity() {
     return awaitingKafka.isEmpty() && queues.hasSendable(ticker.getAsLong());
   }
 
-  /** Whether something waits only for the confirmation of others to its destination. */
+  /** Whether a message waits only for earlier messages to its destination to be confirmed. */
   public boolean waitsForConfirmations() {
     return queues.waitsForConfirmations();
   }

@@ -4,17 +4,18 @@ import java.time.Duration;
 
 /**
  * The number of messages that may be in flight, adapted like TCP's congestion window. It doubles
- * with each round trip until a failure. Then it restarts at one, doubles up to half of what failed,
- * and grows slowly beyond, so it stays narrow while failures recur. Owned by the task thread.
+ * with each round trip until a failure. Then it restarts at one, doubles up to half the number in
+ * flight at the failure, and grows slowly beyond, so it stays narrow while failures recur. Owned by
+ * the task thread.
  */
 final class SendWindow {
   /** A size above any number of messages in flight. */
   static final int WIDE = 1 << 20;
 
   /**
-   * The size from which slow growth is one message per hundred confirmed, instead of half a message
-   * per round trip. A queue that fills up refuses about one window, so a large window resends a
-   * hundredth of its messages.
+   * The window size from which slow growth is one message per hundred confirmed, instead of half a
+   * message per round trip. A queue that fills up refuses about one window, so with a large window
+   * about 1% of messages are resent.
    */
   private static final int NARROW = 50;
 

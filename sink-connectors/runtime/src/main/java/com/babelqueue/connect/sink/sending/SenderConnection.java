@@ -24,7 +24,8 @@ public final class SenderConnection {
   private static final EscapingLogger LOG = EscapingLogger.of(SenderConnection.class);
 
   /**
-   * How long a stop waits for a client. With the last commit's wait, it stays under Connect's 5 s.
+   * How long a stop waits for the client to close. With the last commit's wait, the total stays
+   * under Connect's 5 s.
    */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 

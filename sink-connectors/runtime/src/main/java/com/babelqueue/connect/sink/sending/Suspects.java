@@ -17,10 +17,13 @@ import java.util.function.Predicate;
 final class Suspects {
   private static final EscapingLogger LOG = EscapingLogger.of(Suspects.class);
 
-  /** How many connections in a row a message may end while there is evidence against it. */
+  /** How many consecutive connection losses may be blamed on a message before it becomes errant. */
   private static final int MAX_ENDINGS = 2;
 
-  /** The limit after a trial, whose success may also be a flapping broker's good moment. */
+  /**
+   * The higher limit of connection losses after a trial, since a flapping broker may let a trial
+   * succeed by chance.
+   */
   private static final int MAX_ENDINGS_AFTER_TRIAL = 5;
 
   private final DestinationQueues queues;

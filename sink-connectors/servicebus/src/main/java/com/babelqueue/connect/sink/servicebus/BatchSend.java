@@ -14,7 +14,7 @@ import reactor.util.retry.Retry;
 
 /**
  * Fills and sends one batch of one group. A group has one batch in flight at a time: the SDK keeps
- * no order among sends that wait for credit, and retries a failed one after later ones. The SDK's
+ * no order among sends that wait for credit, and retries a failed send after later sends. The SDK's
  * calls are asynchronous; all else runs on the session's thread.
  */
 final class BatchSend {
@@ -103,8 +103,8 @@ final class BatchSend {
   }
 
   private void fill(ServiceBusMessageBatch batch) {
-    // An empty batch counts a reserve, which on a link for large messages is above any batch's
-    // limit.
+    // An empty batch already reports reserved bytes, which on a link for large messages exceed any
+    // batch limit.
     long limit = (long) batch.getSizeInBytes() + maxBytes;
     for (Outgoing next = group.peek(); next != null; next = group.peek()) {
       boolean first = messages.isEmpty();

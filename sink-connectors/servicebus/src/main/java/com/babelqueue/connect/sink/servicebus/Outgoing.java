@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param group its ordering key: an entity's messages with equal groups keep their order, and only
  *     they may share a batch
  * @param headerBytes the size of its fields and application properties
- * @param split the refused batch because of which it is sent alone; null if it may share a batch
+ * @param split the refused batch from which this message is resent alone; null if it may share a
+ *     batch
  */
 record Outgoing(
     Send send, ServiceBusMessage message, Object group, int headerBytes, @Nullable SplitBatch split)
@@ -40,14 +41,14 @@ record Outgoing(
     return send.message().destination();
   }
 
-  /** Returns an upper bound on its bytes in a batch. */
+  /** Returns an upper bound on the message's bytes in a batch. */
   long size() {
     BodyKind kind = send.message().properties().bodyKind();
     int growth = kind == null || kind == BodyKind.TEXT ? 1 : TYPED_GROWTH;
     return (long) growth * send.message().body().length + headerBytes + OVERHEAD;
   }
 
-  /** Whether only its message id could select a partition. */
+  /** Whether the message has neither a session id nor a partition key. */
   boolean hasNoKey() {
     return message.getSessionId() == null && message.getPartitionKey() == null;
   }

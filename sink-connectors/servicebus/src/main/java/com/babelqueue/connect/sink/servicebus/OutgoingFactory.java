@@ -99,7 +99,7 @@ final class OutgoingFactory {
 
   /**
    * Returns a message's properties. A forwarded body also gets the content type and encoding that a
-   * Service Bus source recorded, without which it cannot be decoded.
+   * Service Bus source recorded, which consumers need to decode the body.
    */
   private static MessageProperties properties(OutboundMessage message) {
     if (message.envelope() != null || message.isRaw()) {

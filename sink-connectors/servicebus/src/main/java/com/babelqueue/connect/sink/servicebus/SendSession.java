@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Sends over one connection, until it fails or closes. It keeps several batches in flight, each of
- * another group, and turns the responses into outcomes.
+ * Sends over one connection, until it fails or closes. It keeps several batches in flight, each
+ * from a different group, and turns the responses into outcomes.
  *
- * <p>Its own thread owns all state that is not marked as shared. The first failure that is not a
- * message's fault ends the session: nothing more is sent, so that nothing overtakes, and the engine
- * resends what has no outcome.
+ * <p>The session's thread owns all state that is not marked as shared. The first failure that is
+ * not a message's fault ends the session: nothing more is sent, so that nothing overtakes, and the
+ * engine resends what has no outcome.
  */
 final class SendSession implements AutoCloseable {
   /** The limit of open links, exceeded only while they have something to send. */
@@ -232,8 +232,8 @@ final class SendSession implements AutoCloseable {
   }
 
   /**
-   * Rejects a single message, or splits a batch, since one message can make Service Bus refuse all
-   * of it.
+   * Rejects a single message, or splits a batch, since one message can make Service Bus refuse the
+   * whole batch.
    */
   private void reject(BatchSend batch, String reason, Throwable cause) {
     if (batch.messages.size() > 1) {
@@ -265,8 +265,8 @@ final class SendSession implements AutoCloseable {
   }
 
   /**
-   * Returns all of an entity's messages to the engine, since it currently accepts nothing from any
-   * group.
+   * Returns all of an entity's messages to the engine, since the entity currently accepts nothing
+   * from any group.
    */
   private void returnAll(BatchSend batch, Consumer<Send> report, String reasonOfWaiting) {
     sends.failDestination(batch.entity.name, batch.messages, report, reasonOfWaiting);

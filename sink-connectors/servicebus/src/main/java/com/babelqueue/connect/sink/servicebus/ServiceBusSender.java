@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceBusSender implements Sender {
   /**
-   * The cap on the timeout. Times the maximum factor, it fits the 32 bits of ms in which AMQP links
-   * carry one.
+   * The cap on the send timeout. Multiplied by the maximum factor, it still fits an AMQP link's
+   * 32-bit timeout in ms.
    */
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
@@ -111,8 +111,8 @@ final class ServiceBusSender implements Sender {
   }
 
   /**
-   * Returns false: Service Bus refuses a bad message with an error, and never closes the connection
-   * over one.
+   * Returns false: Service Bus refuses a bad message with an error, and never by closing the
+   * connection.
    */
   @Override
   public boolean mayHaveFailedByMessage() {

@@ -75,8 +75,8 @@ public final class ServiceBusSinkConfig extends SinkConfig {
           .low("Reply to", "The ReplyTo field of each message: the address for replies.");
 
   /**
-   * The batch size. Its maximum is that of a Premium namespace, even if single messages may be
-   * larger.
+   * The batch size in bytes. The maximum is a Premium namespace's batch limit, even if single
+   * messages may be larger.
    */
   static final Setting<Integer> BATCH_BYTES =
       Setting.integer("servicebus.batch.bytes", 1024 * 1024, Range.between(1024, 1024 * 1024))
@@ -86,7 +86,8 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                   + " KB on the Standard tier). A larger message is sent alone.");
 
   /**
-   * The concurrency. Its default covers some 20 ms a call when every message has its own session.
+   * The limit of concurrent batches. The default covers a latency of about 20 ms when every message
+   * has its own session.
    */
   static final Setting<Integer> SEND_CONCURRENCY =
       Setting.integer("servicebus.send.concurrency", 64, Range.between(1, 1_000))
@@ -97,7 +98,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
 
   /**
    * The default of {@code max.in.flight.messages}. It is high because Connect reads a MiB of each
-   * partition in turn, and each sends one batch at a time.
+   * partition in turn, and each partition has only one batch in flight.
    */
   private static final int IN_FLIGHT = 10_000;
 

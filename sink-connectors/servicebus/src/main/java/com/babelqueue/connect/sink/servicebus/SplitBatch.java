@@ -6,14 +6,18 @@ final class SplitBatch {
   private int unsent;
 
   /**
-   * @param mayPartitionById whether an entity that partitions by message id would have refused it
+   * @param mayPartitionById whether an entity that partitions by message id would have refused the
+   *     batch
    */
   SplitBatch(int messages, boolean mayPartitionById) {
     this.unsent = messages;
     this.mayPartitionById = mayPartitionById;
   }
 
-  /** Counts an accepted message. Once all are, only the batch itself can have been at fault. */
+  /**
+   * Counts an accepted message. If all messages are accepted singly, only batching them can have
+   * caused the refusal.
+   */
   void sentTo(EntityLink entity) {
     unsent--;
     entity.partitionsById |= mayPartitionById && unsent == 0;

@@ -58,7 +58,10 @@ final class Batch {
     }
   }
 
-  /** Whether a message fits. An empty batch takes any, so an oversized one is sent alone. */
+  /**
+   * Whether a message fits. An empty batch takes any message, so an oversized message is sent
+   * alone.
+   */
   private boolean hasCapacityFor(@Nullable BatchEntry next) {
     return next != null
         && (entries.isEmpty()

@@ -52,8 +52,9 @@ final class BatchCall {
    * Sends messages and reports their outcomes, except for those that must be resent.
    *
    * @param batch messages of one queue
-   * @return those to resend, with the reason, in order
-   * @throws BrokerException if the call failed and no message is at fault; some may have an outcome
+   * @return the messages to resend, with the reason, in order
+   * @throws BrokerException if the call failed and no message is at fault; some messages may
+   *     already have an outcome
    */
   List<Resend> send(List<BatchEntry> batch) throws BrokerException {
     ResolvedQueue queue = batch.get(0).queue();
@@ -99,7 +100,9 @@ final class BatchCall {
     return clients.direct().send(queue.url(), entries, limit);
   }
 
-  /** Resends a batch's messages singly, after SQS refused all of them because of one. */
+  /**
+   * Resends a batch's messages singly, after SQS refused the whole batch because of one message.
+   */
   private List<Resend> oneByOne(List<BatchEntry> batch) throws BrokerException {
     List<Resend> again = new ArrayList<>();
     Set<String> groups = new HashSet<>();

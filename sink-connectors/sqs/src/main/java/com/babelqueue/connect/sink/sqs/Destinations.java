@@ -53,7 +53,7 @@ final class Destinations implements AutoCloseable {
   }
 
   /**
-   * Looks up the fixed queue, or without one checks that SQS responds.
+   * Looks up the fixed queue; with a template, only checks that SQS responds.
    *
    * @throws BrokerException if the queue is missing or does not match the settings, or SQS is
    *     unreachable
@@ -122,8 +122,8 @@ final class Destinations implements AutoCloseable {
   }
 
   /**
-   * Reports a missing queue. If a permission may be the cause the record is retried, since that can
-   * be granted.
+   * Reports a missing queue. If a missing permission may be the cause, the record is retried, since
+   * the permission can be granted.
    */
   static void reportMissing(Send send, boolean surely) {
     String names = SqsSinkConfig.QUEUE + " names a queue for this record that does not exist";
@@ -157,7 +157,7 @@ final class Destinations implements AutoCloseable {
   /**
    * Evicts a queue that has failed.
    *
-   * @return whether records chose it, rather than the settings
+   * @return whether records, rather than the settings, chose the queue
    */
   boolean forget(ResolvedQueue queue) {
     cache.values().removeIf(known -> queue.equals(known.queue()));

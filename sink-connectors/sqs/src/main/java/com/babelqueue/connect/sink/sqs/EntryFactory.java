@@ -73,7 +73,8 @@ final class EntryFactory {
     int bodyBytes = encoded ? body.length() : message.body().length;
     int bytes = bodyBytes + projection.size();
     if (bytes > queue.maxMessageBytes() && message.isRaw() && config.packsRawByDefault()) {
-      // A message that filled one queue's limit must fit into the next, which gives it a new id.
+      // Drop the id attribute, so that a message at the source queue's size limit still fits. SQS
+      // assigns a new id.
       projection = projection.withoutId();
       bytes = bodyBytes + projection.size();
     }
@@ -127,7 +128,8 @@ final class EntryFactory {
           : SqsProjection.of(message.envelope(), headers);
     }
     SqsProjection plain = SqsProjection.ofRaw(headers);
-    // A message from SQS with ten attributes: packing its old id would hide one from its consumer.
+    // If a message from SQS has ten attributes, packing its old id would hide one attribute from
+    // the consumer.
     boolean suffices =
         plain.dropped().isEmpty() || (config.packsRawByDefault() && plain.dropsOnlyTheId());
     return !packs || (suffices && encoded == null)
@@ -174,8 +176,8 @@ final class EntryFactory {
   }
 
   /**
-   * Returns the configured deduplication id. If the template has no value it is the default id,
-   * which no other record shares.
+   * Returns the configured deduplication id, or the record's unique default id if the template has
+   * no value.
    */
   private String deduplicationId(OutboundMessage message) {
     String id =

@@ -31,8 +31,8 @@ final class SendCalls implements AutoCloseable {
   private static final long LAST_PAUSE_MILLIS = 160;
 
   /**
-   * The number of calls in flight below which a standard queue's batch is sent immediately, however
-   * empty.
+   * With fewer calls in flight than this, a standard queue's batch is sent immediately, even if it
+   * is not full.
    */
   private static final int LIGHT_LOAD = 3;
 

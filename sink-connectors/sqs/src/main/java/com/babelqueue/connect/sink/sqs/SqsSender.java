@@ -73,8 +73,8 @@ final class SqsSender implements Sender {
   }
 
   /**
-   * Returns a call's timeout. It is long, since abandoning a send duplicates it, but shorter than
-   * the engine's, which would treat the connection as lost.
+   * Returns a call's timeout. It is long, since abandoning a send duplicates messages, but shorter
+   * than the engine's timeout, after which the connection counts as lost.
    */
   private Duration callLimit() {
     long usual = config.settings().requestTimeout().toMillis();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public final class SqsSinkConfig extends SinkConfig {
-  /** The batch size that stands for the queue's {@code MaximumMessageSize}. */
+  /** The value of {@code sqs.batch.bytes} that means the queue's {@code MaximumMessageSize}. */
   private static final int QUEUE_DECIDES = 0;
 
   static final Setting<String> QUEUE =
@@ -83,7 +83,10 @@ public final class SqsSinkConfig extends SinkConfig {
               "The most bytes of one batch of up to ten messages, attributes included; 0 means the queue's "
                   + "MaximumMessageSize. A larger message is sent alone.");
 
-  /** The concurrency. Its default allows some 30,000 messages a second at about 20 ms a call. */
+  /**
+   * The limit of concurrent batches. The default allows about 30,000 messages a second at 20 ms a
+   * call.
+   */
   static final Setting<Integer> SEND_THREADS =
       Setting.integer("sqs.send.threads", 64, Range.between(1, 256))
           .low(
@@ -156,7 +159,7 @@ public final class SqsSinkConfig extends SinkConfig {
   }
 
   /**
-   * Reserves ARNs unless the template is one, since a record could otherwise reach another
+   * Reserves ARNs unless the template is an ARN, since a record could otherwise reach another
    * account's queues.
    */
   @Override
@@ -172,8 +175,8 @@ public final class SqsSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns a queue that shows the region and server: the fixed one, or a sample of the template.
-   * The list is empty if records choose those.
+   * Returns a queue that shows the region and server: the fixed queue, or a sample of the template.
+   * The list is empty if records choose the region or server.
    */
   List<SqsQueue> sampleQueues() {
     SqsQueue one = SqsQueue.parse(QUEUE.key(), destination.render(QueueTemplate.SAMPLE));

@@ -100,8 +100,8 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
   }
 
   /**
-   * Reports topics that give an invalid queue name, as one with a dot does. Skipped with
-   * transforms, which may rename them.
+   * Reports topics that give an invalid queue name, such as a topic with a dot. Skipped with
+   * transforms, which may rename topics.
    */
   private static void checkTopics(SqsSinkConfig config, ConfigErrors problems) {
     if (config.hasTransforms()) {

@@ -20,8 +20,8 @@ final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
   static final int MAX_WINDOW = 1_000;
 
   /**
-   * One queue's window is at most the task's capacity divided by this. A quarter is plenty, since
-   * the client refills long before it runs out.
+   * The divisor that limits one queue's prefetch window to a quarter of the task's capacity. That
+   * is plenty, since the client refills credit early.
    */
   static final int SET_ASIDE = 4;
 

@@ -55,7 +55,8 @@ final class ArtemisQueueListing implements SelectiveListing {
   }
 
   /**
-   * Notes the other nodes here, since a wildcard without matches has no queue description to do so.
+   * Notes the cluster's other nodes in the survey. Describing a queue does that too, but a wildcard
+   * may match no queue.
    */
   @Override
   public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {
@@ -115,8 +116,8 @@ final class ArtemisQueueListing implements SelectiveListing {
     for (JsonNode queue : management.queues()) {
       String name = queue.path("name").asText();
       String address = queue.path("address").asText();
-      // Before 2.34, only its name marks an internal queue, such as that of a mirror.
-      // Before 2.29, the first lookup creates a queue for the management address.
+      // Before Artemis 2.34, only the name marks an internal queue, such as a mirror's. Before
+      // 2.29, the first lookup creates a queue for the management address.
       if (queue.path("temporary").asBoolean()
           || name.equals(ManagementClient.ADDRESS)
           || queue.path("internalQueue").asBoolean(name.startsWith("$"))) {

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Gives a sample the fields and metadata of a message that a JMS client has sent. Stateless. */
+/** Gives a sample message the fields and metadata that a JMS client would set. Stateless. */
 public final class ArtemisSourcePreview extends SourcePreview {
   @Override
   protected void read(SourceConfig config, SampleMessage sample, DeliveryBuilder reading) {

@@ -25,7 +25,8 @@ record Attachment(
     @Nullable String selector,
     Map<String, String> names) {
   /**
-   * Returns a copy without the durable subscription, so that a trial leaves nothing on the broker.
+   * Returns a copy without the durable subscription, so that a trial consumer leaves nothing on the
+   * broker.
    */
   Attachment forTrial() {
     return new Attachment(toTopics, null, selector, names);
@@ -60,7 +61,10 @@ record Attachment(
         ArtemisSourceConfig.SELECTOR.key(), "the selector is not valid; correct its syntax", cause);
   }
 
-  /** Creates a consumer, on any thread, though JMS does not promise that this works. */
+  /**
+   * Creates a consumer. Runs on any thread, although JMS does not guarantee that sessions allow
+   * this.
+   */
   MessageConsumer consume(Session session, String name, ArtemisFailures failures)
       throws BrokerException {
     try {

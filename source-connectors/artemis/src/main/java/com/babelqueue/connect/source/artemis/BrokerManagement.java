@@ -18,7 +18,7 @@ import org.apache.qpid.jms.JmsConnection;
 final class BrokerManagement implements AutoCloseable {
   private final ManagementClient client;
 
-  /** Caches whether each dead-letter address has a queue, since many queues share one. */
+  /** Caches whether each dead-letter address has a queue, since many queues share one address. */
   private final Map<String, Boolean> withQueue = new HashMap<>();
 
   BrokerManagement(JmsConnection connection) throws JMSException {

@@ -26,11 +26,12 @@ final class DeadLetterAddresses {
    * Checks the queues' dead-letter addresses, if the source rejects messages. A failed lookup is
    * only a warning, since the addresses may still exist.
    *
-   * @throws BrokerException naming the policy, if a queue has none
+   * @throws BrokerException naming poison.policy, if a queue has no dead-letter address with a
+   *     queue
    */
   static void check(JmsConnection connection, ArtemisSourceConfig config, Attachment attachment)
       throws BrokerException {
-    // By default, Classic has one dead-letter queue for all queues.
+    // By default, ActiveMQ Classic has one dead-letter queue for all queues.
     if (!config.rejects() || ArtemisConnections.isClassic(connection)) {
       return;
     }

@@ -34,7 +34,10 @@ final class DeliveryLimits {
     return limits.getOrDefault(queue, Limit.NONE);
   }
 
-  /** Looks up the queues that are new. Never throws: reading needs no management permission. */
+  /**
+   * Looks up the limits of new queues. Never throws, since consuming needs no management
+   * permission.
+   */
   void lookUp(ArtemisSourceConfig config, Attachment attachment) {
     List<String> queues = config.queues().stream().filter(q -> !limits.containsKey(q)).toList();
     if (queues.isEmpty()) {

@@ -36,7 +36,7 @@ final class DeliveryReader {
   }
 
   /**
-   * Reads a message, even a malformed one, so that it does not block later ones.
+   * Reads a message, even a malformed one, so that it does not block later messages.
    *
    * @param queue as the settings name it
    */

@@ -45,7 +45,7 @@ final class Prefixes {
             connection, SETTING, "shares no subscriptions over AMQP, so name a queue for " + name);
       }
     }
-    // Classic understands its own prefix.
+    // ActiveMQ Classic interprets these prefixes itself.
     if (prefixed.isEmpty() || ArtemisConnections.isClassic(connection)) {
       return attachment;
     }

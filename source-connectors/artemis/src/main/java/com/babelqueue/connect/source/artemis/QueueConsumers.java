@@ -26,11 +26,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of a session, one per queue, opened and closed on demand. Only those that have
+ * The consumers of a session, one per queue, opened and closed on demand. Only consumers that have
  * signalled a message are polled, so idle queues cost no time.
  *
- * <p>The {@link CreditAllocator} sets their prefetch windows. If even one message per queue is too
- * much, they pull each message instead.
+ * <p>The {@link CreditAllocator} sets their prefetch windows. If even one prefetched message per
+ * queue is too much, the consumers pull each message instead.
  *
  * <p>Credit is revoked by closing the consumer; the broker then requeues what the client had
  * buffered, without counting a delivery. Messages already taken can still be settled. A queue that
@@ -41,14 +41,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueConsumers {
   /**
-   * The time allowed for the broker to requeue a closed consumer's buffer. It does so after its
-   * response, once the journal is written; an earlier new consumer would get later messages first.
+   * The time allowed for the broker to requeue a closed consumer's buffer. The broker requeues
+   * after confirming the close, once its journal is written; a consumer opened sooner would get
+   * later messages first.
    */
   static final Duration REQUEUE_DELAY = Duration.ofMillis(200);
 
   /**
-   * The longest wait for closed links to detach. A message may be held for minutes, and must not
-   * stall the others.
+   * The longest wait for closed links to detach. One message may stay unsettled for minutes, and
+   * must not stall other messages.
    */
   private static final Duration DETACH_TIMEOUT = Duration.ofSeconds(30);
 
@@ -95,7 +96,7 @@ final class QueueConsumers {
   /** The index of the queue being pulled from, when there is no prefetch. */
   private int turn;
 
-  /** How many more messages may be pulled from that queue in this turn. */
+  /** How many more messages may be pulled from the current queue in this turn. */
   private int leftInTurn;
 
   QueueConsumers(
@@ -159,8 +160,8 @@ final class QueueConsumers {
   }
 
   /**
-   * Whether to pull each message instead of prefetching. With several queues, one message of each
-   * is assumed to fit until an overflow.
+   * Whether to pull each message instead of prefetching. With several queues, one message per queue
+   * is assumed to fit into the byte budget until it overflows.
    */
   private boolean mustPull() {
     ByteBudget budget = credit.budget();
@@ -178,7 +179,7 @@ final class QueueConsumers {
       if (link.consumer == null || link.unsettled > 0) {
         return;
       }
-      // A consumer that stays keeps the credit that it has, which is no longer counted.
+      // A consumer that must stay open keeps its credit, which the allocator no longer counts.
       if (!keepsConsumer(link.queue)) {
         prefetch.withdraw(attachment.nameOf(link.queue));
         close(link.consumer);
@@ -198,7 +199,8 @@ final class QueueConsumers {
   }
 
   /**
-   * Closes the consumers, unless one must stay open. They get no new credit while nothing is taken.
+   * Closes the consumers, unless one must stay open. Open consumers get no new credit while no
+   * message is taken.
    */
   void suspend() throws BrokerException {
     if (queues.stream().noneMatch(this::keepsConsumer)) {
@@ -217,7 +219,7 @@ final class QueueConsumers {
 
   /**
    * Whether to wait before subscribing again. A closed consumer's link stays until its messages are
-   * settled, and the broker would end a new link to the same subscription along with it.
+   * settled, and detaching it would also end a new link to the same subscription.
    */
   private boolean awaitsDetach(long now) {
     return attachment.toTopics() && now - openFrom < DETACH_TIMEOUT.toNanos();
@@ -286,8 +288,8 @@ final class QueueConsumers {
   }
 
   /**
-   * Restarts the delay for requeuing, if the consumers are closed. ActiveMQ Classic requeues their
-   * buffers only when all that was taken from them is settled.
+   * Restarts the requeue delay if the consumers are closed. ActiveMQ Classic requeues their buffers
+   * only when all taken messages are settled.
    */
   void postpone() {
     if (!open) {

@@ -51,7 +51,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   private final CreditAllocator<String> credit;
   private final JmsConnection connection;
 
-  /** The client's limit for closing the connection, in ms; none unless it is positive. */
+  /** The client's timeout for closing the connection, in ms; zero or less means no timeout. */
   private final long closeTimeout;
 
   private final List<Session> sessions = new ArrayList<>();
@@ -153,11 +153,12 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
       signals.signal.await(QueueConsumers.REQUEUE_DELAY);
       return List.of();
     }
-    // Reserve at most half: one credit per queue may be more, and would leave no capacity to
-    // receive.
+    // Reserve at most half the capacity for prefetch: one credit per queue could otherwise leave no
+    // capacity to receive.
     int reserved =
         consumers.areWithoutPrefetch() ? 0 : Math.min(credit.reserved(), maxInFlight / 2);
-    // A paused queue may have used all capacity; the engine then raises the limit for the others.
+    // A paused queue may have used all capacity; the engine then raises the limit for the other
+    // queues.
     int free = credit.hasPaused() ? maxMessages : maxInFlight - unsettled - reserved;
     if (free <= 0) {
       signals.signal.await(wait);
@@ -236,9 +237,9 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   }
 
   /**
-   * Waits until the broker has processed the settlements, which it does not confirm. It handles a
-   * connection in order, so the response to a new session proves it. Closing one would not: the
-   * client returns normally from that on a lost connection.
+   * Waits until the broker has processed the settlements, which it does not confirm. The broker
+   * handles a connection's frames in order, so its response to opening a session is proof. Closing
+   * a session is no proof: that call returns normally on a lost connection.
    */
   private void awaitRoundTrip() throws JMSException {
     connection.createSession(false, Session.AUTO_ACKNOWLEDGE).close();

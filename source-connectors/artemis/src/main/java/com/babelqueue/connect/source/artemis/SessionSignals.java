@@ -46,7 +46,7 @@ final class SessionSignals extends ConnectionLoss {
     available.add(consumer);
   }
 
-  /** Wakes the engine's thread if there is something to take. */
+  /** Wakes the engine's thread if a consumer may have messages. */
   void signalAvailable() {
     if (hasAvailable()) {
       signal.signal();

@@ -231,7 +231,8 @@ final class TrialConsumerCheck {
     } catch (JMSException e) {
       throw failures.inUse("cannot stop consuming", e);
     } catch (BrokerException e) {
-      // Those consumers may be this connector's tasks. The broker checks the permission first.
+      // A queue at its consumer limit passes: its consumers may be this connector's tasks, and the
+      // broker checks permissions first.
       if (!ArtemisFailures.isAtConsumerLimit(e)) {
         throw e;
       }

@@ -52,7 +52,7 @@ record AckHandle(
     return new AckHandle(source, id, position, origin, chunks, false);
   }
 
-  /** Whether it shares its producer's batch with other messages. */
+  /** Whether the message shares a producer batch with other messages. */
   boolean isBatched() {
     return position.batchIndex() >= 0 && ((MessageIdAdv) id).getBatchSize() > 1;
   }
@@ -77,7 +77,7 @@ record AckHandle(
       return new Position(ledger, entry, partition, -1);
     }
 
-    /** Names the entry: the batch, or the message if it has none. */
+    /** Returns the name of the entry that holds the batch or the unbatched message. */
     String entryName() {
       return ledger + ":" + entry + ":" + partition;
     }
@@ -93,14 +93,15 @@ record AckHandle(
   }
 
   /**
-   * The parts of a message that a {@link Delivery} does not keep in their own form.
+   * The original message fields that a dead-letter copy needs and a {@link Delivery} does not
+   * preserve.
    *
    * @param topic with its partition
    * @param key null without one
    * @param binaryKey whether {@code key} is the Base64 of a key set as bytes
    * @param orderingKey null without one
    * @param eventTime in ms; 0 without one
-   * @param nullValue whether it has no value, as opposed to an empty one
+   * @param nullValue whether the value is null instead of empty
    */
   record Origin(
       String topic,

@@ -145,9 +145,9 @@ final class Acknowledger {
   /**
    * Releases messages for prompt redelivery. The caller holds the lock.
    *
-   * <p>A subscription's only reader gets new consumers instead of a negative acknowledgement. That
-   * would make the cluster redeliver everything, and a client that was about to reconnect would
-   * discard all of it as stale, forever (apache/pulsar#20032).
+   * <p>On an Exclusive or Failover subscription, the consumers are replaced instead. A negative
+   * acknowledgement would make the cluster redeliver everything, and a client that was about to
+   * reconnect would discard all of it as stale, forever (apache/pulsar#20032).
    */
   void release(List<Delivery> deliveries) {
     deliveries.forEach(delivery -> batches.returned(AckHandle.of(delivery)));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the receiver's lock.
  */
 final class BatchProgress {
-  /** The size of each map. It is bounded, since another consumer may finish a batch. */
+  /** The most entries in each map. A limit is needed, since another consumer may finish a batch. */
   private static final int MAX_ENTRIES = 10_000;
 
   private final Map<Position, Batch> batches = BoundedMap.byInsertion(MAX_ENTRIES);
@@ -37,7 +37,8 @@ final class BatchProgress {
   /**
    * Notes that a message is being acknowledged.
    *
-   * @return what to acknowledge: the message or its chunks, or with the last one its whole batch
+   * @return the ids to acknowledge: the message or its chunks, or the whole batch for a batch's
+   *     last unsettled message
    */
   List<MessageId> settling(AckHandle handle) {
     if (!handle.isBatched()) {
@@ -137,7 +138,7 @@ final class BatchProgress {
     /** The indexes whose acknowledgement was sent, whatever the result. */
     private final BitSet attempted = new BitSet();
 
-    /** The only connection on which {@link #settled} holds; null for any. */
+    /** The connection for which {@link #settled} is valid; null for any connection. */
     private @Nullable Object connection;
 
     private boolean redelivering;

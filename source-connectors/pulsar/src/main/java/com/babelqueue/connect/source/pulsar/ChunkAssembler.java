@@ -40,7 +40,10 @@ final class ChunkAssembler {
    */
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
-  /** How long replacing the consumers waits for acknowledgements; a held message gets none. */
+  /**
+   * The longest wait for acknowledgements before replacing the consumers, since a held message is
+   * not acknowledged.
+   */
   private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(2);
 
   /**
@@ -71,7 +74,7 @@ final class ChunkAssembler {
 
   private final Deque<Delivery> ready = new ArrayDeque<>();
 
-  /** The message for which the consumers were replaced, which is never evicted. */
+  /** The chunked message whose rereading required new consumers. This message is never evicted. */
   private @Nullable Key awaited;
 
   /** When new consumers became necessary, by {@link #clock}; null while they are not. */

@@ -17,9 +17,9 @@ import org.apache.pulsar.client.api.SubscriptionType;
 
 /**
  * Frees chunked messages that a Shared subscription has pinned to a closed consumer. The broker
- * sends all chunks of a message to one consumer, and if that closes halfway, never sends them to
- * another (apache/pulsar#26395). It forgets this when the subscription changes its type, which it
- * allows while no consumer is connected. Thread-safe.
+ * sends all chunks of a message to one consumer, and if that consumer closes halfway, never sends
+ * them to another (apache/pulsar#26395). Changing the subscription's type clears the pins, and is
+ * allowed while no consumer is connected. Thread-safe.
  */
 final class ChunkPins {
 

@@ -32,7 +32,7 @@ final class ChunkedMessage {
   long progressAt;
 
   /**
-   * @param note the note of any of its chunks
+   * @param note the entry note of any of the message's chunks
    */
   ChunkedMessage(String source, EntryNote note, DeliveryReader reader) {
     this.source = source;
@@ -105,7 +105,9 @@ final class ChunkedMessage {
     return inMemory ? bytes : 0;
   }
 
-  /** Frees the payloads, and those of further chunks; the broker still has them. */
+  /**
+   * Frees the chunks' payloads, and stops keeping those of later chunks; the broker still has them.
+   */
   void evict() {
     inMemory = false;
     chunks.values().forEach(chunk -> chunk.taken = null);

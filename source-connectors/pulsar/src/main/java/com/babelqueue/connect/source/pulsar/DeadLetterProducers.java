@@ -49,7 +49,7 @@ final class DeadLetterProducers {
   /** Sends a copy; the future completes when the cluster has stored it. */
   CompletableFuture<MessageId> send(Delivery delivery, String reason) {
     if (!AckHandle.of(delivery).hasBody()) {
-      // An empty copy would replace the message.
+      // The body was not loaded, so the copy would be empty and the message lost.
       return CompletableFuture.failedFuture(
           new PulsarClientException.InvalidMessageException("the body is too large to load"));
     }

@@ -107,8 +107,7 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
   }
 
   /**
-   * Marks a body as unusable: it may become a dead letter, but never a record that passes for the
-   * message.
+   * Marks a body as unusable: it may be dead-lettered, but never forwarded as an ordinary record.
    */
   private void refuse(DeliveryBuilder reading, String reason) {
     if (forwards) {

@@ -37,8 +37,8 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
   }
 
   /**
-   * Whether a message is unbatched or first in its batch. Only such a one is refused: batches are
-   * redelivered whole, so a truncated one would never get through.
+   * Whether a message is unbatched or first in its batch. Only such a message is refused: batches
+   * are redelivered whole, so a truncated batch would never get through.
    */
   private static boolean startsEntry(Message<?> message) {
     return Position.of(message.getMessageId()).batchIndex() <= 0;

@@ -132,7 +132,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   /**
    * Takes the available messages without waiting.
    *
-   * @param asks whether, if there are none, the next arrival should signal
+   * @param asks whether the next arrival should signal if no message is available
    */
   private synchronized List<Delivery> poll(int maxMessages, long maxBytes, boolean asks)
       throws BrokerException {
@@ -151,8 +151,8 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   }
 
   /**
-   * The unsettled messages that count against new permits; none while a topic is paused, which must
-   * not block the others.
+   * Returns how many unsettled messages count against new permits; zero while a topic is paused, so
+   * that it cannot block other topics.
    */
   private int counted() {
     return credit.hasPaused() ? 0 : unsettled.size();
@@ -244,7 +244,8 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
       return;
     }
     suspended = true;
-    // Not before a reconnect: new consumers would only offer the unsettled messages to others.
+    // Do not replace the consumers before a reconnect: that would only offer the unsettled messages
+    // to other consumers.
     if (!unsettled.isEmpty() && !needsReconnect() && session().mayGetMore(unsettled.size())) {
       session().renewSubscriptions();
     }
@@ -276,8 +277,8 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   }
 
   /**
-   * Uses one thread. With more, a producer's batch could count as settled while part of it awaits a
-   * response.
+   * Settles on one thread. With more threads, a producer's batch could count as settled while part
+   * of it awaits a response.
    */
   @Override
   public int settlementThreads() {
@@ -305,7 +306,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     return batches.isComplete(AckHandle.of(settled).position());
   }
 
-  /** {@inheritDoc} Here they are copied to the topic that {@link DeadLetterNames} names. */
+  /** {@inheritDoc} The messages are copied to the topic that {@link DeadLetterNames} names. */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
     List<Delivery> copied = new ArrayList<>();
@@ -319,7 +320,8 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   }
 
   /**
-   * Keeps a message whose copy failed. If released, it would be redelivered every 100 ms, forever.
+   * Keeps a message whose dead-letter copy failed. If released, it would be redelivered every 100
+   * ms, forever.
    */
   @Override
   public boolean keepsUnrejected() {

@@ -84,7 +84,10 @@ final class PulsarSession implements PushReceiver.Session {
   /** The sum of all topics' minimum prefetch, in messages. */
   private int least;
 
-  /** Whether topics are waiting for their turn in {@link #rotation}, which gives no signal. */
+  /**
+   * Whether topics are waiting for their turn in {@link #rotation}, which does not wake the
+   * receiver.
+   */
   private boolean rotating;
 
   private boolean lost;
@@ -173,8 +176,9 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   /**
-   * Changes a topic's window. Only replacing the consumer frees an idle topic's permits. A
-   * subscription's only reader would lose it to a standby that way, so it keeps them, uncounted.
+   * Changes a topic's prefetch window. Only replacing the consumer frees an idle topic's permits.
+   * That would hand an Exclusive or Failover subscription to a standby, so such a consumer keeps
+   * its permits, uncounted.
    */
   private void apply(Grant<String> grant, long now) {
     String topic = grant.queue();
@@ -183,8 +187,8 @@ final class PulsarSession implements PushReceiver.Session {
       return;
     }
     if (config.pattern() == null && credit.isPaused(PulsarTopic.of(topic.strip()).queue())) {
-      // A paused topic only seems idle, and leaving would give its unacknowledged messages to other
-      // tasks.
+      // A paused topic only seems idle, and closing its consumer would give its unacknowledged
+      // messages to other tasks.
       return;
     }
     subscription(topic)
@@ -437,8 +441,8 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   /**
-   * Replaces the consumers with new ones without permits. These can still settle the old ones'
-   * messages, which the cluster also redelivers.
+   * Replaces the consumers with new ones without permits. The new consumers can still settle
+   * messages already taken, which the cluster also redelivers.
    */
   void renewSubscriptions() {
     leave();

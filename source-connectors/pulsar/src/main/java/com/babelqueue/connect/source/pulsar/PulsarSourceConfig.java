@@ -104,7 +104,8 @@ public final class PulsarSourceConfig extends SourceConfig {
   private static final int DEFAULT_IN_FLIGHT = 10_000;
 
   /**
-   * A consumer setting that {@link ChunkAssembler} applies instead of the client, like the next.
+   * The key of a consumer setting that {@link ChunkAssembler} applies instead of the client, as it
+   * does {@code CHUNK_EXPIRY}.
    */
   private static final String MAX_PENDING_CHUNKED =
       PassThrough.CONSUMER.prefix() + "maxPendingChunkedMessage";
@@ -114,7 +115,6 @@ public final class PulsarSourceConfig extends SourceConfig {
 
   private static final Duration DEFAULT_CHUNK_EXPIRY = Duration.ofMinutes(10);
 
-  /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private final PulsarSettings settings;
@@ -155,7 +155,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     return defineCommon(def, DEFAULT_IN_FLIGHT);
   }
 
-  /** Reports what single-key validators cannot see. */
+  /** Reports invalid combinations of settings. */
   void check(BiConsumer<String, String> problems) {
     boolean listed = !TOPICS.of(this).isEmpty();
     if (!listed && pattern == null) {
@@ -280,7 +280,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     return PassThrough.CONSUMER.of(this);
   }
 
-  /** Creates a client factory whose failure table has not yet seen these settings work. */
+  /** Creates a client factory that classifies failures as if these settings had never worked. */
   PulsarClients clients() {
     return new PulsarClients(settings, queuesSetting(), SUBSCRIPTION_TYPE.key());
   }

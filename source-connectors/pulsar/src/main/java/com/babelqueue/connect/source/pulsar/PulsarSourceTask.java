@@ -8,7 +8,6 @@ import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Clock;
 
-/** The task of {@link PulsarSourceConnector}. */
 public final class PulsarSourceTask extends BridgeSourceTask {
   @Override
   protected BridgeSourceConnector connector() {

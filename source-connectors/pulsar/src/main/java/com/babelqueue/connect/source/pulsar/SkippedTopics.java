@@ -34,8 +34,8 @@ final class SkippedTopics {
   }
 
   /**
-   * Updates the skipped topics without waiting. A failed listing is ignored; the client reports its
-   * own.
+   * Updates the skipped topics without waiting. A failed listing is ignored, since the client
+   * reports failures of its own topic discovery.
    */
   void refresh(PulsarClient client, long now) {
     if (pattern == null || !pattern.skipsAny()) {

@@ -41,8 +41,8 @@ final class StaleCopies {
   }
 
   /**
-   * Whether to drop an arriving message as a stale copy. After a reconnect none is dropped: that
-   * may mean a subscription reset, or a broker that lost the acknowledgement.
+   * Whether to drop an arriving message as a stale copy. After a reconnect nothing is dropped,
+   * since the subscription may have been reset, or the broker may have lost the acknowledgement.
    */
   boolean drops(Position position) {
     TopicSubscription subscription = acknowledgedOn.get(position.batch());

@@ -61,7 +61,10 @@ final class TopicSubscription {
   /** Whether the cluster may have got permits since the last message was taken. */
   private boolean permitted;
 
-  /** The client's last disconnect time in ms when permits were sent. A disconnect voids them. */
+  /**
+   * The client's last disconnect time in ms, as of when permits were sent. A disconnect voids
+   * permits.
+   */
   private long lastDisconnectMillis;
 
   private TopicSubscription(
@@ -178,9 +181,9 @@ final class TopicSubscription {
   }
 
   /**
-   * Sends a permit that the client may have withheld. It frees a message's permit only after
-   * handing the message over, possibly after {@link #pause} has sent the others, and then nothing
-   * would ever arrive. Has no effect if none was withheld.
+   * Sends a permit that the client may have withheld. The client frees a message's permit only
+   * after handing the message over, possibly after {@link #pause} has sent the other permits, and
+   * then no message would ever arrive. Has no effect if no permit was withheld.
    */
   void repeatPermits() {
     // While a receive is pending, the client holds no message that still uses a permit.
@@ -224,8 +227,8 @@ final class TopicSubscription {
    */
   @Nullable Message<byte[]> take(PulsarClients clients) throws BrokerException {
     if (asked == null && queue.hasCommon()) {
-      // Taking on this thread would race with the client's, which would then request more from the
-      // partitions than the shared queue holds.
+      // Taking on this thread would race with the client's thread, which would then request more
+      // from the partitions than the shared queue holds.
       ask();
     }
     if (asked != null && !asked.isDone()) {
@@ -273,9 +276,7 @@ final class TopicSubscription {
     return CompletableFuture.failedFuture(new PulsarClientException.NotConnectedException());
   }
 
-  /**
-   * Whether the consumer has neither left nor been disconnected. Call only after {@link #await}.
-   */
+  /** Whether the consumer has never been closed or disconnected. Call only after {@link #await}. */
   boolean hasFirstConnection() {
     return !left && consumer().getLastDisconnectedTimestamp() == 0;
   }

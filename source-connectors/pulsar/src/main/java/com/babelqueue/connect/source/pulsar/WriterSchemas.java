@@ -50,8 +50,8 @@ final class WriterSchemas {
   }
 
   /**
-   * Rethrows an earlier failure: its message is redelivered only in a new session, and none may
-   * overtake it.
+   * Rethrows an earlier lookup failure. The affected message is redelivered only in a new session,
+   * and no later message may overtake it.
    */
   void check() throws BrokerException {
     if (failure != null) {

@@ -55,7 +55,9 @@ final class BrokerLimits {
     }
   }
 
-  /** How many queues a channel may serve. It leaves a consumer for {@link WaitingRedeliveries}. */
+  /**
+   * How many queues a channel may serve, keeping one consumer free for {@link WaitingRedeliveries}.
+   */
   int queuesPerChannel() {
     return Math.max(1, (fewChannels ? consumers : Math.min(consumers, ASSUMED_CONSUMERS)) - 1);
   }

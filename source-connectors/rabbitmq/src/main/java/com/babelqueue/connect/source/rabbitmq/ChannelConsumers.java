@@ -35,14 +35,13 @@ import org.jspecify.annotations.Nullable;
  * quorum queue requeues what is in transit to a cancelled consumer, out of order and at the cost of
  * a delivery; so a consumer is replaced only when its window is used up, or it is idle.
  *
- * <p>Two kinds of queue react to the end of a consumer (SOURCE-19). One with a single active
- * consumer keeps its consumer and window. One that may be auto-delete gets its next consumer before
- * the last one ends; if it is to have no window, that is a <b>placeholder</b> with a prefetch of
- * one.
+ * <p>Two kinds of queue react to the end of a consumer (SOURCE-19). A single-active-consumer queue
+ * keeps its consumer and window. A queue that may be auto-delete gets its next consumer before the
+ * old one ends; without a window, the new consumer is a <b>placeholder</b> with a prefetch of one.
  *
  * <p>Waiting for each consumer's response would cost a round trip per queue. So only a channel's
- * first consumer is registered with the client, and is cancelled last, which confirms the others'
- * end. The others are in {@link #unregistered}.
+ * first consumer is registered with the client; cancelling it last confirms that the other
+ * consumers, in {@link #unregistered}, have ended.
  *
  * <p>Owned by the engine's thread.
  */
@@ -57,7 +56,7 @@ final class ChannelConsumers {
   /** Limits the backoff of {@link #awaitUsedUp} to nearly a minute. */
   private static final int MAX_BACKOFF_DOUBLINGS = 8;
 
-  /** How much longer than one channel the others may take to respond. */
+  /** The longest wait for the remaining channels' responses after one channel has responded. */
   private static final Duration RESPONSE_WAIT = Duration.ofSeconds(30);
 
   private final QueueChannels channels;
@@ -119,7 +118,7 @@ final class ChannelConsumers {
     channels.all().forEach(channel -> channel.setDefaultConsumer(new Unregistered(channel)));
   }
 
-  /** Whether {@link #suspend} has anything to do. */
+  /** Whether any consumer runs that {@link #suspend} would stop. */
   boolean areRunning() {
     return running.values().stream().anyMatch(this::endsInPause);
   }
@@ -210,8 +209,8 @@ final class ChannelConsumers {
   }
 
   /**
-   * Reports queues whose window stays filled by held messages. Windows grow only with use, so
-   * theirs would not.
+   * Reports queues whose window stays filled by held messages. A window grows only with throughput,
+   * so these windows would never grow.
    */
   private void reportStarved() {
     long now = System.nanoTime();
@@ -333,8 +332,8 @@ final class ChannelConsumers {
   }
 
   /**
-   * Returns once the broker has handled all that was sent on these channels: it handles a channel's
-   * frames in order. One round trip for all.
+   * Returns once the broker has handled everything sent on these channels, whose frames it handles
+   * in order. Takes one round trip in total.
    */
   void awaitBroker(Collection<Channel> used) throws IOException, BrokerException {
     List<CompletableFuture<?>> responses = new ArrayList<>();
@@ -461,7 +460,10 @@ final class ChannelConsumers {
 
     long creditAt;
 
-    /** Whether it only keeps its queue from being deleted, and has no window of the allocator. */
+    /**
+     * Whether this consumer only keeps its queue from being deleted, and has no window from the
+     * allocator.
+     */
     boolean placeholder;
 
     /** The consumer that begins before this one ends, if its queue needs that. */

@@ -59,7 +59,10 @@ final class ChannelSession implements PushReceiver.Session {
   private boolean suspended;
   private boolean drained;
 
-  /** Whether its consumers must last until the next session has its own; see {@link #handOver}. */
+  /**
+   * Whether this session's consumers must last until the next session has consumers; see {@link
+   * #handOver}.
+   */
   private boolean overlaps;
 
   private ChannelSession(
@@ -186,9 +189,9 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Whether the overflow may be requeued: not before all kept messages are taken. It is requeued by
-   * closing the channels, since only that keeps its order with messages in transit, and costs each
-   * exactly one delivery.
+   * Whether the messages that the buffer refused may be requeued, which requires all buffered
+   * messages to be taken. They are requeued by closing the channels, since only that keeps their
+   * order with messages in transit, and costs each exactly one delivery.
    */
   @Override
   public boolean mayRequeueOverflow() {
@@ -249,10 +252,10 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Waits until the queues have no consumer, and so have requeued what a closed channel left. An
-   * earlier consumer would get later messages first. If others consume too, there is no order to
-   * keep, and the wait times out. {@link #handOver} has already waited for a queue that always has
-   * a consumer.
+   * Waits until the queues have no consumer, and so have requeued a closed channel's messages. A
+   * consumer started sooner would get later messages first. If other clients consume too, there is
+   * no order to keep, and the wait times out. {@link #handOver} has already waited for a queue that
+   * always has a consumer.
    */
   void awaitRequeued(Collection<String> overflowed, Duration limit)
       throws BrokerException, InterruptedException {
@@ -283,7 +286,8 @@ final class ChannelSession implements PushReceiver.Session {
   void drain(Duration wait) throws BrokerException, InterruptedException {
     drained = true;
     if (buffer.hasRefused()) {
-      // Let the rest arrive, since the largest requeued message determines the next prefetch.
+      // Let the messages in transit arrive, since the largest requeued message determines the next
+      // prefetch.
       buffer.awaitQuiet(Long.MAX_VALUE, QUIET_PERIOD, wait);
       return;
     }
@@ -317,7 +321,9 @@ final class ChannelSession implements PushReceiver.Session {
     }
   }
 
-  /** Rejects exactly these, without requeue: to the dead-letter exchange if the queue has one. */
+  /**
+   * Rejects these messages without requeue, so they go to the queue's dead-letter exchange, if any.
+   */
   void reject(List<Delivery> deliveries) throws BrokerException {
     buffer.signal().check();
     try {
@@ -334,10 +340,10 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Requeues messages. Before {@link #drain} it requeues exactly these, oldest first. Afterwards it
-   * requeues everything unsettled by closing the channels: a quorum queue without a delivery limit
-   * moves individually requeued messages to its tail, but keeps the position of those that a closed
-   * channel leaves. A classic queue always keeps it.
+   * Requeues messages: before {@link #drain} exactly these, oldest first, and afterwards everything
+   * unsettled, by closing the channels. A quorum queue without a delivery limit moves individually
+   * requeued messages to its tail, but keeps the positions of a closed channel's messages. A
+   * classic queue always keeps positions.
    */
   void release(List<Delivery> deliveries) throws BrokerException {
     buffer.signal().check();
@@ -364,8 +370,9 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Closes this session if it was left open for the next one, once that has a consumer on each
-   * queue that may be auto-delete. Classic queues have requeued its messages when this returns.
+   * Closes this session if it was left open for the next session, once the next has a consumer on
+   * each queue that may be auto-delete. Classic queues have requeued this session's messages on
+   * return.
    */
   void handOver(ChannelSession next) throws BrokerException {
     if (!overlaps) {

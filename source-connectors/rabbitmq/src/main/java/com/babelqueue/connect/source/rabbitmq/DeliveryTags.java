@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The unsettled delivery tags of one channel, which decide how many one frame may settle. AMQP's
- * {@code multiple} covers every unsettled tag up to the named one, so it is used only if all of
- * those are meant.
+ * The unsettled delivery tags of one channel, which decide how many messages one frame may settle.
+ * AMQP's {@code multiple} covers every unsettled tag up to the named tag, so it is used only if all
+ * those tags are being settled.
  *
  * <p>Owned by the engine's thread.
  */

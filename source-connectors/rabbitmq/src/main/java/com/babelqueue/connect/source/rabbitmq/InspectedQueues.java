@@ -22,7 +22,7 @@ final class InspectedQueues {
   }
 
   /**
-   * Inspects the queues of the settings that are new, and forgets those that are gone.
+   * Inspects newly configured queues, and forgets queues that are no longer configured.
    *
    * @throws BrokerException as {@link QueueSafetyCheck#run} says
    */

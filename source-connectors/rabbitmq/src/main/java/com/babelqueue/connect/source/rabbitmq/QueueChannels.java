@@ -53,8 +53,7 @@ final class QueueChannels {
     int count = count(queues.size(), limits.queuesPerChannel(), connection);
     int maxPerChannel = (queues.size() + count - 1) / count;
     if (maxPerChannel > limits.consumersPerChannel()) {
-      // Fail now: each further attempt would count towards the delivery limit of the messages that
-      // it gets.
+      // Fail now: each further attempt would count towards the received messages' delivery limit.
       throw BrokerException.unusable(
           RabbitMqSourceConfig.QUEUES.key(),
           "this task has "

@@ -63,7 +63,8 @@ final class QueueConsumer extends DefaultConsumer {
   private volatile long droppedTag;
 
   /**
-   * The consumer tag; null until it begins. Owned by the engine's thread, or one that it waits for.
+   * The consumer tag; null until consuming begins. Owned by the engine's thread, or a thread that
+   * the engine waits for.
    */
   private @Nullable String tag;
 
@@ -125,9 +126,10 @@ final class QueueConsumer extends DefaultConsumer {
   }
 
   /**
-   * Makes a consumer with a prefetch of one drop its next message's body and leave it
-   * unacknowledged. It then has no credit and takes no memory, which AMQP 0-9-1 offers in no other
-   * way. Only for a classic queue, where a requeue keeps the order and counts towards no limit.
+   * Makes a consumer with a prefetch of one drop its next message's body and leave the message
+   * unacknowledged. The consumer then has no credit and takes no memory, which AMQP 0-9-1 offers in
+   * no other way. Only for a classic queue, where a requeue keeps the order and counts towards no
+   * limit.
    */
   void park() {
     parked = true;
@@ -137,16 +139,16 @@ final class QueueConsumer extends DefaultConsumer {
     return parked;
   }
 
-  /** Whether it is parked and has used its credit. */
+  /** Whether this consumer is parked and has dropped a message, and so has no credit. */
   boolean hasDropped() {
     return droppedTag != 0;
   }
 
   /**
-   * Requeues the dropped message, so that the queue's first one arrives next. If none was dropped
-   * yet, the consumer stays parked, since a message that overtook others may be in transit.
+   * Requeues the dropped message, so that the queue's first message arrives next. If no message was
+   * dropped yet, the consumer stays parked, since a message that overtook others may be in transit.
    *
-   * @param tags the tags of its channel
+   * @param tags the channel's tags
    */
   void unpark(DeliveryTags tags) throws IOException {
     long dropped = droppedTag;

@@ -65,8 +65,8 @@ record QueueProperties(
       // Another broker words its refusal differently, and may close the connection with it.
       return Optional.empty();
     }
-    // A probe can get stuck at an argument that it cannot reproduce; the next one then stops
-    // earlier.
+    // A probe can get stuck at an argument that it cannot reproduce; the next probe then targets an
+    // argument that RabbitMQ compares earlier.
     List<String> lasts = List.of(LEADER_LOCATOR, SINGLE_ACTIVE_CONSUMER, DEAD_LETTER_EXCHANGE);
     for (String last : lasts.subList(quorum ? 0 : 1, lasts.size())) {
       Map<String, String> known = new HashMap<>();

@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that queues can be read without loss: they exist, the user may read them, they are streams
- * exactly if the settings say so, and they keep their messages without a consumer, and rejected
- * ones too.
+ * exactly if the settings say so, they are not auto-delete, and they dead-letter rejected messages.
  *
  * <p>AMQP cannot query any of this. So the broker gets requests with arguments that no queue
  * accepts, and its refusal reveals the facts; nothing is consumed or declared. Used by one thread;
@@ -60,7 +59,10 @@ final class QueueSafetyCheck {
   private final RabbitMqFailures failures;
   private final Connection connection;
 
-  /** Queues that need a dead-letter exchange and do not show their arguments; any thread adds. */
+  /**
+   * The queues that need a dead-letter exchange but whose arguments cannot be read; written by any
+   * thread.
+   */
   private final Set<String> undescribed = ConcurrentHashMap.newKeySet();
 
   /**
@@ -89,7 +91,7 @@ final class QueueSafetyCheck {
     }
     warnOfDrops(traits);
     if (!undescribed.isEmpty()) {
-      // No finding, since the set-up may be right: check lists it as not seen.
+      // Only logged, since the set-up may be right. The check command lists it as not seen.
       String text =
           "Cannot see whether queues such as %s have a dead-letter exchange, without which RabbitMQ drops what is rejected or exceeds a delivery limit. Grant the configure permission to find out"
               .formatted(undescribed.iterator().next());
@@ -164,8 +166,8 @@ final class QueueSafetyCheck {
   }
 
   /**
-   * Waits until quorum queues respond, or the time is up. A slow one serves a new consumer before
-   * it requeues what the last one left, so later messages would overtake those.
+   * Waits until quorum queues respond, or the time is up. A slow queue serves a new consumer before
+   * requeuing the previous consumer's messages, which later messages would then overtake.
    */
   void awaitResponses(List<String> queues, Duration limit) throws BrokerException {
     long end = System.nanoTime() + limit.toNanos();
@@ -205,8 +207,8 @@ final class QueueSafetyCheck {
   }
 
   /**
-   * Checks that streams were not recreated. A new one numbers its messages from 0, and the broker
-   * would skip all below the stored offset.
+   * Checks that streams were not recreated. A new stream numbers its messages from 0, and the
+   * broker would skip all below the stored offset.
    *
    * @param next each stream's next offset, whose message need not exist yet
    */
@@ -294,8 +296,8 @@ final class QueueSafetyCheck {
         quorum,
         limit,
         properties.filter(QueueProperties::singleActiveConsumer).isPresent(),
-        // A wildcard matches no auto-delete queue. On other brokers, requireReadable has already
-        // deleted one.
+        // A wildcard matches no auto-delete queue. On other brokers, the consumer in
+        // requireReadable has already caused such a queue's deletion.
         !quorum
             && properties.isEmpty()
             && !NamedQueues.isMatch(config, queue)
@@ -330,7 +332,8 @@ final class QueueSafetyCheck {
                   : "must be empty, since queue " + queue + " is not a stream",
               e);
         }
-        // A long name truncates the type from the reply; assuming a quorum queue is safe.
+        // A long queue name pushes the type out of the truncated reply; assuming a quorum queue is
+        // safe.
         return isStream || refusal.endsWith("rabbit_classic_queue") ? Kind.OTHER : Kind.QUORUM;
       }
       if (RabbitMqFailures.isMissing(e) && config.declarationOf(queue).declares()) {

@@ -4,9 +4,9 @@ package com.babelqueue.connect.source.rabbitmq;
  * The results of a queue's inspection that matter to its consumer.
  *
  * @param singleActiveConsumer whether RabbitMQ passes the queue to a waiting consumer when the
- *     task's ends
+ *     task's consumer ends
  * @param mayAutoDelete whether the queue may be auto-delete, because the user lacks the permission
- *     to check. Only a classic queue can be
+ *     to check; true only for classic queues
  */
 record QueueTraits(
     boolean quorum, DeliveryLimit limit, boolean singleActiveConsumer, boolean mayAutoDelete) {

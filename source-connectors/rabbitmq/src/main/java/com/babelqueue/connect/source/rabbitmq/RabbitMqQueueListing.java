@@ -73,8 +73,8 @@ final class RabbitMqQueueListing implements SelectiveListing {
   }
 
   /**
-   * Adds why matches are skipped. It names a dead-letter queue's origin, since a queue behind a
-   * wait queue also counts as one.
+   * Adds to the survey why matches are skipped. Names the origin of each dead-letter queue, since
+   * the target of a wait queue also counts as a dead-letter queue.
    */
   @Override
   public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {
@@ -111,7 +111,7 @@ final class RabbitMqQueueListing implements SelectiveListing {
         });
   }
 
-  /** For each queue that gets dead letters, one of the queues that they come from. */
+  /** Maps each dead-letter queue to one queue that dead-letters into it. */
   private static Map<String, String> origins(ManagementApi management, List<JsonNode> all)
       throws BrokerException {
     Map<String, String> origins = new HashMap<>();

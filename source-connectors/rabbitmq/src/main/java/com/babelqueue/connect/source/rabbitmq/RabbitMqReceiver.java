@@ -39,7 +39,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   /** How long a queue may take to requeue what a closed channel left. */
   private static final Duration REQUEUE_WAIT = Duration.ofSeconds(3);
 
-  /** How many more bytes than its record a message may count, for the Java objects around it. */
+  /** The most bytes that a message's Java objects add to its record's size. */
   private static final int OVERHEAD = 4_096;
 
   private static final EscapingLogger LOG = EscapingLogger.of(RabbitMqReceiver.class);
@@ -65,7 +65,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
 
   @Override
   protected ChannelSession connect() throws BrokerException {
-    // Among many queues, the first message of each is not counted in an allocator's capacity.
+    // With many queues, the allocator's capacity does not count each queue's first message.
     int max = Math.max(1, limits.unacknowledged() - config.queues().size());
     allowed =
         max < SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config)
@@ -120,8 +120,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   }
 
   /**
-   * Whether to reconnect, which includes when only a new connection can give a single active
-   * consumer its usual window.
+   * Whether to reconnect. Also true if a single active consumer's window is too small, since only a
+   * new connection can raise it.
    */
   @Override
   public boolean needsReconnect() {
@@ -173,7 +173,10 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
     return List.of();
   }
 
-  /** Whether the broker pushed more than the buffer keeps; kept messages may still be waiting. */
+  /**
+   * Whether the broker pushed more than the buffer holds. The buffer may still have messages to
+   * take.
+   */
   boolean hasOverflowed() {
     return credit.budget().hasOverflowed();
   }
@@ -211,8 +214,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   }
 
   /**
-   * Rejects messages without the reason; RabbitMQ records its own in {@code x-death}. A queue
-   * without a dead-letter exchange drops them.
+   * Rejects messages without storing the reason; RabbitMQ records its own reason in {@code
+   * x-death}. A queue without a dead-letter exchange drops them.
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {

@@ -11,7 +11,7 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Envelope;
 import java.util.Objects;
 
-/** Has {@link QueueConsumer} read a sample as a delivery of RabbitMQ. Stateless. */
+/** Reads a sample message as a RabbitMQ delivery, using {@link QueueConsumer}. Stateless. */
 public final class RabbitMqSourcePreview extends SourcePreview {
   @Override
   protected void read(SourceConfig config, SampleMessage sample, DeliveryBuilder reading) {

@@ -9,7 +9,6 @@ import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.StoredPosition;
 import java.time.Clock;
 
-/** The task of {@link RabbitMqSourceConnector}. */
 public final class RabbitMqSourceTask extends BridgeSourceTask {
   @Override
   protected BridgeSourceConnector connector() {

@@ -37,8 +37,8 @@ enum Redeliveries {
 
   /**
    * Returns a redelivered message's delivery count, including this delivery; 0 if its queue does
-   * not count. This version's header is preferred, since the other may be the publisher's; the
-   * other is the fallback for a broker that misreports its version.
+   * not count. The header that this RabbitMQ version sets is preferred, since the other header may
+   * be the publisher's. The other header is the fallback for a broker that misreports its version.
    */
   int deliveryCount(List<NativeHeader> headers) {
     int count = count(headers, this == FROM_4_3 ? ACQUIRED_COUNT : DELIVERY_COUNT);
@@ -54,7 +54,7 @@ enum Redeliveries {
   }
 
   /**
-   * Requeues messages at the cost of a delivery, so that one that the task can never read reaches
+   * Requeues messages and counts a delivery, so that a message that the task can never read reaches
    * the queue's dead-letter exchange.
    *
    * @param released their tags, in ascending order

@@ -204,7 +204,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
       throws BrokerException, InterruptedException {
     buffer.signal().check();
     if (buffer.size() == 0 && (buffer.hasRefused() || capacity() / 2 >= credit)) {
-      // All kept messages are taken, so those refused or in transit are simply read again.
+      // The buffer is drained, so messages that were refused or are in transit are simply read
+      // again.
       consumers.forEach(this::readAgain);
       consume(Objects.requireNonNull(connection));
     }
@@ -250,7 +251,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   }
 
   /**
-   * Switches to one message at a time, so that all before one that ends the connection are read.
+   * Switches to one message at a time, so that all messages before one that ends the connection are
+   * read.
    */
   @Override
   public void isolate(boolean oneAtATime) {
@@ -263,7 +265,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   }
 
   /**
-   * Does nothing: the broker pushes no more than the prefetch, and other readers do not miss it.
+   * Does nothing: the broker pushes no more than the prefetch, and other readers still see those
+   * messages.
    */
   @Override
   public void suspend() {}

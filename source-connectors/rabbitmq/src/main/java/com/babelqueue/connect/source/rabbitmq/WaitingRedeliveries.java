@@ -21,18 +21,19 @@ import java.util.concurrent.TimeUnit;
 /**
  * Keeps a quorum queue's order across two stops in a row. The queue puts a closed channel's
  * messages behind those still waiting from an earlier requeue. So a channel that closes amid
- * redeliveries first takes the rest of them, and requeues all together. Owned by the engine's
- * thread.
+ * redeliveries first takes the remaining redeliveries, and requeues all together. Owned by the
+ * engine's thread.
  */
 final class WaitingRedeliveries {
   /**
-   * The most messages to take at once. Up to this many new ones may be among them, and lose a
-   * delivery.
+   * The most messages to take at once. Any first deliveries among them also count towards the
+   * delivery limit.
    */
   private static final int STEP = 500;
 
   /**
-   * The longest wait for a message. A queue with a single active consumer sends none to another.
+   * The longest wait for a message. A queue with a single active consumer sends nothing to a second
+   * consumer.
    */
   private static final Duration QUIET_PERIOD = Duration.ofMillis(500);
 
@@ -53,7 +54,7 @@ final class WaitingRedeliveries {
   }
 
   /**
-   * Takes the waiting redeliveries onto their channels, unread, just before those close.
+   * Consumes the waiting redeliveries without reading them, just before their channels close.
    *
    * @param capacity how many messages may be in transit
    */
@@ -72,7 +73,7 @@ final class WaitingRedeliveries {
       while (more && System.nanoTime() - end < 0) {
         Optional<QueueCounts> counts = QueueCounts.of(channel, queue, System::nanoTime);
         if (counts.isEmpty()) {
-          // Retry it last, so that an unresponsive queue does not use up the others' time.
+          // Retry this queue last, so that it does not use up the other queues' time.
           waiting.add(queue);
           break;
         }
@@ -116,8 +117,8 @@ final class WaitingRedeliveries {
     }
 
     /**
-     * Frees the channel's spare consumer, once nothing is in transit to it. The channel keeps what
-     * it took.
+     * Cancels this consumer once no message is in transit to it. Its messages stay unacknowledged
+     * on the channel.
      *
      * @return false on a timeout
      */
@@ -132,7 +133,7 @@ final class WaitingRedeliveries {
       return true;
     }
 
-    /** Waits for one message. After a lull, no more are expected. */
+    /** Waits for one message. After a timeout, no more messages are expected. */
     private boolean awaitOne(long end) throws InterruptedException {
       long wait = Math.min(QUIET_PERIOD.toNanos(), end - System.nanoTime());
       boolean came = arrived.tryAcquire(wait, TimeUnit.NANOSECONDS);

@@ -31,15 +31,16 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * even if a failover has restored an older value.
  *
  * <p>The heartbeat's last 15 digits are the number of the owner's last settlement that the server
- * executed. After a lost connection, only that distinguishes an element that was not removed from
- * an equal one moved in since. The 15 digits before them are the number of the last settlement sent
- * before the claim. If the network delivers such a settlement later, it is refused: recovery has
- * done its work, and it would remove an equal new message.
+ * executed. After a lost connection, only that number distinguishes an element that was not removed
+ * from an equal element moved in since. The preceding 15 digits are the number of the last
+ * settlement sent before the claim. If the network delivers such a settlement later, it is refused:
+ * recovery has done its work, and it would remove an equal new message.
  *
- * <p>Connect stops a replaced task within seconds. One that keeps running is the only one, or its
- * clock is behind: it takes the queue back when the heartbeat has stopped for {@link #SILENCE}.
+ * <p>Connect stops a replaced task within seconds. A fenced task that keeps running is the only
+ * reader, or its clock is behind: it takes the queue back when the heartbeat has stopped for {@link
+ * #SILENCE}.
  *
- * <p>The engine's thread claims, while no other thread uses this; any thread builds scripts.
+ * <p>The engine's thread claims, while no other thread uses the fence; any thread builds scripts.
  */
 final class Fence {
   static final Duration SILENCE = Duration.ofSeconds(15);
@@ -57,8 +58,8 @@ final class Fence {
   private static final int MAX_UNPACKED_ARGUMENTS = 7_000;
 
   /**
-   * The ownership check that starts each script. The key expires after a week without a heartbeat,
-   * so a deleted connector leaves none.
+   * The ownership check that starts each script. The owner key expires after a week without a
+   * heartbeat, so a deleted connector leaves no key.
    */
   private static final String GUARD =
       """
@@ -84,8 +85,8 @@ final class Fence {
       """;
 
   /**
-   * The script that claims the queue. A server that is out of memory stores the key with a later
-   * script. One that has lost the key may have executed every settlement so far.
+   * The script that claims the queue. If the server is out of memory, a later script stores the
+   * owner key. If the server has lost the key, it may have executed every settlement so far.
    */
   private static final byte[] CLAIM =
       guarded(

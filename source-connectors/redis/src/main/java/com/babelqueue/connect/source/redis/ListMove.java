@@ -26,8 +26,8 @@ final class ListMove {
    * too large to load is identified by its size; it is usually the oldest, and then LMOVE avoids
    * replicating its bytes.
    *
-   * <p>A move takes no memory, but a full server refuses it unless the script has already written.
-   * An LREM that finds nothing counts as a write.
+   * <p>A move takes no memory, but an out-of-memory server refuses it unless the script has already
+   * written. An LREM that finds nothing counts as a write.
    */
   private static final byte[] SCRIPT =
       Fence.guarded(
@@ -105,7 +105,7 @@ final class ListMove {
   /**
    * Moves elements in order.
    *
-   * @return for each whether it was in the source; one that was not is not moved
+   * @return for each element, whether it was in the source list and so was moved
    * @throws redis.clients.jedis.exceptions.JedisException if the server refuses, which loses no
    *     element, or is unavailable
    */

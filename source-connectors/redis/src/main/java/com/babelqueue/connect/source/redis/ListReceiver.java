@@ -44,7 +44,7 @@ final class ListReceiver extends RedisReceiver {
   /** The unacknowledged elements of each queue. */
   private final Map<String, UnacknowledgedElements> unacknowledged = new ConcurrentHashMap<>();
 
-  /** The unmoved elements of each queue. */
+  /** For each queue, the elements received in place because the server could not move them. */
   private final Map<String, UnmovedElements> unmoved = new ConcurrentHashMap<>();
 
   /**
@@ -90,7 +90,8 @@ final class ListReceiver extends RedisReceiver {
                   lent, lists, fence(lists.queue()), ofQueue, connections.failures());
           leftBehind.addAll(ListRecovery.run(lists, processing, begun, config, own, ofQueue));
         });
-    // The engine drops its messages of removed queues; if such a queue returns, they are strays.
+    // The engine drops its messages of removed queues; if such a queue returns, they are recovered
+    // like a crash's leftovers.
     Set<String> queues = Set.copyOf(config.queues());
     unacknowledged.keySet().retainAll(queues);
     unmoved.keySet().retainAll(queues);

@@ -52,7 +52,8 @@ final class ListRecovery {
       if (!RedisFailures.cannotMove(e)) {
         throw e;
       }
-      // The server cannot move them, as when out of memory. Receiving them in place frees some.
+      // The server cannot move elements, as when out of memory. Receiving them in place frees
+      // memory.
     }
     UnacknowledgedElements.Findings findings = processing.reconcile(own);
     own.rolledBack(!findings.missing().stream().allMatch(unmoved::has));

@@ -47,7 +47,10 @@ final class OpenConnections {
   /** The size of the largest value to load, in bytes. */
   private final long largest;
 
-  /** The previous connections, whose commands the server may still execute; null once it cannot. */
+  /**
+   * The previous connections, whose commands the server may still execute; null once that is ruled
+   * out.
+   */
   private @Nullable OpenConnections earlier;
 
   /** All connections. Guarded by itself, like {@link #closed}. */
@@ -187,8 +190,8 @@ final class OpenConnections {
 
   /**
    * Ensures that the server executes no more commands of earlier connections, whose end it may not
-   * have noticed. It closes them there or, if the user may not, waits as long as a command can
-   * block.
+   * have noticed. Kills those connections or, without that permission, waits as long as a command
+   * can block.
    */
   void awaitSilence() throws BrokerException {
     boolean certain = true;
@@ -212,9 +215,9 @@ final class OpenConnections {
   }
 
   /**
-   * Closes the connections that the previous task left on any worker, since a half-open one may
-   * still deliver commands. They are found by name, so nothing is closed if the settings give a
-   * name, which others may share.
+   * Closes the connections that the previous task left on any worker, since a half-open connection
+   * may still deliver commands. They are found by name, so nothing is closed if redis.client.name
+   * is set, which other clients may share.
    */
   void closeNamesakes() throws BrokerException {
     if (!connections.haveOwnName()) {

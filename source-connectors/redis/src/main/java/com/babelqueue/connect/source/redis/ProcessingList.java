@@ -54,9 +54,9 @@ final class ProcessingList {
 
   /**
    * The script that removes settled elements. Its arguments are the settlement's number; the number
-   * of the one that must precede it, if any, since the stored number vouches for all lower ones;
-   * then each element's key index, search direction and content. A full server stores the number
-   * only once the script has removed something.
+   * of the settlement that must precede it, if any, since the stored number confirms all lower
+   * numbers; then each element's key index, search direction and content. An out-of-memory server
+   * stores the number only once the script has removed something.
    */
   private static final byte[] REMOVE =
       Fence.guarded(
@@ -346,8 +346,8 @@ final class ProcessingList {
   }
 
   /**
-   * Moves elements from the queue into this list again, after a failover lost their move. Does so
-   * only with a fence, since a replaced task would find them missing too.
+   * Moves elements from the queue into this list again, after a failover lost their move. Requires
+   * a fence, since a replaced task would also find its elements missing.
    */
   void moveAgain(List<byte[]> elements) throws BrokerException {
     if (fence.isActive()) {

@@ -13,7 +13,7 @@ import java.util.List;
  * @param processing one reader's received and unsettled elements
  * @param deadLetter the list for rejected messages (RED-10)
  * @param head the end of the queue that has its oldest element. The other two lists always have
- *     theirs at the left, so a change of direction does not affect them
+ *     their oldest element at the left, whatever the queue's direction
  */
 record QueueLists(String queue, String processing, String deadLetter, ListEnd head) {
   byte[] queueKey() {

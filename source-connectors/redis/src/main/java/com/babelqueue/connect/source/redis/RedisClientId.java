@@ -58,7 +58,7 @@ record RedisClientId(String id, String address) {
   }
 
   private static boolean isNamesake(Map<String, String> own, Map<String, String> other) {
-    // If the user may not name connections, every unnamed one would match.
+    // If the user may not name connections, every unnamed connection would match.
     return !"".equals(own.get("name"))
         && !read(own).equals(read(other))
         && Stream.of("name", "db", "user")

@@ -19,8 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds queues among a server's keys. An empty list does not exist, so it is found only while it
- * has messages, or while this connector has unsettled ones. Stateless.
+ * Finds queues among a server's keys. Redis deletes empty lists, so a list is found only while it
+ * has messages, or this connector has unsettled messages from it. Stateless.
  */
 final class RedisQueueListing implements SelectiveListing {
   /** Matches other consumers' processing lists and Laravel's notification lists (RED-2, 9, 10). */

@@ -31,7 +31,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
 
   static final long ONLY_EPOCH = 0;
 
-  /** The most pull threads. Up to this many queues have one each; more take turns. */
+  /** The most pull threads. Up to this many queues have a thread each; more queues take turns. */
   static final int PULL_THREADS = 16;
 
   /**
@@ -44,8 +44,8 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private static final int SETTLEMENT_BATCH = 1_000;
 
   /**
-   * The divisor for one pull's share of the in-flight limit: one part is pulled, one is with Kafka,
-   * one is being settled.
+   * One pull takes a third of the in-flight limit, while another third is with Kafka and the last
+   * is being settled.
    */
   private static final int PARTS = 3;
 
@@ -146,7 +146,10 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
     }
   }
 
-  /** Has the next connections wait longer if this failure is a timeout, and returns it. */
+  /**
+   * Extends the socket timeout of later connections if this failure is a timeout, and returns the
+   * failure.
+   */
   final BrokerException noted(BrokerException failure) {
     if (Causes.find(failure, SocketTimeoutException.class).isPresent()) {
       timeout.timedOut(timeoutFactor);
@@ -155,7 +158,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   }
 
   /**
-   * Claims all queues. This comes first: a replaced task must not even close its successor's
+   * Claims all queues. Runs first, since a replaced task must not even close its successor's
    * connections.
    */
   private void claim(OpenConnections opened) throws BrokerException {
@@ -166,7 +169,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
             .computeIfAbsent(lists.queue(), queue -> new Fence(config, lists, started, clock))
             .sendClaim(opened.settling(lists.queue()));
       }
-      // Read every response, so that the silence of all owners is timed together.
+      // Read every response, so that the heartbeat timeouts of all queues' owners run concurrently.
       for (String queue : config.queues()) {
         try {
           warnOfNoFence(fence(queue).awaitClaim(opened.settling(queue), connections.failures()));

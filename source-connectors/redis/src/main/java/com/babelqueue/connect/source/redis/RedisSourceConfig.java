@@ -94,17 +94,16 @@ public final class RedisSourceConfig extends SourceConfig {
               "Whether the queues belong to Laravel's Redis driver. The key of Laravel's queue orders is queues:orders, after the application's prefix. The source reads a delayed job when it is due, and Laravel's workers may read the same queue.");
 
   /**
-   * The default of {@code max.in.flight.messages}. Each message counts for at least two round
-   * trips, and one pull may take a third.
+   * The default of {@code max.in.flight.messages}. Each message stays in flight for at least two
+   * round trips, and one pull may take a third of the limit.
    */
   private static final int DEFAULT_IN_FLIGHT = 10_000;
 
-  /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
   /**
-   * The divisor for the pulls' share of {@code max.in.flight.bytes}: one pull runs while the engine
-   * holds earlier ones.
+   * The divisor for the pulls' share of {@code max.in.flight.bytes}, since the engine still holds
+   * earlier pulls' messages.
    */
   private static final int PULLS_AT_ONCE = 4;
 
@@ -205,7 +204,8 @@ public final class RedisSourceConfig extends SourceConfig {
 
   /**
    * Returns the key that says which task owns a processing list or consumer name, in the queue's
-   * hash slot. The digest distinguishes connectors of one name that share neither.
+   * hash slot. The key's digest distinguishes same-named connectors with different processing lists
+   * or groups.
    */
   String ownerKey(QueueLists keys) {
     String owned = readsStreams() ? streamCommands(keys).group() : keys.processing();
@@ -228,8 +228,8 @@ public final class RedisSourceConfig extends SourceConfig {
   }
 
   /**
-   * Returns the lists of readers that a queue may have had earlier. Only its first reader recovers
-   * them; the others get none.
+   * Returns the lists of a queue's possible former readers. Only reader 0 recovers these lists;
+   * other readers get an empty result.
    */
   List<QueueLists> formerLists(String queue) {
     QueueReader reader = readerOf(queue);

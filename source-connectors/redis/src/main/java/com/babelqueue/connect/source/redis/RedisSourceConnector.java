@@ -224,8 +224,9 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
   }
 
   /**
-   * Identifies the members that are source tasks, of any cluster, by their owner keys. These also
-   * show within seconds that a task has ended, and reveal a task that has had no entry yet.
+   * Identifies the group members that are source tasks, of any Connect cluster, by their owner
+   * keys. The keys also show within seconds that a task has ended, and reveal a task that has
+   * received no entry yet.
    */
   private static void findTasks(Jedis redis, String stream, Subscription group) {
     Map<String, Member> members = new LinkedHashMap<>();

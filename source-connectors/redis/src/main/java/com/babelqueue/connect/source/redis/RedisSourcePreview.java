@@ -10,7 +10,7 @@ import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourcePreview;
 import java.util.List;
 
-/** Has the receivers read a sample as an element of a list or an entry of a stream. Stateless. */
+/** Reads a sample message as a list element or stream entry. Stateless. */
 public final class RedisSourcePreview extends SourcePreview {
   @Override
   protected void read(SourceConfig config, SampleMessage sample, DeliveryBuilder reading) {

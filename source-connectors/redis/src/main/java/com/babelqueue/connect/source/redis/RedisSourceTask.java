@@ -8,7 +8,6 @@ import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Clock;
 
-/** The task of {@link RedisSourceConnector}. */
 public final class RedisSourceTask extends BridgeSourceTask {
   @Override
   protected BridgeSourceConnector connector() {

@@ -105,9 +105,9 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
 
   /**
    * The script that acknowledges entries and deletes those that no group needs any more. If the
-   * stream has other groups, the third key holds the first entry that was acknowledged here and
-   * waits for them; from there on, entries are deleted in order. Older ones, which Kafka may not
-   * have, are never touched.
+   * stream has other groups, the third key holds the first entry that this group acknowledged and
+   * other groups still need; from there on, entries are deleted in order. Older entries, which
+   * Kafka may not have, are never touched.
    */
   private static final byte[] ACKNOWLEDGE_AND_DELETE =
       Fence.guarded(

@@ -14,22 +14,22 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Distinguishes a stream that a wildcard found from a later one under the same key, whose entries
- * may have the same ids. Redis gives streams no identity. Used by one thread at a time.
+ * Distinguishes a stream that a wildcard found from a later stream under the same key, whose
+ * entries may have the same ids. Redis gives streams no identity. Used by one thread at a time.
  */
 final class StreamOrigin {
   /** Separates a consumer name from a stream's tag. */
   static final String TAG = "@";
 
   /**
-   * The lowest id that is a timestamp. Lower ones are a producer's numbers, which may repeat in
-   * each stream.
+   * The lowest id that is a timestamp. Lower ids are producer-chosen, and may repeat in a recreated
+   * stream.
    */
   private static final long FIRST_TIME = 1_000_000_000_000L;
 
   private final StreamCommands commands;
 
-  /** An entry that no other stream has; null while none is known. */
+  /** An entry that identifies the stream; null while none is known. */
   private @Nullable Sample sample;
 
   /** The stream's tag; empty if it was first read without one. */
@@ -62,7 +62,9 @@ final class StreamOrigin {
     }
   }
 
-  /** Whether the key still holds the same stream. In doubt it is false, which loses no entry. */
+  /**
+   * Whether the key still holds the same stream. Returns false if in doubt, which loses no entry.
+   */
   boolean isSame(Connection connection) {
     Sample known = sample;
     return known != null
@@ -81,8 +83,8 @@ final class StreamOrigin {
   }
 
   /**
-   * Reads the stream's tag, or assigns one. It is stored for later tasks in the name of an idle
-   * consumer, which the server deletes with the stream.
+   * Reads the stream's tag, or assigns one. The tag is stored for later tasks in the name of an
+   * idle consumer, which the server deletes with the stream.
    */
   void findTag(Connection connection) {
     String own = commands.consumer();

@@ -32,7 +32,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * Receives from a stream as one consumer of its group: first idle pending entries, then new ones,
  * which keeps the stream's order.
  *
- * <p>A named stream is created if missing. One that a wildcard found is not: while it is missing,
+ * <p>A named stream is created if missing. A wildcard's match is not created: while it is missing,
  * pulls return nothing, and a new stream under its key is read from its first entry.
  *
  * <p>Used by one thread at a time.
@@ -193,7 +193,8 @@ final class StreamPull {
   private void findGroup(BoundedConnection connection) {
     if (!hasGroup(connection)) {
       connection.executeCommand(commands.requireStream());
-      // Check before creating the group, which after a lost connection would pass for the old one.
+      // Check for a recreated stream first: after a lost connection, a newly created group would be
+      // mistaken for the old group.
       if (known && !origin.isSame(connection)) {
         end();
       }
@@ -232,7 +233,8 @@ final class StreamPull {
             "The group of stream {} was deleted; the new group begins after {}", stream, reached);
       }
     } catch (JedisDataException e) {
-      // A full server refuses the command without checking whether a named stream's group exists.
+      // An out-of-memory server refuses the command without checking whether a named stream's group
+      // exists.
       if (!String.valueOf(e.getMessage()).startsWith("BUSYGROUP")
           && (matched || !RedisFailures.cannotMove(e))) {
         throw e;
@@ -240,7 +242,7 @@ final class StreamPull {
     }
   }
 
-  /** Forgets the stream, so that its entries are not mistaken for those of the next one. */
+  /** Forgets the stream, so that its entries are not mistaken for those of a recreated stream. */
   private void end() {
     synchronized (settling) {
       deleted.add(received.count(Stage.RETURNED));
@@ -442,7 +444,7 @@ final class StreamPull {
                   : null);
     }
     replies.add(() -> take((List<?>) connection.getOne(), pulled));
-    // The connection outlives the end of a stream, so no reply may be left on it.
+    // The connection is reused after a stream is deleted, so no reply may be left unread.
     Replies.read(replies);
   }
 

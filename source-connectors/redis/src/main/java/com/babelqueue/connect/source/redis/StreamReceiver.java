@@ -38,7 +38,7 @@ import redis.clients.jedis.exceptions.JedisException;
  * of entries in flight is reset regularly.
  */
 final class StreamReceiver extends RedisReceiver {
-  /** The size of {@link #former}. */
+  /** The most keys in {@link #former}. */
   private static final int MAX_FORMER = 50_000;
 
   private final Map<String, StreamPull> streams = new ConcurrentHashMap<>();
@@ -79,7 +79,8 @@ final class StreamReceiver extends RedisReceiver {
             throw opened.failed("joining the group of stream " + lists.queue(), e);
           }
         });
-    // The engine drops its messages of removed queues; if such a queue returns, they are strays.
+    // The engine drops its messages of removed queues; if such a queue returns, they are recovered
+    // like a crash's leftovers.
     Set<String> read = Set.copyOf(config.queues());
     streams.keySet().stream().filter(queue -> !read.contains(queue)).forEach(former::add);
     streams.keySet().retainAll(read);
@@ -120,7 +121,7 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   /**
-   * Whether the entry's stream has not ended. The result holds while the caller holds {@link
+   * Whether the entry's stream still exists. The result is valid while the caller holds {@link
    * #settling}.
    */
   private boolean streamExists(Delivery delivery) {
@@ -148,7 +149,7 @@ final class StreamReceiver extends RedisReceiver {
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
-    // Only the server could copy an entry that was too large to load.
+    // Skip an unloaded entry of a deleted stream, since only the server could copy it.
     Map<String, List<Delivery>> shares =
         byQueue(
             deliveries.stream()
@@ -186,7 +187,8 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   /**
-   * Keeps an entry whose copy failed: it stays pending, and no pull finds it until it is released.
+   * Keeps an entry whose dead-letter copy failed: it stays pending, and no pull finds it until it
+   * is released.
    */
   @Override
   public boolean keepsUnrejected() {
@@ -209,8 +211,8 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   /**
-   * Resets the entries' idle time. One that is no longer pending is settled or deleted, so that is
-   * no failure.
+   * Resets the entries' idle time. An entry that is no longer pending was settled or deleted, which
+   * is not a failure.
    */
   @Override
   public List<Unsettled> renew(List<Delivery> deliveries) throws BrokerException {

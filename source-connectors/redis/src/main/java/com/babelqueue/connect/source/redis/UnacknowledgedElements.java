@@ -17,9 +17,9 @@ import java.util.Set;
 /**
  * Tracks the elements of a processing list that the task has received and not settled. After a lost
  * connection, that distinguishes them from moves and removals whose response was lost. It also
- * shows which end of the list each is nearer to.
+ * shows which end of the list each element is nearer to.
  *
- * <p>Thread-safe: the engine's thread takes, another one settles.
+ * <p>Thread-safe: the engine's thread takes, another thread settles.
  */
 final class UnacknowledgedElements {
   /**
@@ -43,7 +43,8 @@ final class UnacknowledgedElements {
   }
 
   /**
-   * Forgets deliveries that are being rejected or released; if that fails, they count as strays.
+   * Forgets deliveries that are being rejected or released; if the move fails, recovery finds them
+   * again.
    */
   synchronized void letGo(Collection<Delivery> deliveries) {
     deliveries.forEach(held::remove);
@@ -184,7 +185,7 @@ final class UnacknowledgedElements {
       this.fromTail = fromTail;
     }
 
-    /** Notes the number of the settlement that carries it. */
+    /** Notes the number of the settlement that carries this removal. */
     void sentIn(long number) {
       settlement = number;
     }
@@ -194,7 +195,7 @@ final class UnacknowledgedElements {
       return element;
     }
 
-    /** Whether to look for it from the list's tail. */
+    /** Whether to search for the element from the list's tail. */
     boolean isFromTail() {
       return fromTail;
     }

@@ -8,17 +8,19 @@ import java.util.Set;
 
 /**
  * Elements of one queue that were received while the server could not move them, and so stay in the
- * queue until settled. Nothing else is received meanwhile, since a pull would read the same ones.
+ * queue until settled. Nothing else is received meanwhile, since a pull would read the same
+ * elements.
  *
  * <p>Elements are compared by identity, since several may be equal. Thread-safe: the pull thread
- * adds them, the engine's takes them out.
+ * adds them, and the engine's thread removes them.
  */
 final class UnmovedElements {
   /** Guarded by this. */
   private final Set<byte[]> elements = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /**
-   * Whether elements were taken out that the server may still have in the queue. Guarded by this.
+   * Whether elements were removed from this set that may still be in the server's queue. Guarded by
+   * this.
    */
   private boolean leaving;
 

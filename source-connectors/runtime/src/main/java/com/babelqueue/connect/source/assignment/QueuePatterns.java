@@ -35,8 +35,8 @@ public record QueuePatterns(
   public static final String ANY = "*";
 
   /**
-   * The texts that replace {@code *} while no queue is known; two, since a wildcard may match many.
-   * They are valid at the start and end of any broker's names.
+   * The placeholder texts that replace {@code *} until queues are listed; two, since a wildcard may
+   * match many queues. They are valid at the start and end of any broker's queue names.
    */
   private static final List<String> EXAMPLES = List.of("0_-0", "0_-1");
 
@@ -114,9 +114,10 @@ public record QueuePatterns(
   }
 
   /**
-   * Returns the matches that are not dead-letter queues, or all if the user includes those.
+   * Returns the matches that are not dead-letter queues, or all matches if the settings include
+   * dead-letter queues.
    *
-   * @param skipped takes the others, except queues that no longer exist
+   * @param skipped takes the removed matches, except queues that no longer exist
    */
   public static List<String> withoutDeadLetters(
       QueueListing listing,
@@ -158,8 +159,8 @@ public record QueuePatterns(
   }
 
   /**
-   * Whether dead-letter queues are read. Never if the source rejects, since it would reject the
-   * same messages for ever; validation reports that.
+   * Whether dead-letter queues are read. False if a policy is reject, since the source would reject
+   * the same messages for ever; validation reports that conflict.
    */
   private static boolean includesDeadLetters(SourceConfig config) {
     return WildcardSettings.INCLUDE_DEAD_LETTERS.of(config) && !config.rejects();

@@ -43,10 +43,10 @@ public final class QueueSearch implements AutoCloseable {
   /** The number of listings after which dead-letter queues are checked again. */
   private static final int DEAD_LETTER_RECHECK_LISTINGS = 15;
 
-  /** How often a task without wildcards probes a queue that it has left out. */
+  /** How often a task without wildcards probes a skipped queue. */
   private static final Duration RETRY = Duration.ofSeconds(10);
 
-  /** Connects to the broker and checks the queues that settings name. */
+  /** Connects to the broker and checks the configured queues. */
   @FunctionalInterface
   public interface Connection {
     void check(SourceConfig config) throws BrokerException, InterruptedException;
@@ -90,7 +90,7 @@ public final class QueueSearch implements AutoCloseable {
 
   private final Set<String> deadLetterQueues = new HashSet<>();
 
-  /** Why the latest check for dead letters left a queue out. */
+  /** The reason for each queue that the latest dead-letter check skipped. */
   private final Map<String, SkipReason> checked = new HashMap<>();
 
   /** The queues of the previous listing; null before the first. */
@@ -174,7 +174,7 @@ public final class QueueSearch implements AutoCloseable {
     lost.compareAndSet(null, failure);
   }
 
-  /** The queues that are left out, each with the cause. Any thread. */
+  /** The queues skipped as unreadable, each with the cause. Any thread. */
   public Map<String, String> unreadable() {
     return selection.unreadable();
   }

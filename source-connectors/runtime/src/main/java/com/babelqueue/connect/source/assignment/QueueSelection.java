@@ -13,19 +13,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of a task's queues it reads, named or matched: one that fails while another works
- * is skipped until it can be read (SOURCE-16). Owned by the thread of a {@link QueueSearch}.
+ * Decides which of a task's named and matched queues are read. A queue that fails while another
+ * queue works is skipped until it is readable (SOURCE-16). Owned by the thread of a {@link
+ * QueueSearch}.
  */
 final class QueueSelection {
   /**
-   * How many rounds a queue is skipped after a failure that names it; half as many after an outage.
-   * A probe may not show such a failure, so each retry costs a reconnect.
+   * How many refresh intervals a queue is skipped after a failure that names the queue; half as
+   * many after an outage. A probe may not show such a failure, so each retry costs a reconnect.
    */
   private static final int BLAMED_SKIP_ROUNDS = 6;
 
   /**
-   * How many rounds a refused match is skipped. A wildcard may match many queues that the task is
-   * never meant to read.
+   * How many refresh intervals a wildcard match is skipped after the broker refused it. A wildcard
+   * may match many queues that the task is never meant to read.
    */
   private static final int REFUSED_MATCH_SKIP_ROUNDS = 15;
 

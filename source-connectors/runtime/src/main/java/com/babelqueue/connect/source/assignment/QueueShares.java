@@ -29,7 +29,8 @@ public final class QueueShares {
     }
     int next = 0;
     for (String queue : queues) {
-      // A queue's readers go to consecutive tasks, which differ as long as there are enough.
+      // // A queue's readers go to consecutive tasks, so they are distinct if there are enough
+      // tasks.
       for (int i = 0; i < consumers; i++) {
         List<String> share = shares.get(next++ % tasks);
         if (!share.contains(queue)) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * a queue is to blame if another can be read at the same time. Used once, by one thread.
  */
 final class UnreadableQueueFinder {
-  /** How many queues have to fail one by one before the broker itself is blamed. */
+  /** How many queues have to fail individually before the failure counts as a broker failure. */
   private static final int SAMPLES = 3;
 
   /** Connects to the broker and checks queues. */

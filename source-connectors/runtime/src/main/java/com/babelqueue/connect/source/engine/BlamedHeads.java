@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Counts the heads (first waiting messages) that a {@link StoppedQueue} has blamed, so that many
- * bad records need few probes. A <em>run</em> is the heads blamed since a record was last written
- * in order.
+ * Counts the heads (first waiting messages) that a {@link StoppedQueue} has blamed (judged to be
+ * bad records), so that many bad records need few probes. A <em>run</em> is the heads blamed since
+ * a record was last written in order.
  *
  * <p>Each probe that Kafka accepts may be a duplicate. But with only one probe for a run, an outage
  * that begins inside the run would dead-letter the whole backlog. So a probe is due for the 1st,
@@ -17,8 +17,8 @@ import java.util.Set;
  */
 final class BlamedHeads {
   /**
-   * The length of the current run by topic, since a router may spread one stop's messages over
-   * several.
+   * The number of consecutively blamed messages, by topic, since a router may spread a stopped
+   * queue's messages over several topics.
    */
   private final Map<String, Integer> runLengths = new HashMap<>();
 
@@ -62,7 +62,8 @@ final class BlamedHeads {
   }
 
   /**
-   * Whether an earlier probe still counts. Otherwise each of many short runs would need its own.
+   * Whether an earlier probe's result may be reused. Otherwise each short run of bad records would
+   * need a new probe.
    */
   boolean mayReuseProbe() {
     return !isProbeDue(total);

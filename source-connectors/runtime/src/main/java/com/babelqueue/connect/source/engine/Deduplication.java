@@ -52,12 +52,13 @@ final class Deduplication {
   private final List<InFlightMessage> undecided = new ArrayList<>();
 
   /**
-   * The waiting messages of each {@link Delivery#orderedGroup}. The first waits for another message
-   * with its id and may still get a record, which the later ones must not overtake.
+   * The waiting messages of each {@link Delivery#orderedGroup}. The first message waits for an
+   * in-flight message with the same id, and may still be written, so later messages must not
+   * overtake it.
    */
   private final Map<String, List<InFlightMessage>> waitingGroups = new HashMap<>();
 
-  /** Whether the store lacks ids of records that Kafka has. */
+  /** Whether ids of written records have yet to be stored. */
   private boolean unremembered;
 
   /** The ticker value at which pending ids are stored, even without a settlement. */
@@ -188,8 +189,8 @@ final class Deduplication {
   }
 
   /**
-   * Notes that Kafka acknowledged a message's record. This counts after a lost connection too: the
-   * redelivery has waited behind the message, or will find its id stored.
+   * Notes that Kafka acknowledged a message's record, even after a lost connection: the redelivery
+   * has waited behind the message, or will find its id stored.
    */
   void succeeded(InFlightMessage message) {
     if (deduplicator == null || !isKnownByKey(message)) {

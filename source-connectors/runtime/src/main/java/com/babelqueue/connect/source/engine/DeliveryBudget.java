@@ -25,8 +25,8 @@ final class DeliveryBudget {
   }
 
   /**
-   * Whether a refused message may be requeued. It gets one requeue fewer, since the redelivery must
-   * be able to {@linkplain #allowsWait wait} again.
+   * Whether a message whose record was refused may be requeued. It gets one requeue fewer than
+   * other messages, since the redelivery must be able to {@linkplain #allowsWait wait} again.
    */
   static boolean allowsRequeueOfRefused(Delivery delivery) {
     return !delivery.isNearDeliveryLimit(1);
@@ -43,8 +43,9 @@ final class DeliveryBudget {
   }
 
   /**
-   * Whether a refused message may wait for Kafka. A broker that keeps messages at the limit needs
-   * no reserve: with one, a restart in a short outage would dead-letter all that is in flight.
+   * Whether a refused message may wait for Kafka. No deliveries are reserved if the broker
+   * dead-letters at its limit: with a reserve, a restart in a short outage would dead-letter all
+   * messages in flight.
    */
   static boolean allowsWait(Delivery delivery) {
     return delivery.isKeptAtLimit() || !delivery.isNearDeliveryLimit();
@@ -67,8 +68,8 @@ final class DeliveryBudget {
   }
 
   /**
-   * Whether an oversized message may be held. Each reconnect would restart this long hold, so under
-   * a limit only the first delivery gets it.
+   * Whether an oversized message may be held. Each reconnect would restart this long hold, so with
+   * a delivery limit only a first delivery is held.
    */
   static boolean allowsOversizeHold(Delivery delivery) {
     return delivery.deliveryLimit() == 0 || delivery.deliveryCount() <= 1;

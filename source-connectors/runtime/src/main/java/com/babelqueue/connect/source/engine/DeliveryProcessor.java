@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeliveryProcessor {
   /**
-   * How long an oversized message is held, and how long a refused one may look like an outage.
-   * Until then a restart with a higher limit can deliver the message; some brokers close a
-   * connection over a message that is unacknowledged for half an hour.
+   * How long an oversized message is held, and how long a record's refusal may be treated as an
+   * outage. Until then a restart with a higher limit can deliver the message. Some brokers close
+   * the connection if a message is unacknowledged for half an hour.
    */
   static final Duration HOLD = Duration.ofMinutes(10);
 
@@ -104,7 +104,7 @@ final class DeliveryProcessor {
   /**
    * Processes deliveries in order. Once the task has failed they are only kept, to be requeued.
    *
-   * @param requestedAt ticker value before the broker was asked
+   * @param requestedAt ticker value before the receive call
    */
   void take(List<Delivery> received, long requestedAt) {
     if (!received.isEmpty()) {
@@ -116,8 +116,8 @@ final class DeliveryProcessor {
     try {
       mapping.run();
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      // Some of these messages may have no record. They would stay in flight, and a stream's reader
-      // would pass them, so only a new task can deliver them.
+      // // Some of these messages may have no record. They would stay in flight, and a stream's
+      // offset would skip them, so only a new task can deliver them.
       throw ConnectErrors.fatal("Task " + name + " failed unexpectedly; restart it", e);
     }
   }
@@ -200,7 +200,8 @@ final class DeliveryProcessor {
     if (message.isRefused()
         && !message.isOpen()
         && !DeliveryBudget.allowsWait(message.delivery())) {
-      // The broker times out before Connect reports, so no dead letter would come in time.
+      // // The broker timed out before Connect reported the record, so a dead letter would also
+      // come too late.
       failAtLimit(message);
     }
     if (stopped.keeps(message)) {
@@ -267,8 +268,8 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Dead-letters a head that has blocked its queue for a {@link #HOLD}. An outage may be the cause,
-   * so the message stays the head until Kafka has its dead letter.
+   * Dead-letters a message that has blocked its queue for a {@link #HOLD}. An outage may be the
+   * cause, so the message stays first in the queue until Kafka has its dead letter.
    */
   void overdue(InFlightMessage message) {
     RecordMappingResult result = mapper.refused(message.delivery());
@@ -511,7 +512,10 @@ final class DeliveryProcessor {
     }
   }
 
-  /** Counts and logs a dead letter; a refused record's is counted only once Kafka has it. */
+  /**
+   * Counts and logs a dead letter. The dead letter of a refused record is counted later, once Kafka
+   * has it.
+   */
   private void countDeadLetter(InFlightMessage message, @Nullable Poison poison, String outcome) {
     message.poison = poison;
     if (poison != null && !message.wasStopped) {

@@ -174,7 +174,7 @@ public final class EngineThread implements Runnable {
       while (!stopping) {
         Duration idle = engine.step();
         if (!idle.isZero()) {
-          // An unpark since the step began left a permit, so no wake-up is lost.
+          // // An unpark during the step makes this park return at once, so no wake-up is lost.
           LockSupport.parkNanos(this, idle.toNanos());
         }
       }

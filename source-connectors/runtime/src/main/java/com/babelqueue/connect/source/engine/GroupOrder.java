@@ -14,16 +14,17 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the later messages of a FIFO group or session, its followers, behind one that is held
- * (SOURCE-6). They wait unmapped and with their locks renewed, which costs them no delivery.
+ * Keeps the later messages of a FIFO group or session (followers) behind a held message (SOURCE-6).
+ * They wait unmapped and with their locks renewed, which does not raise their delivery count.
  *
- * <p>Held messages and followers together may take half of the limits (SOURCE-9). Beyond that,
- * followers of a locked group go back to their queue, unless one is near its delivery limit
+ * <p>Held messages and followers together may take half of the in-flight limits (SOURCE-9). Beyond
+ * that, followers of a locked group are requeued, unless a follower is near its delivery limit
  * (SOURCE-14), and in any other group the hold ends. Owned by the engine's thread.
  */
 final class GroupOrder {
   /**
-   * The time within which all followers in transit arrive, so that none overtakes requeued ones.
+   * The time within which a paused group's messages in transit arrive. Waiting this long keeps them
+   * from overtaking requeued messages.
    */
   static final Duration TRANSIT = Duration.ofSeconds(1);
 
@@ -45,10 +46,10 @@ final class GroupOrder {
   private long checkedAt;
 
   /**
-   * Creates the order keeper.
+   * Creates the group tracker.
    *
-   * @param oneAtATime whether followers wait until Kafka has the message before them, because it
-   *     may still be held after Connect had its record
+   * @param oneAtATime whether followers wait until Kafka has the preceding message, which may still
+   *     be held after Connect polled its record
    */
   GroupOrder(
       Receiver receiver,
@@ -148,7 +149,7 @@ final class GroupOrder {
     List<Group> paused = blocked.values().stream().filter(group -> group.paused).toList();
     int messages = paused.stream().mapToInt(group -> group.followers.size()).sum();
     long bytes = paused.stream().mapToLong(group -> group.bytes).sum();
-    // The newest first, since the hold of a released group begins again.
+    // // Release the newest group first, since releasing a group restarts its hold time.
     for (int i = paused.size() - 1; i >= 0 && held.isCrowdedWith(messages, bytes); i--) {
       Group group = paused.get(i);
       messages -= group.followers.size();

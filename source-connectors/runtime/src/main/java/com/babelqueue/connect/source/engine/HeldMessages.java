@@ -31,7 +31,7 @@ final class HeldMessages {
    */
   static final Duration LONGEST_DELAY = Duration.ofMinutes(5);
 
-  /** The longest delay while others need the capacity. */
+  /** The longest requeue delay while other messages need the in-flight capacity. */
   static final Duration CROWDED_DELAY = Duration.ofSeconds(10);
 
   /** The most messages whose backoffs are counted; the least recently held is forgotten first. */
@@ -60,8 +60,8 @@ final class HeldMessages {
   }
 
   /**
-   * Holds a message for {@code time}, or for {@code ifCrowded} while others need the capacity. A
-   * hold that the delivery limit does not allow ends at once.
+   * Holds a message for {@code time}, or for {@code ifCrowded} while other messages need the
+   * capacity. A hold that the delivery limit does not allow ends at once.
    */
   void hold(InFlightMessage message, Reason reason, Duration time, Duration ifCrowded) {
     long now = ticker.getAsLong();
@@ -107,7 +107,10 @@ final class HeldMessages {
     return isCrowdedWith(0, 0);
   }
 
-  /** Whether the held messages, plus this many messages and bytes, take over half of a limit. */
+  /**
+   * Whether the held messages, plus this many messages and bytes, take over half of an in-flight
+   * limit.
+   */
   boolean isCrowdedWith(int messages, long size) {
     return inFlight.areMostlyTakenBy(held.size() + messages, bytes + size);
   }
@@ -155,7 +158,10 @@ final class HeldMessages {
     }
   }
 
-  /** Names the oldest message of each reason, for {@code status}; empty if none is held. */
+  /**
+   * Names the oldest held message for each hold reason, for {@code status}; empty if no message is
+   * held.
+   */
   String describe() {
     Map<Reason, String> oldest = new EnumMap<>(Reason.class);
     held.forEach(

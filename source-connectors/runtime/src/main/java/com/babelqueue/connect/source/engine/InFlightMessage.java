@@ -36,7 +36,10 @@ final class InFlightMessage extends WatchedMessage {
     DECIDED,
     /** Its settlement was sent, and the broker has not responded. */
     SETTLING,
-    /** Settled, or lost with its connection. Connect may still report the record of a lost one. */
+    /**
+     * The message is settled, or lost with its connection. Connect may still report a lost
+     * message's record.
+     */
     CLOSED
   }
 
@@ -59,12 +62,12 @@ final class InFlightMessage extends WatchedMessage {
   private boolean sentAlone;
 
   /**
-   * The position of its last record among all that Connect has taken; 0 until then. Written by the
-   * task's thread.
+   * The position of the message's last record among all records that Connect has polled; 0 until
+   * then. Written by the task's thread.
    */
   private volatile long takenAs;
 
-  /** Whether the mapper made a dead letter of it. */
+  /** Whether the message was mapped to a dead letter. */
   boolean deadLetter;
 
   /**
@@ -73,13 +76,15 @@ final class InFlightMessage extends WatchedMessage {
    */
   boolean alone;
 
-  /** Whether it has been in a {@link StoppedQueue}. */
+  /** Whether the message has been in a {@link StoppedQueue}. */
   boolean wasStopped;
 
   /** How many times in a row its record was refused in a batch of its own. */
   int refusals;
 
-  /** The topic of its ordinary record, as of its last time in a {@link StoppedQueue}. */
+  /**
+   * The topic of the message's ordinary record when the message was last in a {@link StoppedQueue}.
+   */
   String refusedTopic = "";
 
   /** The ticker value of its next lock renewal. */
@@ -88,16 +93,16 @@ final class InFlightMessage extends WatchedMessage {
   /** Whether the last renewal of its lock failed. */
   boolean renewalFailed;
 
-  /** Whether its lock has expired, so that the broker delivers it again. */
+  /** Whether the message's lock has expired, so that the broker redelivers it. */
   boolean lockLost;
 
-  /** Why its latest mapping gave no ordinary record; null if it gave one. */
+  /** Why the latest mapping produced no ordinary record; null if it produced one. */
   @Nullable Poison poison;
 
-  /** How often it was retried without a requeue. */
+  /** How often the message was retried without a requeue. */
   int retries;
 
-  /** Whether later messages of its group no longer wait for it. */
+  /** Whether later messages of the group no longer wait for this message. */
   boolean overtaken;
 
   /**
@@ -218,7 +223,7 @@ final class InFlightMessage extends WatchedMessage {
     return inKafka;
   }
 
-  /** Whether Kafka has all its records. */
+  /** Whether Kafka has all of the message's records. */
   boolean isWritten() {
     return inKafka && unreported == 0;
   }
@@ -234,7 +239,10 @@ final class InFlightMessage extends WatchedMessage {
     return isRefused() && (sentAlone || drop != Drop.BATCH_REFUSED);
   }
 
-  /** Whether its ordinary record was refused. Any thread, once Connect has reported it. */
+  /**
+   * Whether the message's ordinary record was refused. Any thread, once Connect has reported the
+   * record.
+   */
   boolean stopsItsQueue() {
     return !deadLetter && hasFailed();
   }
@@ -244,7 +252,8 @@ final class InFlightMessage extends WatchedMessage {
   }
 
   /**
-   * Whether both go to the same topic: after the transforms if both are known, otherwise as mapped.
+   * Whether both messages go to the same topic: after the transforms if both destinations are
+   * known, otherwise as mapped.
    */
   boolean sharesTopicWith(InFlightMessage other) {
     String own = destination();

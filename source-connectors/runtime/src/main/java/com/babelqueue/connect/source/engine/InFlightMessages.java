@@ -25,7 +25,10 @@ final class InFlightMessages {
   private long arrivedBytes;
   private long meanBytes = 1;
 
-  /** Whether the limits are a tenth higher, since paused queues may have taken all of them. */
+  /**
+   * Whether the in-flight limits are raised by 10%, since paused queues may have used up the
+   * capacity.
+   */
   boolean extended;
 
   /** The ticker value that new deliveries get as their time of receipt. */
@@ -147,7 +150,7 @@ final class InFlightMessages {
     return open.size();
   }
 
-  /** Whether so many messages or bytes take more than half of their limit. */
+  /** Whether this many messages or bytes exceed half of the in-flight limit. */
   boolean areMostlyTakenBy(int messages, long size) {
     return messages > maxMessages / 2 || size > maxBytes / 2;
   }

@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Limits a source to one message at a time when its connection keeps dying (SOURCE-15). Each loss
- * costs every prefetched message a delivery; in isolation only the message that causes it pays.
+ * Limits a source to one message at a time when its connection keeps failing (SOURCE-15). Each lost
+ * connection raises the delivery count of every prefetched message; in isolation it raises only
+ * that of the message causing the loss.
  *
  * <p>Settlements are no sign of progress, since a dead channel swallows acknowledgements without an
  * error. Owned by the engine's thread.
@@ -73,7 +74,8 @@ final class Isolation {
       return;
     }
     if (on) {
-      // The culprit may still be ahead; then the next loss isolates again, for twice as long.
+      // // The message that breaks connections may still be queued; then the next loss starts
+      // isolation again, for twice as long.
       on = false;
       rounds = Math.min(rounds + 1, MAX_DOUBLINGS);
       since = ticker.getAsLong();

@@ -5,10 +5,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Decides how long records may wait for others to share their transaction. A transaction costs the
- * worker and Kafka as much as several hundred records, so transactions are spaced by a multiple of
- * their duration. The spacing counts from the last one's start, so a record after a quiet period
- * does not wait. Owned by the task's thread.
+ * Decides how long records may wait to share a transaction. A transaction costs the worker and
+ * Kafka as much as several hundred records, so transactions are spaced by a multiple of their
+ * duration. The spacing counts from the previous transaction's start, so a record after a quiet
+ * period does not wait. Owned by the task's thread.
  */
 final class Linger {
   /**
@@ -20,8 +20,8 @@ final class Linger {
   private static final Duration MAX_SPACING = Duration.ofMillis(30);
 
   /**
-   * The longest spacing under a backlog, where throughput counts and each offset names thousands of
-   * messages.
+   * The longest interval between transactions under a backlog, where throughput matters and each
+   * source offset lists thousands of messages.
    */
   private static final Duration MAX_SPACING_WHEN_BUSY = Duration.ofMillis(100);
 
@@ -45,7 +45,7 @@ final class Linger {
     long now = ticker.getAsLong();
     boolean busy = TimeUnit.SECONDS.toNanos(records) / BUSY_RECORDS_PER_SECOND >= now - startNanos;
     if (2L * records >= maxInFlight) {
-      // The limit sets the size of the batches, so a wait would only lower the rate.
+      // // The in-flight limit caps the batch size, so waiting would only lower the throughput.
       maxSpacing = Duration.ZERO;
     } else {
       maxSpacing = busy ? MAX_SPACING_WHEN_BUSY : MAX_SPACING;

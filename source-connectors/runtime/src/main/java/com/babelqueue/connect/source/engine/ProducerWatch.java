@@ -36,8 +36,8 @@ final class ProducerWatch {
   private static final String BATCH_SIZE = ProducerSettings.BATCH_SIZE;
 
   /**
-   * The remedy for batches that Kafka refuses as too large. Even a producer of Kafka 4.4 never
-   * splits a record of a few bytes from a large one.
+   * The remedy for batches that Kafka refuses as too large. Even Kafka 4.4's producer never splits
+   * a batch of one tiny and one large record.
    */
   static final String BATCH_REMEDY =
       "Set max.record.bytes and "
@@ -63,7 +63,9 @@ final class ProducerWatch {
   /** Advice that would make the task faster; empty once it is logged. */
   private final List<String> advice = new ArrayList<>();
 
-  /** The ticker value at which this sample period began; the next two are ticker values too. */
+  /**
+   * The ticker value at which this sample period began; the next two fields are ticker values too.
+   */
   private long periodStart;
 
   private long checkedAt;
@@ -80,7 +82,9 @@ final class ProducerWatch {
   /** The producer's totals at the last sample. */
   private ProducerMetrics.Totals totals = new ProducerMetrics.Totals(0, 0);
 
-  /** How many batches the producer had split at the last sample of this stall; -1 before it. */
+  /**
+   * The producer's batch split count at the last sample of this stall; -1 before the first sample.
+   */
   private long splits = -1;
 
   /** The ticker value at which {@link #splits} was sampled. */
@@ -238,9 +242,9 @@ final class ProducerWatch {
   }
 
   /**
-   * Whether the producer limited the task in this period. Its metrics distinguish that from a slow
-   * transform or converter. Without them, it is blamed if Connect held the task back for nine
-   * tenths of the period.
+   * Whether the producer limited the task in this period. Producer metrics distinguish that from a
+   * slow transform or converter. Without the metrics, true if Connect held the task back for 90% of
+   * the period.
    */
   private boolean isLimited(long period) {
     double roundTrip = requestNanos();
@@ -250,7 +254,7 @@ final class ProducerWatch {
     ProducerMetrics.Totals before = totals;
     totals = ProducerMetrics.totals(task);
     boolean keepsSending = (totals.requests() - before.requests()) * roundTrip >= period / 2.0;
-    // A batch waits for one round trip at most, unless full ones queue before it.
+    // // A batch waits for one round trip at most, unless full batches are queued before it.
     return (keepsSending && ProducerMetrics.queueNanos(task) > 2 * roundTrip)
         || totals.bufferWaitNanos() - before.bufferWaitNanos() >= period / 2.0;
   }

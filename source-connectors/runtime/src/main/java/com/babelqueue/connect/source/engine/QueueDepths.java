@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 public final class QueueDepths implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueDepths.class);
 
-  /** The factor by which the interval grows after a refusal, since the broker may log each one. */
+  /**
+   * The factor by which the polling interval grows after a refused request, since the broker may
+   * log each refusal.
+   */
   private static final int SLOWER_IF_REFUSED = 10;
 
   /** Opens a depth check for the queues in the settings. */

@@ -21,7 +21,7 @@ final class ReadAhead {
    */
   private static final long OVERDUE = Duration.ofSeconds(1).toNanos();
 
-  /** A round that takes longer than this lacked messages, so its measurement is discarded. */
+  /** A measuring round longer than this had too few messages, so its result is discarded. */
   private static final long QUIET = Duration.ofSeconds(10).toNanos();
 
   /** The smallest read-ahead: eight full requests of Connect's producer. */
@@ -81,7 +81,7 @@ final class ReadAhead {
   }
 
   /**
-   * Returns how many records may wait for Connect or be requested: as many as it takes in one
+   * Returns how many records may wait for Connect or be requested: as many as Connect polls in one
    * {@link #PERIOD}. A single batch would cap what each round trip brings; with all free capacity,
    * a pause would keep that many messages from other consumers.
    *
@@ -94,7 +94,8 @@ final class ReadAhead {
       counted = taken;
       countedAt = now;
     }
-    // Counting the current period lets it double with each round trip after a quiet time.
+    // // Counting the current period lets the read-ahead double with each round trip after an idle
+    // time.
     return (int) Math.max(batch, Math.max(takenLastPeriod, taken - counted));
   }
 
@@ -118,7 +119,7 @@ final class ReadAhead {
     if (Math.min(round, oldestNanos) >= OVERDUE) {
       widen();
     } else if (round >= PERIOD && arrived - arrivedBefore >= bytes) {
-      // A record waits for the request before its own, and then for its own.
+      // // A record waits for two produce requests: the previous one and its own.
       double needed = 2 * requestNanos.getAsDouble() * (arrived - arrivedBefore);
       double share = Double.isNaN(needed) ? 0 : (waited - needed) / round / bytes;
       if (share > 0.5 && oldestNanos < OVERDUE) {

@@ -33,7 +33,6 @@ final class ReceiveThrottle {
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
-  /** Whether the receiver is suspended. */
   private boolean suspended;
 
   /** The earliest ticker value at which a delivery that is still buffered may have arrived. */
@@ -130,7 +129,8 @@ final class ReceiveThrottle {
       return false;
     }
     silentSince = ticker.getAsLong();
-    // Do not reconnect if the queues are known to be empty, since a standby could take one over.
+    // // Do not reconnect if the queues are known to be empty, since a standby consumer could take
+    // over a queue.
     return metrics.depth() != 0 && receiver.mayBeStalled();
   }
 
@@ -139,8 +139,8 @@ final class ReceiveThrottle {
     int free = connection.isIsolating() ? (inFlight.isIdle() ? 1 : 0) : inFlight.freeMessages();
     Intake intake = intake(free, ahead);
     metrics.intake(intake);
-    // A reached limit counts as Kafka's doing only if most messages wait for Kafka; others may be
-    // held or wait for the broker.
+    // // Kafka counts as the cause of a reached limit only if most messages wait for Kafka; others
+    // may be held or wait for the broker.
     watch.holdsBack(
         intake == Intake.KAFKA_SLOW
             || (intake == Intake.BOUND_REACHED && handoff.unreported() * 2 > inFlight.count()));
@@ -162,8 +162,8 @@ final class ReceiveThrottle {
   }
 
   /**
-   * Whether the receiver should stay active. It does at a limit too, which stops the broker by
-   * itself, while suspending may cost each prefetched message a delivery.
+   * Whether the receiver should stay active. True even at an in-flight limit: the limit already
+   * stops the broker, and suspending may raise each prefetched message's delivery count.
    */
   private boolean wantsMessages() {
     return !handoff.hasFailed()

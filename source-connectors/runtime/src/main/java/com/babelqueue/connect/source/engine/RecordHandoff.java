@@ -40,8 +40,8 @@ public final class RecordHandoff {
   static final Duration POLL_LEASE = Duration.ofSeconds(1);
 
   /**
-   * The shorter lease after a transaction, which the next poll follows at once. It applies if a
-   * message prefetched during a pause could later be mistaken for a redelivery.
+   * How long the task counts as polled after a transaction, which the next poll follows at once. It
+   * applies if a message prefetched during a pause could later be mistaken for a redelivery.
    */
   static final Duration SHORT_LEASE = Duration.ofMillis(100);
 
@@ -65,7 +65,7 @@ public final class RecordHandoff {
 
   private volatile @Nullable RuntimeException failure;
 
-  /** How many reports are worth waking the engine for. */
+  /** The number of Connect's record reports at which the engine is woken. */
   private volatile int wakeAt = 1;
 
   /**
@@ -108,8 +108,8 @@ public final class RecordHandoff {
   private final Queue<BridgeSourceRecord> writtenOrRefused = new ConcurrentLinkedQueue<>();
 
   /**
-   * Records dropped since the last poll. Connect also reports as dropped what a stop cuts off
-   * (CONNECT-2), so a drop counts only once a poll follows.
+   * Records dropped since the last poll. Connect also reports records as dropped when a stop
+   * interrupts them (CONNECT-2), so a drop counts only once a poll follows.
    */
   private final Queue<BridgeSourceRecord> droppedSincePoll = new ConcurrentLinkedQueue<>();
 
@@ -260,8 +260,8 @@ public final class RecordHandoff {
   }
 
   /**
-   * Like {@link #gather}, but a message that equals one in a stored offset ends the wait: a crash
-   * before its commit could lose it. Task's thread.
+   * Like {@link #gather}, but the wait ends for a message identical to one listed in a stored
+   * offset: a crash before the commit could lose the new message. Task's thread.
    */
   void linger(int max, Duration wait, Duration lull) throws InterruptedException {
     gatherUnless(() -> urgent, max, wait, lull);

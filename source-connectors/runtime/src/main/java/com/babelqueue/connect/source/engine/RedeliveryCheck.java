@@ -14,8 +14,8 @@ import java.util.function.Consumer;
  */
 final class RedeliveryCheck {
   /**
-   * How long a delivery waits for the next one. Redeliveries arrive together, so after this no more
-   * are expected.
+   * How long a possible redelivery waits for the next delivery. Redeliveries arrive together, so
+   * none is expected after this time.
    */
   private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
 
@@ -26,7 +26,7 @@ final class RedeliveryCheck {
   private final RepeatedWarnings warnings;
   private final SourceMetrics metrics;
 
-  /** Each queue's delivery that waits to be judged together with the next one. */
+  /** Each queue's possible redelivery, which waits to be compared with the next delivery. */
   private final Map<String, InFlightMessage> waiting = new HashMap<>();
 
   RedeliveryCheck(
@@ -45,8 +45,8 @@ final class RedeliveryCheck {
   }
 
   /**
-   * Judges a delivery, after any that waited for it, and passes it on if it is new. It may be held
-   * for the next one.
+   * Checks whether a delivery is already in Kafka, and passes it on if not. A waiting delivery is
+   * checked first; this delivery may in turn wait for the next.
    */
   void offer(InFlightMessage message, Consumer<InFlightMessage> now) {
     String queue = message.delivery().queue();
@@ -64,7 +64,7 @@ final class RedeliveryCheck {
     decide(message, now);
   }
 
-  /** Judges a delivery without waiting for another. */
+  /** Checks whether a delivery is already in Kafka, without waiting for the next delivery. */
   void decide(InFlightMessage message, Consumer<InFlightMessage> ifNew) {
     waiting.remove(message.delivery().queue(), message);
     message.resumed();

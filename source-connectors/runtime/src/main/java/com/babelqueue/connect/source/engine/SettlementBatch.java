@@ -40,7 +40,8 @@ final class SettlementBatch {
   private final List<InFlightMessage> messages = new ArrayList<>();
 
   /**
-   * Whether the batch is taken: by the thread that makes the call, or by the engine's to cancel it.
+   * Whether the batch is claimed: by the thread that makes the call, or by the engine's thread to
+   * cancel the call.
    */
   private final AtomicBoolean claimed = new AtomicBoolean();
 
@@ -122,7 +123,7 @@ final class SettlementBatch {
     };
   }
 
-  /** Why the call failed as a whole; null when it did not. */
+  /** Why the whole call failed; null if it succeeded. */
   @Nullable BrokerException failure() {
     return failure;
   }

@@ -26,13 +26,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acknowledges, rejects and requeues messages at the broker. They are collected in batches, and
- * each batch is one call, on a settle thread if the receiver allows that.
+ * Acknowledges, rejects and requeues messages at the broker. Each batch of messages is one call, on
+ * a settle thread if the receiver allows that.
  *
  * <p>A message counts as in flight until its call has a response. A failed settlement is counted
- * and logged, never repeated: the broker redelivers the message (SET-2). One of an older epoch is
- * dropped, since its handle died with its connection. Owned by the engine's thread, which each
- * response wakes.
+ * and logged, never repeated: the broker redelivers the message (SET-2). A settlement for a message
+ * from an earlier connection is dropped, since the delivery's handle is no longer valid. Owned by
+ * the engine's thread, which each response wakes.
  */
 final class Settlements {
   /** How long an incomplete batch waits for more; short against any lock or visibility timeout. */
@@ -136,8 +136,8 @@ final class Settlements {
   }
 
   /**
-   * Updates {@link #steady}. It is false if the queue would wait for the acknowledgement: with a
-   * short linger, or a batch that would take most of the limits.
+   * Updates {@link #steady}, which is false if batching would stall the queue: with a short linger,
+   * or a batch that would take most of the in-flight limits.
    */
   private void notePace(Duration linger, Delivery delivery) {
     long now = ticker.getAsLong();
@@ -200,7 +200,7 @@ final class Settlements {
     return mayCall() && (isNothingToWaitFor() || nanosToDue() == 0);
   }
 
-  /** Whether all messages are decided, or the decided ones take over half of the capacity. */
+  /** Whether all messages await settlement, or those awaiting it take over half of the capacity. */
   private boolean isNothingToWaitFor() {
     return decided > 0
         && ((decided >= inFlight.size() && waiting.size() <= MAX_EARLY_BATCHES && !steady)
@@ -208,8 +208,8 @@ final class Settlements {
   }
 
   /**
-   * How many more decisions should wake the engine, at least 1: one if no batch waits, otherwise as
-   * many as fill the batch or can still come.
+   * Returns after how many more settlement decisions the engine should wake, at least 1: one if no
+   * batch waits, otherwise as many as fill the batch or can still come.
    */
   int missing() {
     if (decided == 0) {
@@ -323,8 +323,8 @@ final class Settlements {
   }
 
   /**
-   * Gives up a call without a response. One that has not started is repeated over the next
-   * connection: its receiver never saw it, and might otherwise block the redelivery for ever.
+   * Abandons a call without a response. An unstarted call is repeated over the next connection: the
+   * receiver never saw the call, and might otherwise block the redelivery for ever.
    */
   private void giveUp(SettlementBatch batch, FutureTask<?> call) {
     if (batch.claim()) {
@@ -418,8 +418,8 @@ final class Settlements {
   }
 
   /**
-   * Removes closed messages from the batches. The others can outlive a connection, and keep
-   * waiting.
+   * Removes closed messages from the batches. The remaining messages can be settled on the next
+   * connection, and keep waiting.
    */
   void dropClosed() {
     waiting.forEach(batch -> batch.messages().removeIf(message -> !message.isOpen()));
@@ -429,7 +429,7 @@ final class Settlements {
   }
 
   /**
-   * Whether the message can still be settled. One that was lost with its connection is counted and
+   * Whether the message can still be settled. A message lost with its connection is counted and
    * closed.
    */
   boolean isCurrent(InFlightMessage message) {

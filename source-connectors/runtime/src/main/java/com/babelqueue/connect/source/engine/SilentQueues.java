@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 
 /**
  * Finds queues that have messages but deliver none, even if other queues are busy (SOURCE-13). An
- * empty queue is no reason to reconnect, which would requeue what busy ones have prefetched. Owned
- * by the engine's thread.
+ * empty queue is no reason to reconnect, which would requeue the busy queues' prefetched messages.
+ * Owned by the engine's thread.
  */
 final class SilentQueues {
   private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
@@ -66,9 +66,9 @@ final class SilentQueues {
   }
 
   /**
-   * Returns the queues whose silence has just reached its limit. The limit then doubles, since the
-   * messages may be another consumer's. Only time in which this is called counts, so a pause does
-   * not.
+   * Returns the queues that have just reached their time limit without a delivery. The limit then
+   * doubles, since another consumer may hold the messages. Time counts only while this method is
+   * called, so a pause is excluded.
    *
    * @param skipped queues that the receiver cannot read on this connection, whatever their depth
    */

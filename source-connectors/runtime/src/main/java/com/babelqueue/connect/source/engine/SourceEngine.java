@@ -67,7 +67,10 @@ public final class SourceEngine {
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
-  /** One queue's failure, which ends the connection once the others' messages are settled. */
+  /**
+   * A single queue's failure, which ends the connection once the other queues' messages are
+   * settled.
+   */
   private @Nullable BrokerException postponed;
 
   /** The ticker value at which that failure was {@link #postponed}. */
@@ -241,8 +244,8 @@ public final class SourceEngine {
   }
 
   /**
-   * Whether a voluntary reconnect is due. It waits for Kafka, since it requeues all that is
-   * unsettled.
+   * Whether a voluntary reconnect is due. The reconnect waits for Kafka's acknowledgements, since
+   * it requeues all unsettled messages.
    */
   private boolean isTimeToReconnect() {
     if (connection.isOutdated() && watch.isSilent()) {

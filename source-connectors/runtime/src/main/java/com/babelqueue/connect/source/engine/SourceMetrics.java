@@ -63,8 +63,8 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   /** Whether the depths include deferred messages. Written by the thread of {@link QueueDepths}. */
   volatile boolean includesDeferred;
 
-  // The lowest depth since the task last received, and its received count then. Owned by the thread
-  // of QueueDepths.
+  // // The lowest depth since the last receipt, and the received count at that lookup. Owned by the
+  // thread of QueueDepths.
   private long lowestDepth = Long.MAX_VALUE;
   private long receivedAtLookup;
 
@@ -266,7 +266,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   public long getWaitingMessages() {
     long own = unreadable().isEmpty() ? waiting.getAsLong() : -1;
     long measured = depth();
-    // A receiver's own count is as old as its last receive.
+    // // The receiver's message count is only as recent as its last receive call.
     return measured < 0 || (own >= 0 && intake() == Intake.RECEIVING) ? own : measured;
   }
 

@@ -11,14 +11,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unacknowledged messages that a refusal has stopped, and which of them is written next
+ * The unacknowledged messages that wait behind a refused record, and which of them is written next
  * (SOURCE-18).
  *
  * <p>Connect does not say whether a record or an outage is to blame. So each round tries the first
- * message, the head, and if that is refused, a later one of its topic as a probe. If Kafka takes
- * the probe and then refuses the head again, the head is blamed. If Kafka takes neither, the queue
- * backs off. {@link BlamedHeads} saves most probes in a run of bad records. Owned by the engine's
- * thread.
+ * message, the head, and if that is refused, a later message of the same topic as a probe. If Kafka
+ * takes the probe and then refuses the head again, the head is blamed. If Kafka takes neither, the
+ * queue backs off. {@link BlamedHeads} saves most probes in a run of bad records. Owned by the
+ * engine's thread.
  */
 final class StoppedQueue {
   /** How often the 1 s backoff between rounds doubles, which gives 32 s at most. */
@@ -27,11 +27,11 @@ final class StoppedQueue {
   /** How long a round may keep probing with untried messages. */
   private static final long SEARCH = Duration.ofSeconds(2).toNanos();
 
-  /** The time without a message that ends a run; a FIFO group's next messages come sooner. */
+  /** The idle time that ends a run of bad records; a FIFO group's next messages arrive sooner. */
   private static final long RUN_GAP = Duration.ofSeconds(5).toNanos();
 
   private enum Phase {
-    /** The last head was written or blamed, and nothing is known against the other messages. */
+    /** The previous head was written or blamed, and the other messages are not suspected. */
     RESUMING,
     /** The first message has had no round yet. */
     NEW_HEAD,
@@ -58,8 +58,8 @@ final class StoppedQueue {
   private @Nullable InFlightMessage head;
 
   /**
-   * The last message that Kafka took in order. Later messages that it took before this one must be
-   * written again.
+   * The last message that Kafka accepted in order. Later messages that Kafka accepted before this
+   * message must be written again.
    */
   private @Nullable InFlightMessage lastAcknowledged;
 
@@ -82,7 +82,7 @@ final class StoppedQueue {
     messages.add(message);
   }
 
-  /** Takes over the messages of another stop of the same queue. */
+  /** Takes over the messages of another {@code StoppedQueue} for the same queue. */
   void absorb(StoppedQueue other) {
     messages.addAll(other.messages);
     if (other.lastAcknowledged != null && isSentInOrder(other.lastAcknowledged)) {
@@ -131,8 +131,8 @@ final class StoppedQueue {
   }
 
   /**
-   * Whether the stop has ended. It outlasts a lost connection, so that redeliveries do not all go
-   * to Connect at once.
+   * Whether the queue is no longer stopped. It stays stopped across a lost connection, so that
+   * redeliveries do not all go to Connect at once.
    */
   boolean isOver(long now) {
     if (!messages.isEmpty()) {
@@ -178,8 +178,8 @@ final class StoppedQueue {
 
   /** Sends messages in batches again, up to the first one that has to go alone. */
   private void resume(DeliveryProcessor processor, InFlightMessage first) {
-    // Inside a run, a batch would duplicate the probe again, and the next stop would count from
-    // zero.
+    // // During a run of bad records, a batch would duplicate the probe again, and the next stop
+    // would restart the run's count.
     if (first.alone || isSentInOrder(first) || blamed.isInRun()) {
       phase = Phase.NEW_HEAD;
       return;
@@ -202,8 +202,8 @@ final class StoppedQueue {
   }
 
   /**
-   * Whether Kafka has taken another record of the topic since it refused this one. That saves a
-   * probe, which might be a duplicate.
+   * Whether Kafka has accepted another record of the topic since refusing this message. That saves
+   * a probe, which might be a duplicate.
    */
   private boolean wasOvertaken(InFlightMessage first) {
     InFlightMessage next = messages.higher(first);
@@ -259,7 +259,8 @@ final class StoppedQueue {
 
   /**
    * Sends a later message of the head's topic as a probe. A probe overtakes the head if an outage
-   * ends just before it, so in a short outage each round after the first has only one.
+   * ends just before the probe, so in a short outage each round after the first sends only one
+   * probe.
    */
   private void sendProbe(DeliveryProcessor processor, InFlightMessage first, long now) {
     boolean searches =
@@ -275,7 +276,7 @@ final class StoppedQueue {
                         && message.sharesTopicWith(first))
             .findFirst();
     phase = untried.isPresent() ? Phase.PROBE_SENT : Phase.LAST_PROBE_SENT;
-    // The newest is the likeliest to lie beyond a run of bad records.
+    // // The newest message is the likeliest to lie beyond a run of bad records.
     untried
         .or(
             () ->

@@ -31,7 +31,10 @@ final class StoppedQueues {
   private final boolean byTopic;
   private final LongSupplier ticker;
 
-  /** The messages that stop together; an empty topic stands for all of the queue's. */
+  /**
+   * The queue and topic whose messages stop together; an empty topic means all of the queue's
+   * topics.
+   */
   private record Scope(String queue, String topic) {}
 
   StoppedQueues(SourceConfig config, RecordHandoff handoff, LongSupplier ticker) {
@@ -142,7 +145,8 @@ final class StoppedQueues {
           .filter(message -> (!message.isOpen() || message.lockLost) && !handoff.has(message))
           .toList()
           .forEach(processor::lost);
-      // One head at a time, since the next may only have to be acknowledged.
+      // // One head at a time, since the next message may already be in Kafka and need only an
+      // acknowledgement.
       int size = queue.messages.size();
       while (queue.messages.size() == size && nanosToDue(queue) <= 0) {
         queue.advance(processor, ticker.getAsLong());
@@ -174,8 +178,8 @@ final class StoppedQueues {
   }
 
   /**
-   * Returns the queues that back off with several messages, once these take a quarter of the
-   * limits.
+   * Returns the queues that back off with several messages, once these messages take a quarter of
+   * the in-flight limits.
    */
   Set<String> queuesToPause(InFlightMessages inFlight) {
     Map<String, LongSummaryStatistics> sizes = new HashMap<>();

@@ -42,7 +42,8 @@ public final class TaskStalls {
    */
   public static Optional<Config> asValidation(Map<String, String> settings) {
     String connector = settings.get(CheckKey.TASKS.key());
-    // A command line that asks for the depth also asks for the reports, which have codes.
+    // // A command line that asks for the depth reads stalls from the task reports instead, which
+    // have stall codes.
     if (connector == null || CheckKey.DEPTH.isAskedIn(settings)) {
       return Optional.empty();
     }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Transactions {
   /**
-   * The wait for a first record. It is short, so that offsets soon stop naming settled messages.
+   * The wait for a first record. It is short, so that settled messages are soon removed from the
+   * source offsets.
    */
   private static final Duration POLL_WAIT = Duration.ofMillis(100);
 
@@ -114,8 +115,8 @@ public final class Transactions {
 
   /**
    * Returns the records that carry corrected offsets, since Connect stores an offset only for a
-   * record that it sends. With transforms or keys they copy the latest record: an empty one might
-   * be dropped, or refused by a compacted topic.
+   * record that it sends. With transforms or keys they copy the latest record: an empty record
+   * might be dropped, or refused by a compacted topic.
    */
   private List<SourceRecord> corrections() {
     boolean busy = handoff.size() > 0;

@@ -49,7 +49,7 @@ public final class ByteBudget {
 
   private boolean overflowed;
 
-  /** How many more messages the recovery lasts. */
+  /** The number of messages left until the overflow recovery ends. */
   private int recoveryLeft;
 
   private int largestRequeued;

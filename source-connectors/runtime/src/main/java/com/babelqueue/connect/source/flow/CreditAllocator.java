@@ -94,10 +94,9 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * Sets the queues whose window must not change while they have one, because replacing their
-   * consumer has side effects. Their windows are so small that all their messages fit into the
-   * budget at once, whenever the engine stops taking them. Only {@code Turns} changes such a
-   * window.
+   * Sets the queues whose window must not change once granted, because replacing their consumer has
+   * side effects. Their windows are so small that all their messages fit into the budget at once,
+   * whenever the engine stops taking messages. Only {@code Turns} changes such a window.
    *
    * @param largestMessage the size in bytes to plan for
    */
@@ -200,7 +199,7 @@ public final class CreditAllocator<Q> {
     window.size = size;
     window.resized = true;
     window.used = 0;
-    // A broker keeps the credit that it has, so a window shrinks no faster than it is used.
+    // // Granted credit cannot be revoked, so a window shrinks only as its credit is used.
     windows.setCredit(window, Math.max(window.credit, size));
   }
 
@@ -268,8 +267,8 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * Whether a queue is pinned or paused. Where settlements refill a window, a new one would bring a
-   * paused queue more messages.
+   * Whether a queue is pinned or paused. Where settlements refill a window, a new window would
+   * bring a paused queue more messages.
    */
   private boolean mustKeepWindow(Q queue) {
     return pinned.contains(queue) || paused.contains(queue);
@@ -285,7 +284,10 @@ public final class CreditAllocator<Q> {
     return turns.areNeeded();
   }
 
-  /** Whether there are so many queues that the first credit of each is not counted. */
+  /**
+   * Whether there are so many queues that each queue's first credit does not count against the
+   * capacity.
+   */
   public boolean isMany() {
     return windows.isMany();
   }

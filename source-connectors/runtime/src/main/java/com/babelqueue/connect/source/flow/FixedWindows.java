@@ -26,8 +26,8 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
   }
 
   /**
-   * Returns a busy queue's share. Changes are costly, so it allows for queues that are about to
-   * become busy.
+   * Returns a busy queue's share of the capacity. Window changes are costly, so the share allows
+   * for queues that are about to become busy.
    */
   @Override
   int share(int held) {
@@ -68,7 +68,7 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
     int gainByDrain = reachable(window, wanted, free) - window.size;
     window.toDrain = false;
     if (window.size > 4L * largest(window)) {
-      // Its messages have become larger, or the read-ahead smaller.
+      // // The queue's messages have become larger, or the read-ahead smaller.
       grants.add(window.grant(0));
     } else if (withoutDrain > window.size + window.size / 2) {
       grants.add(window.grant(withoutDrain));

@@ -48,8 +48,8 @@ public final class PullCredit {
   private final Condition resumed = lock.newCondition();
 
   /**
-   * The other pulls that wait, oldest first; only the first is woken. This field and all that
-   * follow are guarded by {@link #lock}.
+   * The pulls of non-empty queues that wait for credit, oldest first; only the first is woken. This
+   * field and all that follow are guarded by {@link #lock}.
    */
   private final Deque<Condition> waiters = new ArrayDeque<>();
 

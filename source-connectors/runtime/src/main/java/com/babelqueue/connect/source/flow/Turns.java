@@ -52,7 +52,7 @@ final class Turns<Q> {
     if (!areNeeded()) {
       return false;
     }
-    // More requeued messages, and large ones, may be behind a small one that was requeued.
+    // // A small requeued message may be followed by more requeued messages, including large ones.
     if (window.size > 0 && (redelivered || !windows.budget.canHold(windows.count(), bytes))) {
       served.add(window);
     }
@@ -62,7 +62,8 @@ final class Turns<Q> {
   /** Ends the turns that are over, and begins as many as are safe. */
   void propose(int held, long now, List<Grant<Q>> grants) {
     served.forEach(window -> grants.add(window.grant(0)));
-    // An idle queue keeps its credit, and soon stops counting.
+    // // An idle queue keeps its credit, but stops counting against the safe credit once its turn
+    // times out.
     awaited.removeIf(window -> now - window.turnStart >= LENGTH.toNanos());
     int safe = windows.safeCredit() - windows.budget.messages() - awaited.size();
     int turns = Math.max(0, Math.min(safe, windows.unused(held)));

@@ -41,7 +41,10 @@ final class Window<Q> {
   boolean resized;
   long turnStart;
 
-  /** Whether its consumer is to end, and the next one to wait for the old one's settlements. */
+  /**
+   * Whether the queue's consumer is to be cancelled, and the next consumer must wait for its
+   * settlements.
+   */
   boolean toDrain;
 
   @Nullable Long drainedAt;

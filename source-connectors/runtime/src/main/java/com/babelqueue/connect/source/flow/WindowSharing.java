@@ -152,7 +152,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     }
   }
 
-  /** Adjusts the windows of busy queues; returns whether one lacks credit. */
+  /** Adjusts the windows of busy queues; returns whether a busy queue lacks credit. */
   private boolean resizeBusy(int held, long now, List<Grant<Q>> grants) {
     int free = windows.free(held);
     int share = share(held);

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * decisions. Owned by the engine's thread.
  */
 final class Windows<Q> {
-  /** The number of queues from which {@link #isMany} holds. */
+  /** The smallest number of queues for which {@link #isMany} is true. */
   private static final int MANY = 10;
 
   final int maxMessages;
   final ByteBudget budget;
   final CreditTerms terms;
 
-  /** Queues without credit, in the order in which they get some. */
+  /** Queues without credit, in the order in which they will get credit. */
   final Set<Window<Q>> waiting = new LinkedHashSet<>();
 
   boolean isolated;
@@ -75,7 +75,10 @@ final class Windows<Q> {
     window.credit = next;
   }
 
-  /** Whether there are so many queues that the first credit of each is not counted. */
+  /**
+   * Whether there are so many queues that each queue's first credit does not count against the
+   * capacity.
+   */
   boolean isMany() {
     return count() >= MANY;
   }

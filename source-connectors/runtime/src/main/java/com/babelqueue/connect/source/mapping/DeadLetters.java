@@ -109,8 +109,8 @@ final class DeadLetters {
   }
 
   /**
-   * Returns the current time if there are transforms, which may need one; null leaves it to the
-   * producer.
+   * Returns the current time if there are transforms, which may need a timestamp; otherwise null,
+   * so that the producer sets it.
    */
   private @Nullable Long timestamp() {
     return hasTransforms ? clock.millis() : null;
@@ -133,8 +133,8 @@ final class DeadLetters {
   }
 
   /**
-   * Gives all later dead letters a key. Connect does not say why Kafka refused one without, and a
-   * key does no harm.
+   * Gives all later dead letters a key. Connect does not say why Kafka refused a keyless dead
+   * letter, and a key does no harm.
    */
   void generateKeys() {
     keylessRefused = true;
@@ -215,7 +215,7 @@ final class DeadLetters {
       headers.set(explained, DeadLetterHeaders.TOPIC, topic.isEmpty() ? null : topic);
       headers.set(explained, DeadLetterHeaders.BODY, DeadLetterHeaders.describe(body, from, to));
     } else {
-      // The message may have been a typed dead letter before, and its header would be false here.
+      // // The message may be a redriven typed dead letter, whose body header would be wrong here.
       explained.remove(DeadLetterHeaders.BODY);
     }
   }
@@ -244,9 +244,9 @@ final class DeadLetters {
   }
 
   /**
-   * The parts of one dead letter. A shared key puts them into one partition, in order. Compaction
-   * would then keep only the last, so parts with an id each have their own key and an explicit
-   * partition.
+   * The records into which one dead letter is split. A shared key puts them into one partition, in
+   * order. Compaction would then keep only the last part, so parts with an id get distinct keys and
+   * an explicit partition.
    */
   private final class Parts {
     private final InboundMessage message;

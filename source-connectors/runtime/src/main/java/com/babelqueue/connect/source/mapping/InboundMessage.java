@@ -82,8 +82,8 @@ final class InboundMessage {
   }
 
   /**
-   * Returns the message's header of this name, or else the one that its record may get; null if
-   * neither exists.
+   * Returns the message's header of this name, or else the header that the source may add to the
+   * record; null if neither exists.
    */
   @Nullable Object header(String name) {
     Object value = CarrierHeaders.last(raw ? head().headers() : delivery.headers(), name);

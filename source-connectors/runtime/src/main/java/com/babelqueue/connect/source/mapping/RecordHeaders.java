@@ -45,7 +45,10 @@ final class RecordHeaders {
   private final HeaderFormat format;
   private final Bytes bytes;
 
-  /** Whether records get properties and types; dead letters get them in every format. */
+  /**
+   * Whether records carry message properties and header types; dead letters carry both in every
+   * {@code message.format}.
+   */
   private final boolean typed;
 
   /**
@@ -60,7 +63,10 @@ final class RecordHeaders {
   private final HeaderFilter notExcluded;
   private final String broker;
 
-  /** The metadata that every dead letter has. All but the user id are also among its properties. */
+  /**
+   * The metadata names that every dead letter keeps. All but the user id are also message
+   * properties.
+   */
   private final Set<String> aboutBody;
 
   /** The headers and metadata that choose a topic or key, which every dead letter keeps. */
@@ -175,7 +181,7 @@ final class RecordHeaders {
         add(headers, name, header.value());
       }
     }
-    // Release 1.0.0 named a body's kind in a header that the typed ones leave out.
+    // // Release 1.0.0 stored the body type in a header that the typed headers omit.
     for (NativeHeader header : delivery.headers()) {
       if (header.name().equals(broker + ".body.type")
           && headers.lastWithName(header.name()) == null) {
@@ -280,8 +286,8 @@ final class RecordHeaders {
   }
 
   /**
-   * Whether a header is copied to the record. For an envelope, blank values (HDR-2) and the
-   * contract's names are not.
+   * Whether a header is copied to the record. For an envelope, blank headers (HDR-2) and contract
+   * headers are not copied.
    */
   private boolean isCopied(NativeHeader header, boolean raw) {
     return !AsciiWhitespace.isBlank(header.name())

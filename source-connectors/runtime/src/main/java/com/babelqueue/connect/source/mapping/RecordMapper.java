@@ -123,7 +123,7 @@ public final class RecordMapper implements RecordOrigin {
   /**
    * Maps a delivery that can be requeued.
    *
-   * @param mayRetry whether it gets another delivery if the heap runs out, which anything in the
+   * @param mayRetry whether to requeue the message if the heap runs out, which anything in the
    *     worker may have caused
    */
   public RecordMappingResult map(Delivery delivery, BooleanSupplier mayRetry) {
@@ -238,7 +238,8 @@ public final class RecordMapper implements RecordOrigin {
                 + delivery.deliveryCount()
                 + ", and the broker allows "
                 + delivery.deliveryLimit());
-    // Not even poison.policy=fail fails here: each restart would cost one of the last deliveries.
+    // // Even poison.policy=fail writes a dead letter here: each restart would use up one of the
+    // last deliveries.
     return poisonPolicy == PoisonPolicy.REJECT
         ? new RecordMappingResult.Reject(limit)
         : withoutHold(deadLetter(delivery, limit), delivery, limit);
@@ -346,8 +347,8 @@ public final class RecordMapper implements RecordOrigin {
   }
 
   /**
-   * Maps a message to its dead letter. If the topic would refuse that, the message stays on its
-   * queue, since an unwritable record blocks all others.
+   * Maps a message to its dead letter. If the topic would refuse the dead letter, the message stays
+   * on its queue, since an unwritable record blocks all other records.
    */
   private RecordMappingResult deadLetter(Delivery delivery, Poison poison) {
     SourceRecord letter = deadLetters.whole(ordinary(delivery), poison);
@@ -462,7 +463,7 @@ public final class RecordMapper implements RecordOrigin {
     return envelope.createdAt() < 0 ? null : envelope.createdAt();
   }
 
-  /** How many seconds ago a message was sent; -1 if it does not say. */
+  /** How many seconds ago a message was sent; -1 if it has no broker timestamp. */
   public double ageOf(Delivery delivery) {
     Long sent = MessageTime.sent(delivery);
     return sent == null ? -1 : Math.max(0, clock.millis() - sent) / 1e3;

@@ -37,7 +37,8 @@ public final class RecordSize {
     if (value instanceof byte[] bytes) {
       return bytes.length;
     }
-    // Short texts are not worth encoding; long ones must not count as three times their size.
+    // // Estimate short texts to save encoding them; measure long texts, which must not count as
+    // three times their size.
     String text = value instanceof String string ? string : NativeText.of(value);
     return text.length() <= 256
         ? (long) text.length() * BYTES_PER_CHAR

@@ -52,7 +52,8 @@ final class RecordValues {
           .build();
 
   /**
-   * Whether dead letters must be text. Transforms leave them alone, so only the converter decides.
+   * Whether dead letters must be text. Transforms leave dead letters unchanged, so only the
+   * converter decides.
    */
   private final boolean textLetters;
 
@@ -75,7 +76,7 @@ final class RecordValues {
     return typed;
   }
 
-  /** The most that the converter adds to a dead letter's body: a frame, and Base64. */
+  /** The most bytes that the converter adds to a dead letter's body, for framing and Base64. */
   long growth(long bodyBytes) {
     return typed ? FRAME_BYTES + bodyBytes / 3 : 0;
   }
@@ -101,8 +102,8 @@ final class RecordValues {
   }
 
   /**
-   * Returns the body, copied until its {@code toString()} differs from it in length, so that {@link
-   * RecordProgress#mayBeGarbled} can distinguish them.
+   * Returns the body, copied until the array's {@code toString()} and the body differ in length, so
+   * that {@link RecordProgress#mayBeGarbled} can distinguish them.
    */
   private static byte[] distinctFromToString(byte[] body) {
     byte[] copy = body;

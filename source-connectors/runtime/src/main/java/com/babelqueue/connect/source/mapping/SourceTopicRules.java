@@ -26,8 +26,8 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /**
- * Validates the topics that the settings name: the one for all records, and existing ones that
- * collide with names that {@code RouteByUrn} may choose. Stateless.
+ * Validates a source's topic settings: the destination topic, the rules for dynamic routing, and
+ * collisions between existing topics and the names that {@code RouteByUrn} may choose. Stateless.
  */
 public final class SourceTopicRules {
   /** Matches the key that lists {@code RouteByUrn}'s allowed topics. */
@@ -91,9 +91,10 @@ public final class SourceTopicRules {
   }
 
   /**
-   * Checks the topics in Kafka, if the settings have its address.
+   * Checks the topics in Kafka, if {@code kafka.bootstrap.servers} is set.
    *
-   * @throws BrokerException naming the setting at fault, which is never one of the queue broker's
+   * @throws BrokerException naming the setting at fault, which is never a setting of the queue
+   *     broker
    * @throws InterruptedException at the timeout
    */
   public static void run(SourceConfig config) throws BrokerException, InterruptedException {
@@ -186,8 +187,8 @@ public final class SourceTopicRules {
   }
 
   /**
-   * Reports queues whose names give an illegal topic: as an error if all do, otherwise as a
-   * warning.
+   * Reports queues whose names give an illegal topic name: as an error if that affects all queues,
+   * otherwise as a warning.
    */
   public static void queueNames(SourceConfig config, BiConsumer<String, String> problems) {
     if (SourceConfig.TOPIC_SANITIZE.of(config) || config.queuesSetting().endsWith(".pattern")) {

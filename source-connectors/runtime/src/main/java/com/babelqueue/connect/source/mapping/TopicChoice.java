@@ -43,7 +43,8 @@ final class TopicChoice {
     this.sanitizes = SourceConfig.TOPIC_SANITIZE.of(config);
     this.states = states;
     TransformChain chain = ConnectorSettings.of(config).transforms();
-    // An unknown transform counts only where no record could be written without its key.
+    // // Assume that an unknown transform sets the key only if all records would otherwise lack
+    // one.
     this.keyedLater =
         chain.setsKey()
             || (chain.maySetKey()
@@ -150,8 +151,8 @@ final class TopicChoice {
   }
 
   /**
-   * Returns why Kafka would refuse this record; null if it would not, or that is unknown. A fixed
-   * topic's own fault is not blamed on the message.
+   * Returns why Kafka would refuse this record; null if no refusal is known. Problems with a fixed
+   * topic are not blamed on the message.
    *
    * @param keyless whether the record has no key
    */

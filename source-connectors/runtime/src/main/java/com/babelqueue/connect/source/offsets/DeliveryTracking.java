@@ -115,7 +115,7 @@ public interface DeliveryTracking {
   }
 
   /**
-   * Called after each receive with the queues that were free to deliver more. Only such a queue
+   * Called after each receive with the queues that had credit to deliver more. Only such a queue
    * counts as empty when it delivers nothing.
    */
   default void mayDeliver(Predicate<String> queue) {}

@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class Doubt {
   /**
    * The time within which a broker notices a dead connection. From then on it delivers that
-   * connection's unsettled messages before any new ones.
+   * connection's unsettled messages before any new messages.
    */
   static final Duration REQUEUED_WITHIN = Duration.ofMinutes(3);
 
-  /** The number of the start whose offset names these messages. */
+  /** The number of the task start whose offset lists these messages. */
   final long start;
 
   /** When this task learned of these messages, in epoch ms. */
@@ -43,7 +43,7 @@ final class Doubt {
   /** The messages by identity, in the order of their deliveries. */
   private final Map<String, Entry> entries = new LinkedHashMap<>();
 
-  /** Whether the broker may have forgotten that it has delivered them. */
+  /** Whether the broker may redeliver these messages without the redelivery flag. */
   private boolean mayComeAsNew;
 
   /**
@@ -79,8 +79,8 @@ final class Doubt {
    */
   static Doubt ofOffset(StoredOffset offset, long now, boolean followed) {
     Doubt doubt = new Doubt(offset.start(), now, false);
-    // The unwritten message that followed these is still on the queue, ahead of any new message.
-    // So an equal delivery that comes before it is a redelivery, even without a flag.
+    // // The unwritten message that followed the offset's messages is still on the queue, ahead of
+    // any new message. So an equal delivery that precedes it is a redelivery, even without a flag.
     doubt.mayComeAsNew = followed;
     doubt.unconfirmed = offset.evidence().equals(Evidence.NONE);
     return doubt;
@@ -101,7 +101,7 @@ final class Doubt {
    * Adds a message; call it in the order of delivery. Several equal messages are kept only if they
    * are owed.
    *
-   * @param owed whether the broker has to deliver it again
+   * @param owed whether the message was never acknowledged, so that the broker must redeliver it
    */
   void add(RecordedMessage message, boolean owed) {
     Entry equal = entries.get(message.identity);
@@ -194,7 +194,7 @@ final class Doubt {
    * Whether a redelivery equals a message in doubt, but counts as that message only if the next
    * delivery matches the next message in doubt. That check is needed for the first redelivery of a
    * queue that may be full of equal messages. It is also needed after new messages have come,
-   * because a quorum queue puts a message behind those when it requeues it a second time.
+   * because a quorum queue puts a twice-requeued message behind new messages.
    */
   boolean needsNextDelivery(Delivery delivery) {
     return (passed ? delivery.deliveryCount() > 2 : unconfirmed) && after(delivery) != null;
@@ -232,8 +232,8 @@ final class Doubt {
   }
 
   /**
-   * Marks all messages as no longer owed. A later connection has also left messages on the queue,
-   * and a redelivery could be one of those.
+   * Marks all messages as no longer owed (certain to be redelivered). A later connection also left
+   * messages on the queue, and a redelivery could be one of its messages.
    */
   void mixWithLater() {
     for (Entry entry : entries.values()) {
@@ -286,7 +286,10 @@ final class Doubt {
     final RecordedMessage message;
     boolean owed;
 
-    /** The next entry with an equal message. All entries in such a chain are owed. */
+    /**
+     * The next entry with an equal message. The broker must redeliver every message in such a
+     * chain.
+     */
     @Nullable Entry later;
 
     /** The last entry of the chain. Only the first entry keeps this up to date. */

@@ -38,7 +38,8 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private static final Duration BETWEEN_UPDATES = Duration.ofMinutes(1);
 
   /**
-   * How much unused time is saved up, which allows a burst of corrections after a time without any.
+   * The most unused time that the rate limit accumulates, which allows a burst of offset
+   * corrections after a quiet period.
    */
   private static final Duration UPDATES_SAVED = BETWEEN_UPDATES.multipliedBy(9);
 
@@ -64,8 +65,8 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private final Queue<QueueOffset> unsaved = new ArrayDeque<>();
 
   /**
-   * The queues that may need a sample. The engine's thread adds them, and the task's thread removes
-   * them.
+   * The queues that may need more messages to show whether equal messages occur. The engine's
+   * thread adds queues, and the task's thread removes them.
    */
   private final Set<QueueOffset> sampling = ConcurrentHashMap.newKeySet();
 
@@ -80,7 +81,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
    */
   private volatile boolean asked;
 
-  /** Whether any message so far lacked a number. Written by the engine's thread. */
+  /** Whether any message so far lacked a unique broker id. Written by the engine's thread. */
   private volatile boolean recognizesContent;
 
   /** When the rate limit allows the next correction, in epoch ms; owned by the task's thread. */

@@ -20,8 +20,8 @@ final class LateCopy {
   private @Nullable Runnable needsFlag;
 
   /**
-   * Notes the identities that a stored offset names. The list is empty if another message follows
-   * them, since that message would be redelivered before any copy.
+   * Notes the identities that a stored offset lists. The list is empty if another message follows
+   * the listed messages, since that message would be redelivered before any copy.
    */
   void offsetStored(List<String> identities) {
     named = new HashSet<>(identities);
@@ -56,8 +56,8 @@ final class LateCopy {
   }
 
   /**
-   * Called when the broker will flag neither message as redelivered. Returns the postponed
-   * acknowledgement, which no longer has a reason to wait.
+   * Called when the broker will flag neither the original nor the copy as redelivered. Returns the
+   * postponed acknowledgement, which need no longer wait.
    */
   Runnable ignore() {
     if (needsFlag == null || !isAwaited()) {

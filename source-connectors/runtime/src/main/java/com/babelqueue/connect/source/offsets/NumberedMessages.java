@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one queue that have a record and that their broker numbers. A delivery with a
- * known number is certainly a redelivery, whenever it comes. Guarded by the lock of their {@link
+ * Tracks one queue's messages that have a record and a unique broker id (a number). A delivery with
+ * a known number is certainly a redelivery, whenever it comes. Guarded by the lock of their {@link
  * QueueOffset}.
  */
 final class NumberedMessages {
@@ -25,8 +25,8 @@ final class NumberedMessages {
   private final Map<String, RecordedMessage> known = new HashMap<>();
 
   /**
-   * The messages that this start gave to Connect and that are not certainly settled, in the order
-   * in which Connect got them.
+   * The messages that this task start gave to Connect and that are not certainly settled, in the
+   * order in which Connect got them.
    */
   private final Set<RecordedMessage> unsettled = new LinkedHashSet<>();
 
@@ -56,8 +56,8 @@ final class NumberedMessages {
   }
 
   /**
-   * Like {@link #find}, for a message that release 1.0.0 named by its sender's id as if that were a
-   * number.
+   * Like {@link #find}, for a message that release 1.0.0 stored under its sender's id as if that id
+   * were unique.
    */
   @Nullable RecordedMessage findBySendersId(Delivery delivery) {
     if (known.isEmpty() || !delivery.isIdentityFromSender() || !delivery.isRedelivered()) {
@@ -95,8 +95,8 @@ final class NumberedMessages {
   }
 
   /**
-   * Removes a settled message at once. That cannot wait for the next offset, because none is stored
-   * while a transform drops every record.
+   * Removes a settled message at once. The removal cannot wait for the next offset, because no
+   * offset is stored while a transform drops every record.
    */
   void settled(RecordedMessage message) {
     unsettled.remove(message);

@@ -69,11 +69,12 @@ final class QueueOffset {
   /** When Connect stored that offset, in epoch ms. */
   private long storedAt;
 
-  /** The last stored offset, if it names messages without a number. */
+  /** The last stored offset, if it lists messages without a unique broker id. */
   private @Nullable StoredOffset lastUnnumbered;
 
   /**
-   * Whether a lost connection has made acknowledgements doubtful since the last offset was stored.
+   * Whether a connection was lost since the last stored offset, so that the broker may have lost
+   * acknowledgements.
    */
   private boolean lacksDoubtful;
 
@@ -120,7 +121,7 @@ final class QueueOffset {
       return;
     }
     if (offset.start() + StoredOffset.STARTS == start) {
-      // This start's offset has the same key, and will overwrite that one.
+      // // This task start's offset has the same key, and will overwrite the earlier offset.
       forgotten.add(offset.messages().size());
       return;
     }
@@ -307,8 +308,8 @@ final class QueueOffset {
 
   /**
    * Returns the partition and a corrected offset, or null if none is needed; see {@link
-   * ExactlyOnceTracking#corrections}. One is needed if the last offset names settled messages that
-   * a new message could be mistaken for, or if it does not name those that a lost connection may
+   * ExactlyOnceTracking#corrections}. A correction is needed if the last offset lists settled
+   * messages that a new message could be mistaken for, or omits messages that a lost connection may
    * bring back.
    */
   synchronized Map.@Nullable Entry<Map<String, String>, Map<String, Object>> update() {
@@ -317,7 +318,10 @@ final class QueueOffset {
         : Map.entry(partition, new UpTo(stored, null));
   }
 
-  /** The last offset, if it names messages without a number and none of them can come again. */
+  /**
+   * The last offset, if it lists messages without a unique broker id and none of them can be
+   * redelivered.
+   */
   synchronized @Nullable StoredOffset settledOffset() {
     return lastUnnumbered == null
             || settled.areDoubtful(clock.millis())

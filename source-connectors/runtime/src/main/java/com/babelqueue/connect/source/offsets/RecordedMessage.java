@@ -12,12 +12,12 @@ final class RecordedMessage {
   /** The name under which offsets list the message; see {@link MessageIdentity}. */
   final String identity;
 
-  /** The number of the start that wrote the message to Kafka. */
+  /** The number of the task start that wrote the message to Kafka. */
   final long start;
 
   /**
-   * The delivery that its records are made of; null once the message is decided, so that the body
-   * can be freed.
+   * The delivery from which the records were made; null once they are written or dropped, so that
+   * the body can be freed.
    */
   private @Nullable TrackedDelivery origin;
 
@@ -42,15 +42,15 @@ final class RecordedMessage {
   /** Whether a redelivery would be treated as a new message. */
   boolean forgotten;
 
-  /** Whether offsets leave it out, so that the next task writes it again. */
+  /** Whether offsets omit the message, so that the next task writes it again. */
   boolean unnamed;
 
   /** The checksum of a numbered message's body; null if an offset gave only the number. */
   @Nullable Long checksum;
 
-  // The following fields apply to messages without a number.
+  // // The following fields apply to messages without a unique broker id.
 
-  /** Whether its sender or its envelope gave it an id. */
+  /** Whether the message has an id from its sender or envelope. */
   boolean hasId;
 
   /** Whether the broker may have received its acknowledgement. */
@@ -59,7 +59,7 @@ final class RecordedMessage {
   /** The number of connections that were lost before the message was delivered. */
   int session;
 
-  /** The acknowledgements that wait until it is decided. */
+  /** The acknowledgements that wait until the message's record is written or dropped. */
   private List<Runnable> waiting = List.of();
 
   /** Creates a new message or, if {@code origin} is null, one that is already in Kafka. */
@@ -75,7 +75,7 @@ final class RecordedMessage {
     return origin == null;
   }
 
-  /** Whether its broker numbers messages, so that no other one can have its identity. */
+  /** Whether the identity is a broker-assigned id that no other message can have. */
   boolean isNumbered() {
     return MessageIdentity.isNumber(identity);
   }
@@ -85,17 +85,19 @@ final class RecordedMessage {
     return origin == null || origin.isWithConnect();
   }
 
-  /** Whether it needs no further record once the records up to this position are committed. */
+  /**
+   * Whether the message needs no further record once the records up to this position are committed.
+   */
   boolean isWrittenBy(long committed) {
     return position > 0 ? position <= committed : isDecided();
   }
 
-  /** Whether a delivery of it can still be settled. */
+  /** Whether a delivery of the message can still be settled. */
   boolean isOpen() {
     return latest != null && latest.isOpen();
   }
 
-  /** Postpones an acknowledgement until the message is decided. */
+  /** Postpones an acknowledgement until the message's record is written or dropped. */
   void await(Runnable acknowledge) {
     if (waiting.isEmpty()) {
       waiting = new ArrayList<>(1);
@@ -103,7 +105,10 @@ final class RecordedMessage {
     waiting.add(acknowledge);
   }
 
-  /** Marks it decided, and returns the acknowledgements that waited for that. */
+  /**
+   * Marks the message's record as written or dropped, and returns the acknowledgements that waited
+   * for that.
+   */
   List<Runnable> decide() {
     origin = null;
     List<Runnable> all = waiting;

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Notices equal messages on a queue whose broker does not number them. A queue that has repeated a
+ * Detects equal messages on a queue whose broker assigns no unique ids. A queue that has repeated a
  * message is likely to repeat another, so none of its messages counts as unique any more. Guarded
  * by the lock of its {@link QueueOffset}.
  */
@@ -38,13 +38,16 @@ final class Repeats {
   private boolean contentRepeats;
   private int idsUntilUnique;
 
-  /** How many messages this start has seen, up to {@link #SAMPLE}. */
+  /** How many messages this task has seen since starting, up to {@link #SAMPLE}. */
   private int sampled;
 
   /** Whether messages have arrived since the last {@link #sampleTaken}. */
   private boolean sampling;
 
-  /** How many receives in a row have left the queue free to deliver, since its latest message. */
+  /**
+   * The number of consecutive receives, since the queue's latest message, after which it still had
+   * credit.
+   */
   private int freeReceives;
 
   /** Whether the queue may still have had messages when the last wait for a sample ended. */
@@ -81,7 +84,10 @@ final class Repeats {
     return equal != null;
   }
 
-  /** Whether it is worth waiting for more messages before an offset names the first few. */
+  /**
+   * Whether to wait for more messages, which may turn out equal, before an offset lists the first
+   * few.
+   */
   boolean needsSample() {
     return sampling && sampled < SAMPLE && !contentRepeats && !mayDuplicate;
   }
@@ -95,7 +101,7 @@ final class Repeats {
 
   /**
    * Called after the wait for a sample, with whether it ended because no more messages came. The
-   * queue then counts as empty, unless it was not free to deliver.
+   * queue then counts as empty, unless it lacked credit.
    */
   void sampleTaken(boolean drained) {
     sampling = false;

@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest settled messages of one queue. A broker confirms an acknowledgement before it has
- * written it to disk, so it may redeliver these messages after a crash. Guarded by the lock of
- * their {@link QueueOffset}; times are epoch ms.
+ * The latest settled messages of one queue. A broker confirms an acknowledgement before writing it
+ * to disk, so a crash may cause these messages to be redelivered. Guarded by the lock of their
+ * {@link QueueOffset}; times are epoch ms.
  */
 final class SettledMessages {
   /** The time within which an acknowledgement is assumed to reach the broker's disk. */
@@ -33,7 +33,7 @@ final class SettledMessages {
   /** The messages, in the order in which they were settled. */
   private final Deque<RecordedMessage> messages = new ArrayDeque<>();
 
-  /** The time from which acknowledgements are doubtful after a lost connection. */
+  /** The time from which acknowledgements may have been lost with the connection. */
   private long doubtfulFrom;
 
   /**

@@ -26,7 +26,7 @@ import org.apache.kafka.connect.errors.ConnectException;
  */
 public record StoredOffset(
     long start, long since, Instant written, List<String> messages, Evidence evidence) {
-  /** How many starts are remembered. The next start overwrites the offset of the oldest. */
+  /** How many task starts keep their offsets. The next start overwrites the oldest offset. */
   static final int STARTS = 50;
 
   private static final String QUEUE = "queue";

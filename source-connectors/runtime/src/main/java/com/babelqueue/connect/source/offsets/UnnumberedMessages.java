@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one queue that their broker does not number, so that several may be equal, ids
- * included. Leaves a {@link Doubt} for the next connection or, in an offset, for the next task.
+ * Tracks one queue's messages that have no unique broker id, so that several may be equal, sender
+ * ids included. Leaves a {@link Doubt} for the next connection or, in an offset, for the next task.
  * Guarded by the lock of their {@link QueueOffset}.
  *
- * <p>A stop acknowledges all that is in Kafka, but cannot store another offset. So an offset must
- * still be right after all the messages that it names have left the queue. It therefore names no
- * message that equals one which would then be delivered first, and none at all on a queue that has
- * had equal messages ({@link Repeats}).
+ * <p>A stopping task acknowledges all messages in Kafka, but cannot store another offset. So an
+ * offset must still be right after all its listed messages have left the queue. It therefore omits
+ * any message equal to the message that would then be delivered first, and lists no messages for a
+ * queue that has had equal messages ({@link Repeats}).
  */
 final class UnnumberedMessages {
   private final long start;
@@ -48,7 +48,7 @@ final class UnnumberedMessages {
   private int session;
   private boolean receivedInSession;
 
-  /** Whether the last delivery was a redelivery, so that more of those may wait at the broker. */
+  /** Whether the last delivery was a redelivery, so that more redeliveries may follow. */
   private boolean amidRedeliveries;
 
   UnnumberedMessages(long start, OffsetRules rules) {
@@ -63,7 +63,8 @@ final class UnnumberedMessages {
    * @param now in epoch ms
    */
   void load(StoredOffset offset, List<RecordedMessage> named, long now) {
-    // The message that followed the named ones may be gone if another start has written since.
+    // // The message that followed the offset's messages may be gone if another task start has
+    // written since.
     boolean followed =
         offset.evidence().followed() && offset.start() + 1 == start && !rules.mayDrop();
     Doubt doubt = Doubt.ofOffset(offset, now, followed);
@@ -249,7 +250,7 @@ final class UnnumberedMessages {
     return new Named(all, repeats.evidence(withoutId.size(), following.reliably()));
   }
 
-  /** Returns the messages that lost connections of this start left in doubt. */
+  /** Returns the messages that this task's lost connections left in doubt. */
   private List<RecordedMessage> ofThisStart() {
     return doubts.stream()
         .filter(doubt -> doubt.start == start)
@@ -257,7 +258,7 @@ final class UnnumberedMessages {
         .toList();
   }
 
-  /** Whether this start has received an unnumbered message. */
+  /** Whether this task has received a message without a unique broker id. */
   boolean isUsed() {
     return priority != null;
   }
@@ -291,13 +292,13 @@ final class UnnumberedMessages {
     return doubts.isEmpty() ? Long.MAX_VALUE : doubts.get(0).start;
   }
 
-  /** The part of an offset that is about these messages. */
+  /** The part of an offset that covers messages without a unique broker id. */
   record Named(List<String> messages, Evidence evidence) {}
 
   /**
-   * The messages that stay on the queue when others are gone.
+   * The messages that stay on the queue once the written messages are acknowledged.
    *
-   * @param first their identities, up to the first that has a record and an id
+   * @param first their identities, up to the first message with a record and an id
    * @param any whether one of them has a record
    * @param reliably see {@link Evidence#followed}
    */

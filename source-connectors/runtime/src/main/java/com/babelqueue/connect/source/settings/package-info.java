@@ -1,6 +1,6 @@
 /**
  * Settings that {@code SourceConfig} defines and the runtime's packages read. This package depends
- * on none of them.
+ * on no other runtime package.
  */
 @NullMarked
 package com.babelqueue.connect.source.settings;

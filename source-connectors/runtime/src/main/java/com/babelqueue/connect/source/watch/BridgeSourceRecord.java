@@ -89,8 +89,8 @@ public final class BridgeSourceRecord extends SourceRecord {
   }
 
   /**
-   * Returns the offset, which Connect reads after the transforms. A stream position passes a
-   * message only with its last part.
+   * Returns the offset, which Connect reads after the transforms. A stream's offset advances past a
+   * split dead letter only with the last part.
    */
   @Override
   public Map<String, ?> sourceOffset() {
@@ -106,7 +106,10 @@ public final class BridgeSourceRecord extends SourceRecord {
     }
   }
 
-  /** Whether its message has newer records; a drop may be reported that late (CONNECT-15). */
+  /**
+   * Whether the message has since been mapped to newer records; Connect may report a drop that late
+   * (CONNECT-15).
+   */
   public boolean isOutdated() {
     return attempt != message.attempt;
   }

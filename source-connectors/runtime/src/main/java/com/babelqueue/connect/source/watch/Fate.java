@@ -14,7 +14,10 @@ public enum Fate {
   REQUEUED,
   FAILED;
 
-  /** Why Kafka has no record. Both refusals mean that no dead letter has replaced the record. */
+  /**
+   * Why Kafka has no record. {@code REFUSED} and {@code LETTER_REFUSED} mean that no dead letter
+   * has replaced the record.
+   */
   public enum Cause {
     TOO_LARGE,
     UNWRITABLE,

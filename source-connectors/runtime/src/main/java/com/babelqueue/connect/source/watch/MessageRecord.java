@@ -15,9 +15,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message's record, and each copy that a transform makes of it. Through it the source sees what
- * leaves the transforms, completes what they route to a dead-letter topic, and keeps a dead letter
- * intact. Made by the engine's thread, copied by the task's.
+ * A message's record, or a transform's copy of that record. It lets the source see the transforms'
+ * output, complete records that they route to a dead-letter topic, and keep dead letters intact.
+ * Made by the engine's thread, copied by the task's.
  */
 public final class MessageRecord extends SourceRecord {
   private final SourceRecord content;
@@ -59,8 +59,8 @@ public final class MessageRecord extends SourceRecord {
   }
 
   /**
-   * The record to send after this one failed: first its dead letter, then that dead letter with its
-   * value hidden from the transforms, since nearly all of them pass a null value. Null after that,
+   * Returns the record to send after this record failed: first its dead letter, then that dead
+   * letter with its value hidden, since nearly all transforms pass a null value. Null after that,
    * or if no dead letter is wanted.
    */
   public @Nullable MessageRecord replacement() {
@@ -95,7 +95,7 @@ public final class MessageRecord extends SourceRecord {
 
   /**
    * Notes Kafka's refusal. If this was a keyless dead letter, the topic may be compacted, so later
-   * ones get a key. Producer's thread.
+   * dead letters get a key. Producer's thread.
    */
   void refusedByKafka() {
     if (progress.keylessLetter) {
@@ -186,8 +186,8 @@ public final class MessageRecord extends SourceRecord {
   }
 
   /**
-   * Whether a router may move this dead letter to the topic: never to that of ordinary records, and
-   * not after its first part.
+   * Whether a router may move this dead letter to the topic: never to the ordinary records' topic,
+   * and not after the first part was sent.
    */
   private boolean mayGoTo(String topic) {
     return (progress.split == null || !progress.split.isPastFirst())

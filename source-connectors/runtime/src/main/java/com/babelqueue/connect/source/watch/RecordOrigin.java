@@ -22,7 +22,9 @@ public interface RecordOrigin {
   /** Notes that Kafka has refused a dead letter without a key. Producer's thread. */
   void keylessLetterRefused();
 
-  /** Whether the routers give this name to the ordinary records of the message's queue. */
+  /**
+   * Whether the routing transforms send the ordinary records of the message's queue to this topic.
+   */
   boolean routesRecordsTo(String topic, Delivery delivery, long timestamp);
 
   /**

@@ -26,7 +26,7 @@ public final class RecordProgress {
 
   /**
    * The shortest length of a byte array's {@code toString()}, such as {@code [B@7b4ceb}; only one
-   * in 30,000 is shorter.
+   * array in 30,000 has a shorter text.
    */
   private static final int SHORTEST_ADDRESS = 8;
 
@@ -90,7 +90,10 @@ public final class RecordProgress {
         : bytes >= 0 && size != bytes && size >= SHORTEST_ADDRESS && size <= LONGEST_ADDRESS;
   }
 
-  /** Whether this size, if not garbled, proves that the converter suits the transforms' output. */
+  /**
+   * Whether a serialized value of this size, if not garbled, proves that the converter suits the
+   * transforms' output.
+   */
   public boolean provesChain(int size) {
     return structure != null || (bytes >= 0 && size > LONGEST_ADDRESS);
   }
@@ -100,7 +103,10 @@ public final class RecordProgress {
     return bytes >= 0 || structure != null;
   }
 
-  /** Whether the transforms were shown no value, and the converters have not read the real one. */
+  /**
+   * Whether the value was hidden from the transforms, and the converter has not read the real
+   * value.
+   */
   public boolean isHidden() {
     return hides && !converted;
   }

@@ -42,7 +42,8 @@ public final class RecordWatch {
   private final boolean readsLogs;
 
   /**
-   * Whether the user has set {@code dropped.records}, and so decided about drops of unknown cause.
+   * Whether the user has set {@code dropped.records}, which then also applies to drops of unknown
+   * cause.
    */
   private final boolean hasExplicitDropPolicy;
 
@@ -197,7 +198,7 @@ public final class RecordWatch {
   }
 
   /**
-   * Finds out what became of the current record. It cannot wait for Connect's report, which under
+   * Finds out what became of the current record, without waiting for Connect's report, which under
    * exactly-once follows the commit.
    */
   private void judge(boolean dropped) {
@@ -262,7 +263,10 @@ public final class RecordWatch {
     }
   }
 
-  /** The records of one poll. Connect is done with each when it asks for the next (CONNECT-28). */
+  /**
+   * The records of one poll. Connect has finished with a record when it asks for the next
+   * (CONNECT-28).
+   */
   private final class Batch extends AbstractList<SourceRecord> {
     private final List<SourceRecord> records;
 

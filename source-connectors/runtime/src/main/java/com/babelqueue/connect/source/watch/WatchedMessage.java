@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message in flight with the findings of {@link RecordWatch}. Connect's threads write them before
- * they report.
+ * A message in flight with the findings of {@link RecordWatch}. Connect's threads write the
+ * findings before reporting the record.
  */
 public abstract class WatchedMessage extends TrackedDelivery {
   /** Why Connect drops a record. */
@@ -25,13 +25,13 @@ public abstract class WatchedMessage extends TrackedDelivery {
     BATCH_REFUSED
   }
 
-  /** Why Connect dropped its record, if it did. */
+  /** Why Connect dropped the message's record, if it was dropped. */
   public volatile Drop drop = Drop.FILTERED;
 
   /** Whether a dead letter took the place of its refused record. */
   public volatile boolean replaced;
 
-  /** The progress of the latest of its records that Connect has started on. */
+  /** The progress of the message's latest record that Connect has begun to process. */
   volatile @Nullable RecordProgress sent;
 
   /** Whether Connect is still transforming, converting or sending that record. */
@@ -48,8 +48,9 @@ public abstract class WatchedMessage extends TrackedDelivery {
   }
 
   /**
-   * Returns the topic that Connect waits for, after the transforms: that of the record being sent,
-   * which blocks while a topic is missing, or else that of the first. Any thread.
+   * Returns the topic that Connect waits for, after the transforms: the topic of the record being
+   * sent, which blocks while a topic is missing, or else of the first unreported record. Any
+   * thread.
    */
   public static Optional<String> awaitedTopic(Collection<? extends WatchedMessage> unreported) {
     return Stream.<WatchedMessage>concat(
@@ -59,13 +60,16 @@ public abstract class WatchedMessage extends TrackedDelivery {
         .map(progress -> progress.topic);
   }
 
-  /** Whether its last record was a dead letter, also one that a transform made. */
+  /** Whether the message's last record was a dead letter, including one made by a transform. */
   public final boolean wasSentAsLetter() {
     RecordProgress last = sent;
     return last != null && last.letter;
   }
 
-  /** The topic with which its last record left the transforms; null if unknown or a dead letter. */
+  /**
+   * The topic of the message's last record after the transforms; null if unknown or for a dead
+   * letter.
+   */
   public final @Nullable String destination() {
     RecordProgress last = sent;
     return last != null && last.transformed && !last.letter ? last.topic : null;

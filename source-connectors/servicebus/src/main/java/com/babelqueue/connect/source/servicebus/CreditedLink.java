@@ -11,8 +11,8 @@ interface CreditedLink {
   @Nullable MessageStream stream();
 
   /**
-   * Revokes unused credit if that is safe now. That closes the link, since the SDK cannot drain
-   * one.
+   * Revokes unused credit if that is safe now. This closes the link, since the SDK cannot drain a
+   * link.
    *
    * @return whether the credit was revoked
    */

@@ -45,7 +45,7 @@ final class EntityLinks implements PushReceiver.Session {
   /** The ticker's value when all entities were last checked. */
   private long advancedAt;
 
-  /** Whether an entity then asked to be checked again soon. */
+  /** Whether an entity asked at the last check to be checked again soon. */
   private boolean dueSoon;
 
   EntityLinks(

@@ -74,8 +74,8 @@ final class EntityPause {
   }
 
   /**
-   * Records that the entity is being read. Without a message, that counts only once a new link
-   * would have timed out.
+   * Records that the entity is being read. Without a message, the entity counts as readable only
+   * after the link timeout has passed.
    *
    * @param delivers whether the new link has delivered a message or a session
    */

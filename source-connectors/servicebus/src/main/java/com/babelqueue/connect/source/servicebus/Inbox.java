@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
  */
 final class Inbox {
   /**
-   * How long refused messages may wait: well within the shortest recommended lock, since nothing
-   * renews theirs.
+   * How long refused messages may wait: well within the shortest recommended lock, since their
+   * locks are not renewed.
    */
   private static final Duration MAX_OVERFLOW_TIME = Duration.ofSeconds(15);
 
@@ -64,8 +64,8 @@ final class Inbox {
   }
 
   /**
-   * Adds a message, on an SDK thread. One that a requeue would dead-letter is kept even beyond the
-   * byte budget. Session messages need no such care, since they return without a counted delivery.
+   * Adds a message, on an SDK thread. A message that a requeue would dead-letter is kept even
+   * beyond the byte budget. Session messages are not, since requeuing them counts no delivery.
    */
   void add(MessageStream stream, ServiceBusReceivedMessage message) {
     int size = size(message);
@@ -94,8 +94,8 @@ final class Inbox {
   }
 
   /**
-   * Returns the body's size, or 0 if it is unreadable. That must not end the link; the engine
-   * handles it as poison.
+   * Returns the body's size, or 0 if it is unreadable. An unreadable body must not end the link;
+   * the engine handles it as poison.
    */
   private static int size(ServiceBusReceivedMessage message) {
     try {

@@ -25,7 +25,10 @@ final class LinkWindows {
 
   private final Set<CreditedLink> links = new HashSet<>();
 
-  /** The links that may have less credit than their window, in round-robin order; no idle ones. */
+  /**
+   * The links that may have less credit than their window, in round-robin order; idle links are
+   * excluded.
+   */
   private final Set<CreditedLink> lacking = new LinkedHashSet<>();
 
   LinkWindows(ServiceBusSourceConfig config, CreditAllocator<CreditedLink> allocator, Inbox inbox) {
@@ -116,7 +119,8 @@ final class LinkWindows {
   }
 
   /**
-   * Returns a link's window. A session's is capped, since all of it may wait behind a held message.
+   * Returns a link's window. A session's window is capped, since all its messages may wait behind a
+   * held message.
    */
   private int window(CreditedLink link, MessageStream stream) {
     int window = allocator.window(link);

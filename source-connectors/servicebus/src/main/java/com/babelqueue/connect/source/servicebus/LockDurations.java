@@ -10,8 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Infers lock durations from the messages' locked-until times. For one entity the longest counts,
- * since transit shortens what is seen; among entities the shortest. Owned by the engine's thread.
+ * Infers lock durations from the messages' locked-until times. Each entity's duration is the
+ * longest observed, since transit shortens the remaining time. The shortest duration of all
+ * entities applies. Owned by the engine's thread.
  */
 final class LockDurations {
   /**
@@ -36,8 +37,8 @@ final class LockDurations {
   private final Map<EntityPath, Duration> seen = new HashMap<>();
 
   /**
-   * The shortest of the durations seen, cached since it is read for each message and there may be a
-   * thousand.
+   * The shortest lock duration of all entities, cached since it is read for each message and there
+   * may be a thousand entities.
    */
   private Duration learned = UNKNOWN;
 

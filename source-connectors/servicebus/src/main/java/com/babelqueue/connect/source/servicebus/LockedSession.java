@@ -26,14 +26,14 @@ final class LockedSession implements CreditedLink {
 
   /**
    * How long a yielding session still takes the messages for which it has credit. Service Bus would
-   * charge for them twice otherwise. The SDK cannot revoke credit, so without this limit a trickle
-   * of messages could keep the session locked for minutes.
+   * otherwise bill those messages twice. The SDK cannot revoke credit, so without this limit a
+   * trickle of messages could keep the session locked for minutes.
    */
   private static final Duration LAST_MESSAGES = Duration.ofSeconds(1);
 
   /**
    * The minimum time between renewals, whatever the local clock says, and the wait after a failed
-   * one.
+   * renewal.
    */
   private static final Duration MIN_RENEWAL_INTERVAL = Duration.ofMillis(500);
 
@@ -128,9 +128,9 @@ final class LockedSession implements CreditedLink {
   }
 
   /**
-   * Whether the session may yield because it is idle. One that has delivered no message yet waits
-   * for the idle timeout: its first message may be slow, and empty sessions must not be accepted in
-   * a tight loop.
+   * Whether the session may yield because it is idle. A session that has delivered no message yet
+   * waits for the idle timeout: its first message may be slow, and empty sessions must not be
+   * accepted in a tight loop.
    */
   boolean isQuiet(long now) {
     return config.quietSessionsYield()

@@ -38,8 +38,8 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   private final Inbox inbox;
 
   /**
-   * Whether the SDK has subscribed. An SDK thread or the engine's writes the volatile fields, and
-   * any reads them.
+   * Whether the SDK has subscribed. An SDK thread or the engine's thread writes the volatile
+   * fields; any thread reads them.
    */
   private volatile boolean subscribed;
 
@@ -69,10 +69,13 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   /** Whether messages that still arrive are ignored; guarded by the lock of the inbox. */
   private boolean ignoring;
 
-  /** The number of messages passed to the engine so far; owned by its thread. */
+  /** The number of messages passed to the engine so far; owned by the engine's thread. */
   private long delivered;
 
-  /** The ticker's value when the last message was passed to the engine; owned by its thread. */
+  /**
+   * The ticker's value when the last message was passed to the engine; owned by the engine's
+   * thread.
+   */
   private long deliveredAt;
 
   /** Whether a held message blocks this session; owned by the engine's thread. */
@@ -145,7 +148,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   }
 
   /**
-   * Pauses or resumes the link. A paused one gets no credit, and does not count as a concurrent
+   * Pauses or resumes the link. A paused link gets no credit, and does not count as a concurrent
    * session.
    */
   void pause(boolean pause) {
@@ -206,7 +209,10 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     return more;
   }
 
-  /** Notes a message, and returns how many fewer are outstanding: none after the link's end. */
+  /**
+   * Records an arrival, and returns the decrease in outstanding messages: 1, or 0 after the link
+   * has ended.
+   */
   int arrived(long now, int size) {
     lastActivity = now;
     waitingSince = now;

@@ -78,8 +78,8 @@ final class QueueSource implements EntitySource, CreditedLink {
   }
 
   /**
-   * Closes the link once nothing is in transit: such a message would stay locked, and its expiry
-   * counts as a delivery.
+   * Closes the link once nothing is in transit. A message in transit would stay locked, and its
+   * lock expiry counts as a delivery.
    */
   @Override
   public void closeWhenQuiet() {

@@ -63,7 +63,7 @@ final class ServiceBusReceiver
   private volatile UnreadableQueues unreadable = new UnreadableQueues();
 
   ServiceBusReceiver(ServiceBusSourceConfig config, Clock clock, LongSupplier ticker) {
-    // A window covers the messages in transit, and as many again in the inbox.
+    // A credit window covers the messages in transit, plus the same number in the inbox.
     super(config, CreditTerms.refilledOnRequest(2 * config.maxOutstanding()));
     this.clock = clock;
     this.ticker = ticker;

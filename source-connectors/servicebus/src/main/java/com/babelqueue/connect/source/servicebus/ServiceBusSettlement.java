@@ -46,7 +46,9 @@ final class ServiceBusSettlement {
    */
   private static final Duration THROTTLED_PAUSE = Duration.ofMillis(200);
 
-  /** The retries of a throttled settlement. They take less than is left of a 30 s lock by then. */
+  /**
+   * The number of retries of a throttled settlement. Together they end before a 30 s lock expires.
+   */
   private static final int THROTTLED_SETTLEMENTS = 50;
 
   /**
@@ -123,8 +125,8 @@ final class ServiceBusSettlement {
 
   /**
    * Makes the calls, and retries throttled ones. The standard tier throttles fast readers,
-   * settlements included, and giving up would cause redeliveries that use even more quota. One call
-   * probes when the others can follow.
+   * settlements included, and giving up would cause redeliveries that use even more quota. Each
+   * retry sends one call first, and the rest only if that call is not throttled.
    */
   private Map<Delivery, Outcome> sendWhileThrottled(
       List<Delivery> deliveries, Call call, int repeats) throws BrokerException {
@@ -155,8 +157,8 @@ final class ServiceBusSettlement {
   /**
    * Makes the calls, and repeats those without a response.
    *
-   * @param again whether they were already made on the messages' links. The SDK allows no second
-   *     call there, so it goes to the entity's management node
+   * @param again whether the calls were already made on the messages' links. The SDK allows no
+   *     second call on a link, so the repeat goes to the entity's management node
    */
   private Map<Delivery, Outcome> send(List<Delivery> deliveries, Call call, boolean again)
       throws BrokerException {
@@ -165,7 +167,7 @@ final class ServiceBusSettlement {
     List<Delivery> silent =
         deliveries.stream().filter(delivery -> !outcomes.containsKey(delivery)).toList();
     if (!silent.isEmpty()) {
-      // Calls made while the SDK loses their link get no response; repeat them another way.
+      // Calls get no response if the SDK loses their link; repeat them through the management node.
       await(calls(silent, call, outcomes, true), () -> arrivals.getAsLong() + outcomes.size());
     }
     return outcomes;
@@ -245,7 +247,7 @@ final class ServiceBusSettlement {
   }
 
   /**
-   * Collects the outcomes. If some calls succeeded, a failed one counts as an unsettled message:
+   * Collects the outcomes. If some calls succeeded, a failed call counts as an unsettled message:
    * reporting the whole list as failed would duplicate what was settled.
    */
   private List<Unsettled> gather(

@@ -75,10 +75,12 @@ public final class ServiceBusSourceConfig extends SourceConfig {
               "Session idle timeout",
               "How long in ms an idle session without unsettled messages stays locked. Keep it below the lock duration. Leaving it out is not the same as 5000: a session is then released after 100 ms if another session waits.");
 
-  /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
-  /** The limit of entities per connection: each takes two of its 5,000 AMQP sessions. */
+  /**
+   * The limit of entities per connection: each entity takes two of the connection's 5,000 AMQP
+   * sessions.
+   */
   static final int MAX_ENTITIES = 2_400;
 
   /**

@@ -22,11 +22,11 @@ import reactor.core.Disposable;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Reads an entity with sessions: a few at once, each on its own link, and all take turns.
+ * Reads an entity with sessions: a few sessions at once, each on its own link, in rotation.
  *
  * <p>Only an accept shows whether another session waits, and Service Bus does not say which session
- * it will return. So when all slots are taken and a session could yield, one more is accepted
- * first. The old session yields only if that returns a new one.
+ * it will return. So when all slots are taken and a session could yield, another session is
+ * accepted first. The old session yields only if that accept returns a session.
  *
  * <p>At most one accept is in progress, since more would multiply the requests of an idle source.
  * Owned by the engine's thread; the SDK's threads pass accepted sessions through {@link #accepted}.
@@ -231,8 +231,9 @@ final class SessionSource implements EntitySource {
   }
 
   /**
-   * Releases the idle sessions. Those with unsettled messages stay, since their locks end with
-   * their links. So does an accept in progress, which the SDK cannot cancel at the broker.
+   * Releases the idle sessions. Sessions with unsettled messages stay, since their locks end with
+   * their links. An accept in progress also continues, since the SDK cannot cancel it at the
+   * broker.
    */
   @Override
   public void suspend() {

@@ -72,7 +72,7 @@ final class SettlementClients implements AutoCloseable {
     }
     try {
       for (Map.Entry<EntityPath, CompletableFuture<?>> peek : peeks.entrySet()) {
-        // Each gets the full timeout, since a thousand responses take longer than one.
+        // Each peek gets the full timeout, since a thousand responses take longer than one.
         failures.awaitLookup(peek.getKey(), peek.getValue(), config.settings().operationTimeout());
       }
     } finally {
@@ -108,7 +108,8 @@ final class SettlementClients implements AutoCloseable {
         .peekMessage(BEYOND_ALL)
         // An entity that is throttled or disabled still exists.
         .onErrorResume(ServiceBusFailures::isOfEntity, refusal -> Mono.empty())
-        // Only the last of very many entities wait that long, and their links have deadlines too.
+        // Ignores a timeout: with very many entities the last peeks wait that long, and their links
+        // have deadlines too.
         .onErrorComplete(ServiceBusFailures::isUnanswered)
         .toFuture();
   }

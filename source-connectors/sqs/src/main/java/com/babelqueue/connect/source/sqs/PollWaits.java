@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
  * AWS charges for each call. Thread-safe.
  */
 final class PollWaits {
-  /** The wait that is short enough for a stopping task to let it end. */
+  /**
+   * The duration of a short poll, which a stopping task can wait for instead of abandoning the
+   * call.
+   */
   private static final Duration SHORT = Duration.ofSeconds(1);
 
   private final Duration longest;

@@ -36,7 +36,7 @@ final class ReceiveCalls implements AutoCloseable {
   /** The most messages SQS returns from one call. */
   static final int MAX_RECEIVE = 10;
 
-  /** The number of request timeouts that a late response is waited for at most. */
+  /** The longest wait for a late response, as a multiple of the request timeout. */
   private static final int LATE_TIMEOUTS = 4;
 
   /** The pause after a throttled long poll, which the SDK has already retried several times. */
@@ -117,8 +117,8 @@ final class ReceiveCalls implements AutoCloseable {
   }
 
   /**
-   * Receives with a blocking call. A throttled or skipped queue counts as empty. So does a quiet
-   * one that was just emptied, which is left to one long poll.
+   * Receives with a blocking call. A throttled or skipped queue counts as empty. So does a
+   * low-traffic queue that was just emptied; a single long poll then waits on that queue.
    */
   List<Delivery> receive(ResolvedQueue queue, int max, Duration wait)
       throws BrokerException, InterruptedException {
@@ -206,7 +206,7 @@ final class ReceiveCalls implements AutoCloseable {
     private final boolean reservedAhead;
     private final Duration wait;
 
-    /** How many messages it asks for; 0 when there is no capacity to make it. */
+    /** How many messages the call asks for; 0 when there is no capacity for the call. */
     private final int count;
 
     /**
@@ -214,17 +214,18 @@ final class ReceiveCalls implements AutoCloseable {
      */
     private volatile UnreadResponses.@Nullable Response waited;
 
-    /** The response's Content-Length, if it has one; written by the same thread. */
+    /** The response's Content-Length, if any; written by the receiving thread. */
     private volatile long announced;
 
-    /** The size of the response in bytes, once it is read; written by the same thread. */
+    /** The size of the response in bytes, once it is read; written by the receiving thread. */
     private volatile long received;
 
     Call(ResolvedQueue queue, int max, Duration wanted, boolean blocking) {
       this.queue = queue;
 
       this.reservation = budget.new Reservation(queue.visibilityTimeout());
-      // An ordinary call ends before messages of an unread response can be in it.
+      // A call without a reservation must end before an unread response's messages become visible
+      // again.
       Duration ordinary =
           Duration.ofNanos(unread.nanosToVisible(queue.name(), begun)).minus(SHORT_WAIT);
       this.reservedAhead = ordinary.compareTo(SHORT_WAIT) < 0 || (blocking && hasOneReceive());
@@ -322,7 +323,8 @@ final class ReceiveCalls implements AutoCloseable {
         sizes.arrived(queue.name(), response.size(), received, full);
       }
       budget.received(deliveries);
-      // A call without a wait asks only some servers, and messages in flight block their group.
+      // An empty response proves little after a short poll, which samples only some servers, or
+      // while in-flight messages block their group.
       unread.received(
           queue.name(),
           begun,
@@ -368,8 +370,8 @@ final class ReceiveCalls implements AutoCloseable {
         return;
       }
       BrokerException failure = clients.failure("receiving from queue " + queue.name(), cause);
-      // Only a receive reveals denied access to the queue or its KMS key, so no probe could exclude
-      // it.
+      // Only a receive reveals denied access to the queue or its KMS key, so no earlier check could
+      // exclude the queue.
       if (!failure.isOfPlace()) {
         throw failure;
       }

@@ -14,12 +14,15 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Leaves SQS responses unread while the task is at its byte limit (SOURCE-3). When large messages
  * follow small ones, dozens of receive calls are in flight, and each may return ten MiB; a thousand
- * idle queues may each return a large message at once. {@link ByteBudget} would refuse those, but
- * an unread response cannot be requeued: its messages stay invisible until their timeout. So the
- * response waits instead. Thread-safe.
+ * idle queues may each return a large message at once. {@link ByteBudget} would refuse those
+ * messages, but an unread response cannot be requeued: its messages stay invisible until their
+ * timeout. So the response waits instead. Thread-safe.
  */
 final class ResponseBudget {
-  /** The size up to which a response may use the allowance, so that large ones do not block it. */
+  /**
+   * The size in bytes up to which a response may use the allowance above the limit, so that large
+   * responses do not block it.
+   */
   private static final long SMALL = 256 * 1024;
 
   /** The size up to which a response holds no message, and so never waits. */
@@ -52,8 +55,8 @@ final class ResponseBudget {
   }
 
   /**
-   * Raises the limit by a tenth, or resets it, as the engine does while paused queues may hold all
-   * the rest.
+   * Raises the byte limit by a tenth, or resets it, as the engine does while paused queues may hold
+   * the whole usual limit.
    */
   void extend(boolean extended) {
     long limit =
@@ -64,7 +67,6 @@ final class ResponseBudget {
     }
   }
 
-  /** Counts received messages against the budget. */
   synchronized void received(List<Delivery> deliveries) {
     held += bytes(deliveries);
   }
@@ -116,8 +118,8 @@ final class ResponseBudget {
     private boolean abandoned;
 
     /**
-     * Lets the response wait for a third of its messages' visibility timeout. That runs during the
-     * wait, and the engine renews it only after another half.
+     * Lets the response wait for a third of its messages' visibility timeout. The timeout keeps
+     * running during the wait, and the engine renews it only half a timeout later.
      */
     Reservation(Duration visibilityTimeout) {
       this.maxWaitNanos = visibilityTimeout.toNanos() / 3;

@@ -82,7 +82,7 @@ final class SqsQueueListing implements QueueListing {
   }
 
   /**
-   * Whether a queue is not a dead-letter queue. One that cannot be checked is left out, without
+   * Whether a queue is not a dead-letter queue. A queue that cannot be checked is left out, without
    * failing the search.
    */
   private static boolean isOrdinary(

@@ -50,7 +50,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   private static final Duration FIFO_LINGER = Duration.ofMillis(20);
 
-  /** Limits that wait to the visibility timeout divided by this number. */
+  /** A deletion waits for its batch at most the visibility timeout divided by this number. */
   private static final int VISIBILITY_PARTS = 20;
 
   private static final EscapingLogger LOG = EscapingLogger.of(SqsReceiver.class);

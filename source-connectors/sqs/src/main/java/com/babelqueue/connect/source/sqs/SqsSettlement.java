@@ -35,7 +35,7 @@ import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
  * small pool. A list that fits one batch is sent on the calling thread.
  */
 final class SqsSettlement implements AutoCloseable {
-  /** How many request timeouts the second attempt of a delete gets. */
+  /** The timeout of a delete's second attempt, as a multiple of the request timeout. */
   private static final int LATE_TIMEOUTS = 3;
 
   /** The longest pause before a throttled call is repeated. */
@@ -213,7 +213,7 @@ final class SqsSettlement implements AutoCloseable {
   }
 
   /**
-   * Collects all results. If some calls succeeded, a failed one's messages count as unsettled:
+   * Collects all results. If some calls succeeded, a failed call's messages count as unsettled:
    * reporting the whole list as failed would duplicate what was settled.
    */
   private static List<Unsettled> gather(

@@ -64,7 +64,6 @@ public final class SqsSourceConfig extends SourceConfig {
               "How many batches of ten messages are deleted, renewed or released in"
                   + " parallel. A low sqs.max.connections reduces this number.");
 
-  /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
   /**
@@ -132,8 +131,8 @@ public final class SqsSourceConfig extends SourceConfig {
   }
 
   /**
-   * How many calls may settle at once. They share the connections that the queues leave with extra
-   * receives.
+   * How many settlement calls may run at once. They share with the extra receives the connections
+   * left after one per queue.
    */
   int settleThreads() {
     return settleThreads(queues().size());

@@ -86,8 +86,8 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
           null);
     }
     try {
-      // Tests the permission without deleting. Without it, every message would be redelivered for
-      // ever.
+      // Tests the delete permission without deleting. Without that permission, every message would
+      // be redelivered for ever.
       DeleteMessageBatchRequestEntry none =
           DeleteMessageBatchRequestEntry.builder().id("0").receiptHandle("none").build();
       clients.sqs().deleteMessageBatch(request -> request.queueUrl(queue.url()).entries(none));

@@ -15,7 +15,8 @@ import java.util.Map;
  */
 final class UnreadResponses {
   /**
-   * The number of first deliveries in a row after which another consumer must have taken the rest.
+   * The number of consecutive first deliveries after which another consumer is assumed to have
+   * taken the unread messages.
    */
   private static final int MAX_FIRST_DELIVERIES = 2_000;
 

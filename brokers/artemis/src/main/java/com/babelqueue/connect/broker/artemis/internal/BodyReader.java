@@ -15,9 +15,9 @@ import org.apache.qpid.proton.codec.FastPathDescribedTypeConstructor;
  * Reads all sections of a message's body; the client would keep only the last.
  *
  * <p>The body becomes one binary value for {@link InboundMessage}: a tag, then UTF-8 text, the
- * concatenated data sections, or any other value in AMQP's encoding. It is not passed as a data
- * section, which the client decodes as text under many content types, and fails if it is not text.
- * Values are not decoded, so no nesting is too deep.
+ * concatenated data sections, or any other value in AMQP's encoding. A data section would not do,
+ * since the client decodes it as text under many content types and fails on other bytes. Values are
+ * not decoded, so nesting depth is unlimited.
  *
  * <p>For the thread of its decoder.
  */
@@ -38,7 +38,9 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
   /** The tag of a string's valid UTF-8. */
   public static final byte TEXT = 3;
 
-  /** The limit of the connection that this thread is decoding; connections may share a thread. */
+  /**
+   * The body limit of the connection that this thread is decoding; connections may share a thread.
+   */
   static final ThreadLocal<BodyLimit> LIMIT = ThreadLocal.withInitial(() -> bytes -> true);
 
   private final DecoderImpl decoder;
@@ -128,7 +130,7 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
    * Writes the tag over the last byte of the prefix, which is not read again. That saves a copy.
    */
   private static Binary tagged(Binary value, int prefix, byte tag) {
-    // A value that ends within its prefix is cut off by the end of the array, and fails here.
+    // Throws if the value is truncated within its prefix, since the array ends there.
     value.getArray()[value.getArrayOffset() + prefix - 1] = tag;
     return value.subBinary(prefix - 1, value.getLength() - prefix + 1);
   }

@@ -36,9 +36,9 @@ public final class ClientFactory extends JmsConnectionFactory {
   }
 
   /**
-   * Wraps each message in an {@link InboundMessage}. For a source it also buffers the message in
-   * its consumer and reports it, on the client's thread. The client's listeners would wake two more
-   * threads for each message.
+   * Wraps each message in an {@link InboundMessage}. For a source, also buffers the message in its
+   * consumer and notifies the source, on the client's thread. The client's listeners would wake two
+   * more threads for each message.
    */
   private static final class Dispatch extends ProviderWrapper<Provider> {
     private final @Nullable ConsumerWindows windows;

@@ -9,8 +9,8 @@ import org.apache.qpid.jms.meta.JmsConsumerInfo;
 import org.apache.qpid.jms.policy.JmsPrefetchPolicy;
 
 /**
- * Changes the prefetch of consumers while they run. The client offers no way to, but reads it from
- * the consumer's description each time it grants credit. Thread-safe.
+ * Changes the prefetch of running consumers. The client has no API for this, but rereads the
+ * prefetch from {@code JmsConsumerInfo} each time it grants credit. Thread-safe.
  */
 public abstract class ConsumerWindows implements JmsPrefetchPolicy {
 
@@ -21,8 +21,8 @@ public abstract class ConsumerWindows implements JmsPrefetchPolicy {
   private final Map<String, JmsConsumerInfo> consumers = new ConcurrentHashMap<>();
 
   /**
-   * Sets the prefetch, above zero, of an address's next consumer, or of a running one that
-   * prefetches.
+   * Sets the prefetch (above zero) for an address's next consumer, and for its running consumer
+   * unless that consumer pulls.
    */
   public final void set(String address, int window) {
     windows.put(address, window);

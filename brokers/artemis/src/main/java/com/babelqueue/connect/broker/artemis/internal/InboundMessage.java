@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A received message that holds the only copy of its body. The client retains a message until it is
- * settled, and its classes would return a second copy. Created on the client's thread, then owned
- * by the receiving thread.
+ * settled, and the client's message classes would return a second copy of the body. Created on the
+ * client's thread, then owned by the receiving thread.
  */
 public final class InboundMessage extends JmsMessage {
   private byte tag;

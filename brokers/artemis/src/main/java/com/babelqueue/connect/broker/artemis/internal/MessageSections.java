@@ -112,8 +112,8 @@ public final class MessageSections {
   }
 
   /**
-   * Whether the annotation marks the reply address as a topic. Without one, the client would guess
-   * from the consumer's destination.
+   * Whether the annotation marks the reply address as a topic. Without the annotation, the client
+   * would guess from the consumer's destination.
    */
   public boolean repliesToTopic() {
     return annotation(AmqpDestinationHelper.JMS_REPLY_TO_TYPE_MSG_ANNOTATION_SYMBOL.toString())

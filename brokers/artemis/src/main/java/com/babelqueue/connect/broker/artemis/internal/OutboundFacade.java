@@ -35,11 +35,11 @@ public final class OutboundFacade extends AmqpJmsMessageFacade {
   }
 
   /**
-   * Makes a message without sending it.
+   * Builds a message without sending it.
    *
    * @param jmsType the annotation by which a JMS consumer chooses the message's class
    * @param body writes the body's sections, up to where the content begins
-   * @param content the rest of them; not copied, so it must stay as it is
+   * @param content the body's remaining bytes; not copied, so do not modify them
    * @param fields changes the properties section after the client has filled it
    */
   public static Message message(
@@ -69,7 +69,8 @@ public final class OutboundFacade extends AmqpJmsMessageFacade {
 
   @Override
   public ByteBuf encodeMessage() {
-    // The client tracks unconfirmed sends by id, and ids from outside may repeat or be missing.
+    // Restores the client's id after encoding: it tracks unconfirmed sends by id, and a record's id
+    // may repeat or be missing.
     Object clientId = getProviderMessageIdObject();
     fields.accept(new MessageSections(this).properties());
     ByteBuf encoded = super.encodeMessage();
@@ -82,7 +83,8 @@ public final class OutboundFacade extends AmqpJmsMessageFacade {
     } finally {
       encoder.setByteBuffer((WritableBuffer) null);
     }
-    // The client's buffer would grow in powers of two, and stay until the broker confirms.
+    // Large content is not copied: the client's buffer would grow in powers of two, and be retained
+    // until the broker confirms.
     return content.remaining() <= encoded.writableBytes()
         ? encoded.writeBytes(content.duplicate())
         : Unpooled.wrappedBuffer(encoded, Unpooled.wrappedBuffer(content));

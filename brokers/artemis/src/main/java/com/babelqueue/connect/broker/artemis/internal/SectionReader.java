@@ -25,8 +25,9 @@ import org.apache.qpid.proton.codec.messaging.FastPathMessageAnnotationsType;
 import org.apache.qpid.proton.codec.messaging.FastPathPropertiesType;
 
 /**
- * Reads a non-body section with the client's decoder, and substitutes one if that fails. The client
- * would silently return an undecodable message as undeliverable, or close the connection.
+ * Reads a non-body section with the client's decoder, and substitutes a placeholder section if
+ * decoding fails. The client would silently return an undecodable message as undeliverable, or
+ * close the connection.
  *
  * <p>For the thread of its decoder.
  *

@@ -93,8 +93,8 @@ final class TolerantProvider extends AmqpProvider {
 
   /**
    * Acknowledges without waiting for the client's thread. The client would wait twice per message:
-   * at receipt and at settlement. The broker responds to neither, and that thread runs all requests
-   * in order, including a close.
+   * at receipt and at settlement. Waiting is needless, since the broker never responds and the
+   * client's thread runs all requests in order, including a close.
    */
   @Override
   public void acknowledge(JmsInboundMessageDispatch message, ACK_TYPE type, AsyncResult request)
@@ -110,9 +110,9 @@ final class TolerantProvider extends AmqpProvider {
   }
 
   /**
-   * Adds a send to the open batch if credit is known to be left. Otherwise it waits for the
-   * client's thread and the broker's credit, so a full address still blocks the caller at the first
-   * message that it does not accept.
+   * Adds a send to the open batch if credit is known to be left. Otherwise waits for the client's
+   * thread and the broker's credit, so a full address still blocks the caller at the first message
+   * without credit.
    */
   @Override
   public void send(JmsOutboundMessageDispatch message, AsyncResult request)
@@ -179,8 +179,8 @@ final class TolerantProvider extends AmqpProvider {
     }
     boolean pumped = super.pumpToProtonTransport(request, flush);
     if (pumped && flush && getTransport().isConnected()) {
-      // The client flushes before each piece that completes 128 KiB, and not after it if it is the
-      // last. That piece would wait for the next write or heartbeat.
+      // The client flushes before, but not after, a write that reaches 128 KiB. Without this flush,
+      // such a final write would wait for the next write or heartbeat.
       try {
         getTransport().flush();
       } catch (IOException e) {

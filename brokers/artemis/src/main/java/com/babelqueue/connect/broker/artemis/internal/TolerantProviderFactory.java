@@ -15,8 +15,8 @@ import org.apache.qpid.jms.transports.netty.NettyWsTransport;
 import org.apache.qpid.jms.util.PropertyUtil;
 
 /**
- * Makes {@link TolerantProvider}s. The client finds it by the scheme of an address, in files under
- * {@code META-INF/services} that also say which transport to use.
+ * Creates {@link TolerantProvider}s. The client finds this factory by URI scheme, in files under
+ * {@code META-INF/services} that also name the transport.
  */
 public final class TolerantProviderFactory extends AmqpProviderFactory {
   /** Matches the start of each broker address, alone or in a failover list. */

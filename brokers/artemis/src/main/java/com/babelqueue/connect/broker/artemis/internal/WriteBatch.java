@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects sends and acknowledgements, so that many share one wake-up of the client's thread and
- * one socket write. JMS has no argument for that, so a batch belongs to the thread that opened it.
- * Any other request made while it is open overtakes them.
+ * one socket write. JMS calls cannot take a batch argument, so a batch belongs to the thread that
+ * opened it. Any other request overtakes the writes of an open batch.
  */
 public final class WriteBatch {
-  /** The writes after which a batch is flushed, so the broker can work while more are prepared. */
+  /** The number of writes that triggers a flush, so the broker can work while more are prepared. */
   private static final int MAX_WRITES = 100;
 
   private static final ThreadLocal<WriteBatch> OPEN = new ThreadLocal<>();
@@ -74,7 +74,7 @@ public final class WriteBatch {
     }
   }
 
-  /** Passes what is left to the client's thread, without waiting for it. */
+  /** Passes the remaining writes to the client's thread, without waiting. */
   public void close() {
     OPEN.remove();
     flush();

@@ -10,8 +10,9 @@ import org.apache.pulsar.shade.io.netty.buffer.Unpooled;
 
 /**
  * Preserves keys and properties that are not UTF-8. The C++, Python and Go clients can send any
- * bytes there, which the Java client would decode with replacement characters. So they are found in
- * the metadata's Protobuf bytes, and encoded as Base64 before the client sees them. Stateless.
+ * bytes there, which the Java client would decode with replacement characters. This class finds
+ * such values in the metadata's Protobuf bytes, and Base64-encodes them before the Java client
+ * parses them. Stateless.
  */
 public enum BinaryStrings {
   /** The field numbers in the metadata of an entry. */

@@ -57,9 +57,7 @@ public final class ClientQueue {
     return sizes.reserve() - ReceiverQueues.least(partitions);
   }
 
-  /**
-   * Returns the minimum capacity that the client needs for the topics that a pattern matches now.
-   */
+  /** Returns the minimum capacity, in messages, for the topics that a pattern matches now. */
   public int least() {
     return ReceiverQueues.least(parts().size());
   }
@@ -98,8 +96,8 @@ public final class ClientQueue {
     }
     delivered = false;
     long disconnect = consumer.isConnected() ? consumer.getLastDisconnectedTimestamp() : -1;
-    // A consumer that shrinks while it connects deducts the difference twice, and may receive
-    // nothing more.
+    // Shrink only on a stable connection: a reconnecting consumer deducts the size difference from
+    // its permits twice, and may stall.
     boolean steady = disconnect >= 0 && disconnect == lastDisconnect;
     lastDisconnect = disconnect;
     List<? extends Consumer<byte[]>> parts = parts();

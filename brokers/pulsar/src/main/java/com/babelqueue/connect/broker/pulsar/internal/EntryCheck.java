@@ -14,8 +14,8 @@ import org.apache.pulsar.shade.io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the entries that Pulsar's client would acknowledge and discard, or drop its connection
- * over, and rewrites them as ordinary messages with an {@link EntryNote}. Stateless.
+ * Finds the entries that Pulsar's client would acknowledge and discard, or that would make it
+ * disconnect, and rewrites them as ordinary messages with an {@link EntryNote}. Stateless.
  */
 public final class EntryCheck {
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Says why {@link GuardedConnection} passed an entry through the client as an ordinary message, and
- * how it was stored. It travels as a property of that message.
+ * how the entry was stored. The note is a property of that message.
  *
  * @param stored the entry's own metadata, without properties
  */

@@ -92,7 +92,10 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
     return waited;
   }
 
-  /** Creates a producer, which need not wait for a deletion that may have closed an earlier one. */
+  /**
+   * Creates a producer. A new producer skips the wait for a topic deletion that may have closed its
+   * predecessor.
+   */
   @Override
   protected <T> ProducerImpl<T> newProducerImpl(
       String topic,

@@ -59,7 +59,8 @@ public final class FailoverLookup implements LookupService {
           response.exceptionallyCompose(
               failure -> {
                 Throwable cause = FutureUtil.unwrapCompletionException(failure);
-                // Another host would refuse too, and one that is down would hide the reason.
+                // No failover: another host would refuse too, and an unreachable host's error would
+                // hide the reason.
                 if (!PulsarClientException.isRetriableError(cause)
                     || cause instanceof PulsarClientException.AuthenticationException) {
                   return CompletableFuture.failedFuture(cause);
@@ -109,7 +110,10 @@ public final class FailoverLookup implements LookupService {
     return replaced.isBinaryProtoLookupService();
   }
 
-  /** Always throws. Only a URL provider calls this, and no setting gives the client one. */
+  /**
+   * Always throws. Only a service URL provider calls this method, and no setting configures a
+   * provider.
+   */
   @Override
   public void updateServiceUrl(String url) {
     throw new UnsupportedOperationException();

@@ -53,7 +53,7 @@ final class GuardedConnection extends ClientCnx {
         deliver(command, consumer, kind, payload.duplicate());
       }
     } catch (RuntimeException e) {
-      // The exception would close the connection, and again at each redelivery.
+      // If rethrown, the exception would close the connection at every redelivery of this entry.
       deliver(command, consumer, Kind.CORRUPT, payload);
     }
   }

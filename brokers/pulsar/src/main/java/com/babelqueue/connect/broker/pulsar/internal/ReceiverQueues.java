@@ -18,9 +18,10 @@ public record ReceiverQueues(int size, int reserve) {
   private static final int MIN_COMMON_SIZE = 2;
 
   /**
-   * Returns the largest queues that stay within a share, or else the smallest possible.
+   * Returns the largest queue sizes that hold at most {@code share} messages, or else the smallest
+   * possible sizes.
    *
-   * @param share the most untaken messages to hold
+   * @param share the most messages to prefetch
    * @param partitions the topic's partition count; 0 if it is not partitioned
    */
   static ReceiverQueues within(int share, int partitions) {
@@ -50,8 +51,8 @@ public record ReceiverQueues(int size, int reserve) {
     if (partitions == 0) {
       return size;
     }
-    // While the common queue is full, no partition is read. Otherwise each may move half its queue
-    // there, and then refill its own queue.
+    // While the common queue is full, no partition is read. Otherwise each partition may move half
+    // its queue into the common queue, and then refill.
     return common(size, partitions) - 1 + partitions * (Math.max(1, size / 2) + size);
   }
 }

@@ -90,8 +90,8 @@ public final class SourceClient extends PulsarClientImpl {
   }
 
   /**
-   * Shuts down the client, and the event loop and connection pool that it would leave open because
-   * they were passed to it.
+   * Shuts down the client, its event loop and its connection pool. The superclass leaves a supplied
+   * loop and pool open.
    */
   @Override
   public void shutdown() throws PulsarClientException {

@@ -1,7 +1,7 @@
 /**
- * Everything that relies on internals of Pulsar's client; check it when that is upgraded. Start
- * with {@link com.babelqueue.connect.broker.pulsar.internal.SourceClient}. What the compiler cannot
- * check is in {@link com.babelqueue.connect.broker.pulsar.internal.ClientInternals}.
+ * The code that relies on internals of Pulsar's client; review it at each client upgrade. Start
+ * with {@link com.babelqueue.connect.broker.pulsar.internal.SourceClient}. Reflective access is in
+ * {@link com.babelqueue.connect.broker.pulsar.internal.ClientInternals}.
  */
 @NullMarked
 package com.babelqueue.connect.broker.pulsar.internal;

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Preserves short strings that are not UTF-8, such as a binary message id, and values that need
- * {@link ExactTables}. The client replaces invalid bytes when it decodes, so different ids become
- * equal, and it cannot write them. Between the wire and the connector they travel in a header that
- * neither the broker nor Kafka sees.
+ * {@link ExactTables}. The client cannot write invalid UTF-8 and replaces it when decoding, so
+ * different ids become equal. Between the wire and the connector, the exact values travel in a
+ * header that neither the broker nor Kafka sees.
  *
- * <p>One for each connection, owned by the client's reading thread. The static methods are for any
- * thread.
+ * <p>One instance per connection, owned by the client's reading thread. The static methods are for
+ * any thread.
  */
 public final class BinaryStrings {
   /**
@@ -90,7 +90,7 @@ public final class BinaryStrings {
 
   BinaryStrings() {}
 
-  /** The bytes of a field that is not UTF-8; null for any other. */
+  /** Returns a field's bytes if they are not UTF-8, otherwise null. */
   public static byte @Nullable [] of(BasicProperties properties, String field) {
     return (byte[]) all(properties).get(field);
   }

@@ -18,16 +18,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the header tables that the client would change: those with a name that is not
- * UTF-8, which is {@link HexText} here, or with a timestamp whose milliseconds overflow a long, as
- * when a producer writes nanoseconds. All other single values are left to the client. Stateless.
+ * Reads and writes the header tables that the client would corrupt: tables with a non-UTF-8 name,
+ * represented as {@link HexText}, or with a timestamp whose milliseconds overflow a long, as when a
+ * producer writes nanoseconds. The client handles all other scalar values. Stateless.
  */
 public final class ExactTables {
   private static final String TIMESTAMP = "timestamp";
 
   private ExactTables() {}
 
-  /** Whether the client's {@code Date} holds a timestamp. */
+  /** Whether a timestamp fits into the client's {@code Date}. */
   public static boolean fitsDate(long seconds) {
     return seconds >= Long.MIN_VALUE / 1000 && seconds <= Long.MAX_VALUE / 1000;
   }
@@ -63,7 +63,7 @@ public final class ExactTables {
   }
 
   /**
-   * Reads a table. Of a repeated name the first counts, as in the client.
+   * Reads a table. If a name repeats, the first value wins, as in the client.
    *
    * @param in at the table's length, after {@link ReadableHeaders} has limited its depth
    */

@@ -26,7 +26,6 @@ public final class ReadableHeaders {
   private static final int CONTENT_ENCODING = 1 << 14;
   private static final int HEADERS = 1 << 13;
 
-  /** The flag that says that more flags follow. */
   private static final int MORE_FLAGS = 1;
 
   private ReadableHeaders() {}

@@ -1,6 +1,6 @@
 /**
- * Everything that relies on internals of the RabbitMQ client; check it when that is upgraded. Start
- * with {@link com.babelqueue.connect.broker.rabbitmq.internal.InboundFrames}.
+ * The code that relies on internals of the RabbitMQ client; review it when upgrading the client.
+ * Start with {@link com.babelqueue.connect.broker.rabbitmq.internal.InboundFrames}.
  */
 @NullMarked
 package com.babelqueue.connect.broker.rabbitmq.internal;

@@ -20,12 +20,12 @@ import redis.clients.jedis.util.RedisOutputStream;
 
 /**
  * A connection that skips large values instead of loading them, since Redis cannot report a list
- * element's size in advance. A {@link SkippedValue} replaces each.
+ * element's size in advance. A {@link SkippedValue} replaces each skipped value.
  *
- * <p>It also waits longer for responses to large requests: a write returns once the bytes are
- * buffered, and abandoning a request that the server still receives would duplicate it. Such
- * requests use a larger buffer than the client's, until they are flushed. Used by one thread at a
- * time.
+ * <p>The connection also waits longer for responses to large requests: a write returns once the
+ * bytes are buffered, and abandoning a request that the server still receives would duplicate it.
+ * Such requests use a larger buffer than the client's, until they are flushed. Used by one thread
+ * at a time.
  */
 public class BoundedConnection extends Connection {
   /** The size in bytes up to which values, such as ids, are read whatever the limit. */
@@ -45,7 +45,8 @@ public class BoundedConnection extends Connection {
   private final @Nullable LatestSocket sockets;
 
   /**
-   * The large buffer, used from when requests exceed its size until the next flush; otherwise null.
+   * The large write buffer, used until the next flush once requests exceed its size; otherwise
+   * null.
    */
   private @Nullable RedisOutputStream large;
 

@@ -9,9 +9,9 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.util.RedisInputStream;
 
 /**
- * A connection that re-authenticates with each new token, since managed services close one whose
- * token has expired. It does so only when no reply is outstanding; transactions are written in one
- * piece. Used by one thread at a time.
+ * A connection that re-authenticates with each new token, since managed services close a connection
+ * whose token has expired. It re-authenticates only when no reply is outstanding; transactions are
+ * written in one piece. Used by one thread at a time.
  */
 public final class TokenConnection extends BoundedConnection {
   /** Supplies the latest token; null while the superclass's constructor authenticates. */
@@ -21,7 +21,7 @@ public final class TokenConnection extends BoundedConnection {
   private String token;
   private int outstanding;
 
-  /** Whether the last command was ASKING, which counts for the very next one only. */
+  /** Whether the last command was ASKING, which applies only to the next command. */
   private boolean asking;
 
   public TokenConnection(

@@ -1,5 +1,5 @@
 /**
- * Everything that relies on internals of Jedis; check it when that is upgraded. Start with {@link
+ * The code that relies on internals of Jedis; review it when upgrading Jedis. Start with {@link
  * com.babelqueue.connect.broker.redis.internal.BoundedConnection}.
  */
 @NullMarked

@@ -16,9 +16,9 @@ import org.apache.qpid.proton.engine.Handler;
 import org.apache.qpid.proton.engine.Receiver;
 
 /**
- * Hides from the SDK the messages that arrive while a session's link is closed. The SDK would
- * abandon them, which counts as a delivery. Left alone, they return with the session and are not
- * counted. An instance is owned by the connection's thread.
+ * Hides from the SDK the messages that arrive while a session's link is closing. The SDK would
+ * abandon them, which increments their delivery count. Hidden messages are released with the
+ * session, with their count unchanged. An instance is owned by the connection's thread.
  */
 public final class LateDeliveries extends BaseHandler {
   private static final long WAIT_SECONDS = 5;

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
 /**
- * Closes the management channels of a connection when it ends. The SDK never does, and each has a
- * timer that renews its token and keeps the whole connection on the heap. Stateless.
+ * Closes a connection's management channels when the connection ends. The SDK never closes them,
+ * and each channel's token renewal timer keeps the whole connection on the heap. Stateless.
  */
 public final class ManagementChannels {
   private static final PrivateField STACK =
@@ -44,8 +44,8 @@ public final class ManagementChannels {
       if (CACHE.isSet(stack)) {
         return build.get();
       }
-      // The first client creates the connection cache and keeps its source before it can be
-      // observed, so that client is discarded.
+      // The first client creates the connection cache and holds the cache's connection source
+      // before that can be wrapped, so this client is discarded.
       C first = build.get();
       try {
         if (CACHE.isSet(stack)) {

@@ -8,13 +8,13 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * Limits the SDK's thread pools, which would keep a thread for each link, up to twenty for each
- * core. The SDK's setting for that is a system property, which would affect other plugins, whereas
+ * core. The SDK's own limit is a system property, which would affect other plugins, whereas
  * Reactor's classes are private to this plugin. Stateless.
  */
 final class ReactorPools implements Schedulers.Factory {
   /**
-   * The thread limits by pool name. The pumps only put messages into a buffer. Calls may block in
-   * {@code boundedElastic}, so it gets its default size for one core.
+   * The thread limits by pool name. {@code receiverPump} threads only buffer messages. Calls may
+   * block in {@code boundedElastic}, so that pool gets its default size for one core.
    */
   static final Map<String, Integer> MAX_THREADS = Map.of("receiverPump", 2, "boundedElastic", 10);
 

@@ -20,8 +20,8 @@ import reactor.util.concurrent.Queues;
 /** Gives access to functions of the Service Bus SDK that its API lacks. Stateless. */
 public final class SdkInternals {
   /**
-   * The number of messages that the SDK buffers for a link. If one more arrives before its threads
-   * have drained the buffer, it closes the link with every lock still held.
+   * The number of messages that the SDK buffers for a link. If the buffer overflows, the SDK closes
+   * the link and its messages stay locked.
    */
   public static final int LINK_BUFFER = Queues.SMALL_BUFFER_SIZE;
 
@@ -75,9 +75,9 @@ public final class SdkInternals {
   }
 
   /**
-   * Makes the client wait for a session longer than it asks Service Bus to wait. The SDK gives up a
-   * second after the service should, counting the earlier round trips, and cannot cancel its
-   * request. A session granted after that stays locked with no receiver (azure-sdk-for-java pull
+   * Makes the client wait for a session longer than it asks Service Bus to wait. By default the SDK
+   * times out a second after the service's timeout, earlier round trips included, and cannot cancel
+   * its request. A session granted later stays locked with no receiver (azure-sdk-for-java pull
    * request 42838).
    */
   public static void outwaitService(ServiceBusSessionReceiverAsyncClient client, Duration margin) {

@@ -35,11 +35,11 @@ import reactor.core.scheduler.Schedulers;
  * Makes the AMQP library deliver every message, with its whole body.
  *
  * <p>AMQP lets a sender write a body in several sections, but the library silently keeps only the
- * first. An unreadable section, such as lists nested too deeply, ends the link or is lost with its
- * message, which is then redelivered before all others. So does a null body, on which the SDK
- * fails. None of this is configurable. So each thread's decoder gets new section readers, which
- * join the sections of one body, replace an unreadable section with its raw bytes, and replace null
- * with an empty section.
+ * first. An unreadable section, such as lists nested too deeply, closes the link or drops its
+ * message, which is then redelivered before all others. A null body, on which the SDK fails, has
+ * the same effect. None of this is configurable. So each thread's decoder gets new section readers,
+ * which join the sections of one body, replace an unreadable section with its raw bytes, and
+ * replace null with an empty section.
  */
 public final class WholeBodies {
   /** Stands for a body that is null, which the SDK cannot hold. */
@@ -48,8 +48,8 @@ public final class WholeBodies {
   private static final String HOOK = "babelqueue-whole-bodies";
 
   /**
-   * The property that holds the raw bytes of unreadable application properties. The message then
-   * has no others.
+   * The property that holds the raw bytes of unreadable application properties. It is then the
+   * message's only property.
    */
   private static final String UNREADABLE_PROPERTIES = "servicebus.unreadable.properties";
 
@@ -207,8 +207,8 @@ public final class WholeBodies {
     private final @Nullable Function<List<V>, V> join;
 
     /**
-     * Builds a replacement section from the bytes of an unreadable one, or from null for one that
-     * holds null.
+     * Builds a replacement section from an unreadable section's bytes. The argument is null if the
+     * section's value is null.
      */
     private final Function<Binary, V> substitute;
 

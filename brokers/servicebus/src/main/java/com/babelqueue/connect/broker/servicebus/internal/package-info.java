@@ -1,8 +1,8 @@
 /**
- * Everything that depends on what Azure's SDK, proton-j and Reactor do not promise: private fields,
- * names of thread pools, wording. Begin with {@link
- * com.babelqueue.connect.broker.servicebus.internal.SdkInternals}, which resolves all of it before
- * a connection is made. {@code SdkInternalsTest} fails when an upgrade breaks a part.
+ * The code that depends on internals of Azure's SDK, proton-j and Reactor: private fields, thread
+ * pool names and error texts. Begin with {@link
+ * com.babelqueue.connect.broker.servicebus.internal.SdkInternals}, which resolves the private
+ * members before connecting. {@code SdkInternalsTest} fails if an upgrade changes these internals.
  */
 @NullMarked
 package com.babelqueue.connect.broker.servicebus.internal;

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import software.amazon.awssdk.http.Abortable;
 
 /**
- * Aborts HTTP requests at their deadline. One thread checks all of them ten times a second while
- * there are any; a timer for each would wake it for every call. Thread-safe.
+ * Aborts HTTP requests at their deadline. While requests are in flight, one thread checks them ten
+ * times a second; a timer per request would wake the thread for every call. Thread-safe.
  */
 final class CallTimeouts {
   private static final long CHECK_MILLIS = 100;

@@ -21,10 +21,10 @@ import software.amazon.awssdk.services.sqs.model.ReceiveMessageRequest;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
 /**
- * A lightweight client for the SQS calls that are made for every ten messages. The SDK's client
- * resolves endpoint, authentication scheme and marshallers again for each call, which costs more
- * processor time than all the rest of a connector; this one writes the JSON itself. Each method
- * blocks, and throws what the SDK's client would. Thread-safe.
+ * A lightweight client for the SQS calls that carry batches of messages. The SDK's client resolves
+ * endpoint, authentication scheme and marshallers again for each call, which costs more processor
+ * time than all the rest of a connector; this class writes the JSON itself. Each method blocks, and
+ * throws what the SDK's client would. Thread-safe.
  */
 public final class DirectClient {
   private static final JsonFactory JSON = new JsonFactory();

@@ -43,7 +43,7 @@ import software.amazon.awssdk.http.SystemPropertyTlsKeyManagersProvider;
 /**
  * Sends requests to one server over persistent connections of Apache HttpCore. Apache's full client
  * plans a route and handles cookies, redirects and authentication for each request, which takes two
- * fifths of a call's processor time. This one cannot use a proxy. Thread-safe.
+ * fifths of a call's processor time. This class cannot use a proxy. Thread-safe.
  */
 public final class KeepAliveClient implements SdkHttpClient {
   /**
@@ -170,7 +170,7 @@ public final class KeepAliveClient implements SdkHttpClient {
     private final HttpExecuteRequest request;
     private boolean keepAlive;
 
-    // All three are guarded by this.
+    // The next three fields are guarded by this.
     private @Nullable Connection connection;
     private boolean permitted;
     private boolean ended;

@@ -14,8 +14,7 @@ import software.amazon.awssdk.http.SdkHttpRequest;
  */
 public final class ObservedEndpoint implements ExecutionInterceptor {
   /**
-   * The endpoint of the latest request, or null before the first. Written by any thread that makes
-   * one.
+   * The endpoint of the latest request, or null before the first. Written by any calling thread.
    */
   private volatile @Nullable Endpoint last;
 
@@ -35,8 +34,8 @@ public final class ObservedEndpoint implements ExecutionInterceptor {
   }
 
   /**
-   * Returns the observed endpoint. There is one, since the SDK's client looks up every queue before
-   * it is used.
+   * Returns the observed endpoint. It is always known, since the SDK's client looks up every queue
+   * before use.
    */
   Endpoint get() {
     Endpoint known = last;

@@ -13,8 +13,8 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.SdkHttpResponse;
 
 /**
- * Decides when a response's body is read. The moment between its headers and its body is the only
- * one at which a byte limit can be applied to SQS (SOURCE-3).
+ * Decides when a response's body is read. A byte limit can be applied to SQS only between a
+ * response's headers and its body (SOURCE-3).
  */
 @FunctionalInterface
 public interface ResponseGate {

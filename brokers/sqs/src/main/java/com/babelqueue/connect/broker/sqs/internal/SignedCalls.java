@@ -186,7 +186,7 @@ final class SignedCalls {
   private <R> R attempt(
       ExecutableHttpRequest request, long deadline, @Nullable ResponseGate gate, Reader<R> reader)
       throws IOException, InterruptedException {
-    // The SDK needs the correction already applied to distinguish clock skew from other refusals.
+    // The SDK needs the current clock correction to distinguish clock skew from other refusals.
     Duration offset = Duration.between(clock.instant().minus(skew), Instant.now());
     boolean complete = false;
     TIMEOUTS.add(request, deadline);

@@ -20,9 +20,9 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Undoes what a source's converters did to a dead letter, without them or their registry. Avro and
- * Protobuf end with the body's bytes, and JSON ends with them as a string; {@link
- * DeadLetterHeaders#BODY} says which of these is right. Stateless.
+ * Recovers the body of a dead letter that a source's converter serialized, without the converter or
+ * its registry. An Avro or Protobuf value ends with the body's bytes, and a JSON value ends with
+ * the body as a string; {@link DeadLetterHeaders#BODY} identifies the right candidate. Stateless.
  */
 final class ConvertedLetter {
   private static final String APICURIO = "apicurio.";
@@ -70,13 +70,14 @@ final class ConvertedLetter {
   static @Nullable CarriedRecord original(CarriedRecord stored) {
     byte[] value = stored.value();
     Diagnosis why = Diagnosis.of(stored, null);
-    // A record that was read from Kafka stays unchanged, even if it was a dead letter.
+    // A dead letter whose origin is a Kafka topic stays unchanged, even if that record was itself a
+    // dead letter.
     if (value == null
         || why.originTopic() != null
         || stored.header(DeadLetterHeaders.REASON) == null) {
       return null;
     }
-    // A converter adds its headers last. Those before are the message's own.
+    // A converter adds its headers last. Earlier headers are the message's own.
     List<Header> headers = new ArrayList<>(stored.headers());
     boolean apicurio = false;
     while (headers.get(headers.size() - 1).key().startsWith(APICURIO)) {
@@ -119,7 +120,8 @@ final class ConvertedLetter {
 
   /**
    * Extracts the body of a record that a transform routed in an earlier release, or after another
-   * project's source. No header describes it, so the value must exactly match a known frame.
+   * project's source. No header describes the body, so the value must exactly match a known
+   * converter format.
    */
   private static byte @Nullable [] ofRouted(byte[] value, String reason) {
     String start = new String(value, 0, Math.min(value.length, JSON_FRAME.length()), ISO_8859_1);
@@ -134,7 +136,7 @@ final class ConvertedLetter {
     if (!start.startsWith("\0")) {
       return null;
     }
-    // A registry's magic byte, and an id of four bytes or of eight.
+    // Skip a schema registry's magic byte and a schema id of four or eight bytes.
     byte[] body = avroBytes(value, 1 + Integer.BYTES);
     return body == null ? avroBytes(value, 1 + Long.BYTES) : body;
   }
@@ -173,7 +175,7 @@ final class ConvertedLetter {
     }
   }
 
-  /** Decompresses a value of AWS Glue's converter, and returns any other unchanged. */
+  /** Decompresses a value of AWS Glue's converter, and returns any other value unchanged. */
   private static byte[] inflated(byte[] value, int bodyBytes) {
     if (value.length <= GLUE_FRAME_BYTES || value[0] != 3 || value[1] != 5) {
       return value;

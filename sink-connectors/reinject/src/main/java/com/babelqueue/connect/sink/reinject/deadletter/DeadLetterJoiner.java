@@ -27,14 +27,14 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the records of one partition into dead letters, and joins those that a source wrote in
- * parts (POI-2). Parts come in order, but other records may lie between them, a producer may repeat
- * one, and a crashed source restarts from the first. Not thread-safe.
+ * Turns the records of one partition into dead letters, and joins dead letters that a source wrote
+ * in parts (POI-2). Parts come in order, but other records may lie between them, a producer may
+ * repeat a part, and a crashed source restarts from the first part. Not thread-safe.
  */
 public final class DeadLetterJoiner {
   /**
-   * The limit of unfinished dead letters. Each source task writes one at a time, so more are
-   * leftovers of crashes.
+   * The limit of unfinished dead letters. Each source task writes one dead letter at a time, so any
+   * excess is left over from crashes.
    */
   private static final int MAX_OPEN = 64;
 
@@ -217,7 +217,7 @@ public final class DeadLetterJoiner {
         && String.valueOf(stored.header(DeadLetterHeaders.DETAIL)).startsWith("Left at offset ");
   }
 
-  /** Undoes what a source did to fit a message into its records. */
+  /** Reverses a source's Base64 encoding of the body, and its packing of headers into the value. */
   private static CarriedRecord decoded(CarriedRecord stored) throws IOException {
     byte[] body = stored.value();
     if (body == null) {
@@ -260,10 +260,12 @@ public final class DeadLetterJoiner {
     byte[] original = null;
     if (envelope != null
         && content.headers().stream().anyMatch(header -> Diagnosis.owns(header.key()))) {
-      // With error headers, the body is the original message unless they say otherwise.
+      // With error headers, the body is the original message unless the encoding header says
+      // otherwise.
       original = PoisonRecord.original(envelope, content.header(DeadLetterHeaders.ENCODING));
     } else if (envelope != null && envelope.isDeadLettered()) {
-      // Whoever added the block may have accepted more than the contract asks for.
+      // Scan leniently: the writer of the dead_letter block may have accepted an envelope that the
+      // contract refuses.
       envelope = scanner.lenient().scan(envelope.body());
       boolean bySink = envelope.isAcceptable() && Diagnosis.isBySink(envelope);
       original = bySink ? null : PoisonRecord.original(envelope);

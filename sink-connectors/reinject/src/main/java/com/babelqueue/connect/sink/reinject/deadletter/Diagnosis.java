@@ -118,8 +118,8 @@ public record Diagnosis(
   }
 
   /**
-   * Whether one of our sinks wrote the block. The SDKs write an exception's message, which has no
-   * reason code.
+   * Whether one of our sinks wrote the {@code dead_letter} block. The SDKs write an exception's
+   * message there, without a reason code.
    */
   static boolean isBySink(Envelope letter) {
     JsonNode block = block(letter);
@@ -164,7 +164,10 @@ public record Diagnosis(
     return origin.substring(origin.indexOf(':') + 1);
   }
 
-  /** Returns the Kafka topic that it was read from; null if the origin is a queue or unknown. */
+  /**
+   * Returns the Kafka topic that the message was read from; null if the origin is a queue or
+   * unknown.
+   */
   public @Nullable String originTopic() {
     return origin.startsWith(KAFKA) ? queue() : null;
   }

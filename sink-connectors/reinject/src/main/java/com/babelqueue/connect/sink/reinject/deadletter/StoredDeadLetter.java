@@ -40,7 +40,7 @@ public record StoredDeadLetter(
     NOT_LOADED
   }
 
-  /** Returns the offset of its first record, which identifies it. */
+  /** Returns the offset of the dead letter's first record, which identifies the dead letter. */
   public long offset() {
     return offsets.get(0);
   }
@@ -64,8 +64,8 @@ public record StoredDeadLetter(
   }
 
   /**
-   * Returns the sink that wrote this dead letter, or null if it names none. Headers are appended,
-   * so the last counts.
+   * Returns the sink that wrote this dead letter, or null if no header names a sink. Headers are
+   * appended, so the last header counts.
    */
   public @Nullable ReturnAddress owner() {
     ReturnAddress owner = null;

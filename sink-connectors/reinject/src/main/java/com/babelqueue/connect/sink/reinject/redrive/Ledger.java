@@ -8,7 +8,7 @@ import java.util.List;
  * thread-safe.
  */
 public interface Ledger {
-  /** An empty ledger that locks nothing, for a redrive without permission for a real one. */
+  /** An empty ledger that locks nothing, for a redrive without permission for the ledger topic. */
   Ledger NONE =
       new Ledger() {
         @Override

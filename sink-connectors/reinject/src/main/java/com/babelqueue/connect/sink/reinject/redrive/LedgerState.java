@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
  * The state that results from a ledger topic's entries, in order. Every reader computes the same
  * state, so locks need no other coordination. Not thread-safe.
  *
- * <p>A lock entry names the offset up to which its writer had read. It is granted unless another
- * lock was granted since. Its writer tries only when the previous lock was released or has expired.
+ * <p>A lock entry names the offset up to which its writer had read. The lock is granted unless
+ * another lock was granted since that offset. A writer requests a lock only when the previous lock
+ * was released or has expired.
  */
 final class LedgerState {
-  /** How long the lock of a crashed redrive keeps the others waiting. */
+  /** How long the lock of a crashed redrive blocks other redrives. */
   static final Duration LEASE = Duration.ofSeconds(15);
 
   private static final int VERSION = 1;

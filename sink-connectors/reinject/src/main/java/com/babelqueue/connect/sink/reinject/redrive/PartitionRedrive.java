@@ -25,9 +25,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Redrives one partition in batches. It locks the partition in the ledger, writes a batch, and once
- * Kafka has it, records it in the ledger, which also unlocks. So a crash loses nothing, and repeats
- * one batch at most (RDV-5). Not thread-safe.
+ * Redrives one partition in batches. It locks the partition in the ledger and writes a batch. Once
+ * Kafka acknowledges the batch, a ledger entry records it and releases the lock. So a crash loses
+ * nothing, and repeats one batch at most (RDV-5). Not thread-safe.
  */
 public final class PartitionRedrive {
   /** The batch size, which is the documented limit on duplicates. */
@@ -51,7 +51,7 @@ public final class PartitionRedrive {
   /** Whether the lock was taken and not released. */
   private boolean locked;
 
-  /** The first offset that stays in the topic. */
+  /** The lowest offset that this run has left for a later redrive. */
   private long firstLeft = Long.MAX_VALUE;
 
   private boolean finished;
@@ -165,8 +165,8 @@ public final class PartitionRedrive {
   }
 
   /**
-   * Whether skipped dead letters are copied to the topic's end. Without a ledger only an offset
-   * marks progress, so none may stay before it (RDV-4).
+   * Whether skipped dead letters are copied to the topic's end. Without a ledger only the committed
+   * offset marks progress, so no skipped dead letter may stay before that offset (RDV-4).
    */
   private boolean putsBack() {
     return ledger == Ledger.NONE && !run.isDryRun();

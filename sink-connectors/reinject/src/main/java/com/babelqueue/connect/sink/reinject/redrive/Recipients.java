@@ -23,8 +23,8 @@ public final class Recipients {
   public static final String ALL = "*";
 
   /**
-   * How often a sink is looked up. Redrives often follow a change of the sink, whose tasks are then
-   * rejoining.
+   * The most lookups for one sink. Redrives often follow a change of the sink, whose tasks are then
+   * rejoining their group.
    */
   private static final int LOOKUPS = 20;
 
@@ -98,7 +98,8 @@ public final class Recipients {
           "No running sink with consumer group %s reads topic %s.".formatted(named.group(), work));
     } catch (BrokerException e) {
       if (!e.isRetriable() && chosen.isEmpty()) {
-        // The permissions that earlier releases asked for must keep working.
+        // Continue without the check, since the permissions documented for earlier releases must
+        // still suffice.
         warnings.add(
             "Kafka denies access to group %s, so that sink's dead letters reach every sink of topic %s. Grant Describe on that group."
                 .formatted(named.group(), named.topic()));
@@ -131,7 +132,7 @@ public final class Recipients {
         if (e.isRetriable()) {
           throw e;
         }
-        // Nobody grants access to the default group of a sink that has another.
+        // Keep looking: a sink with a custom group has no ACL for its default group.
         denied = e;
       }
     }

@@ -75,12 +75,12 @@ public final class Redrive {
     return selection.dryRun();
   }
 
-  /** Whether the maximum has been reached. */
+  /** Whether the maximum number of dead letters has been selected. */
   public boolean isSpent() {
     return selection.max() > 0 && selected >= selection.max();
   }
 
-  /** Counts what another task of this redrive has returned towards the maximum. */
+  /** Counts dead letters that another task has redriven towards this redrive's maximum. */
   public void countEarlier(long redriven) {
     selected += redriven;
   }
@@ -141,8 +141,8 @@ public final class Redrive {
   }
 
   /**
-   * Whether a body is an envelope. An empty list as data counts only if a consumer has accepted it,
-   * and so added a block.
+   * Whether a body is an envelope. An empty list as data counts only if a consumer has accepted the
+   * message, as its {@code dead_letter} block shows.
    */
   private static boolean isEnvelope(Envelope scanned) {
     return scanned.isAcceptable()

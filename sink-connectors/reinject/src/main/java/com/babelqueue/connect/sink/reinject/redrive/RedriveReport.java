@@ -38,7 +38,10 @@ public final class RedriveReport {
     repeats = true;
   }
 
-  /** Whether a redriven record has been in its topic before, unlike a source's dead letter. */
+  /**
+   * Whether any redriven record returns to the topic it was read from; a source's dead letter never
+   * does.
+   */
   public boolean repeats() {
     return repeats;
   }
@@ -48,7 +51,7 @@ public final class RedriveReport {
     examples.putIfAbsent(why, letter);
   }
 
-  /** Returns the redriven counts by target topic; in a dry run, those that would be. */
+  /** Returns the redriven counts by target topic; in a dry run, the predicted counts. */
   public Map<String, Long> redriven() {
     return Collections.unmodifiableMap(redriven);
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The topic and form of redriven records. Immutable.
  *
- * @param topic the configured topic; empty for each record's own
+ * @param topic the configured topic; if empty, each record returns to its origin
  * @param workTopics topics that a record may name
  * @param bypass whether the replay bypass header is added (RDV-6)
  * @param createdAt whether the timestamp is the envelope's (KFK-10) rather than now
@@ -48,7 +48,7 @@ public record RedriveTarget(
    * Returns a dead letter's target topic (RDV-3). A record can choose only among the topics that
    * the operator allows.
    *
-   * @return null if none of these is known to be its own
+   * @return null if no allowed topic is known to be the record's origin
    */
   @Nullable String topicOf(StoredDeadLetter letter) {
     if (!topic.isEmpty()) {
@@ -64,13 +64,15 @@ public record RedriveTarget(
             || (named + OF_SINK).equals(byName))) {
       return named;
     }
-    // In a dead-letter topic that several topics share, the name says nothing about a record.
+    // If several topics share a dead-letter topic, its name does not identify a record's origin.
     boolean fromElsewhere =
         origin != null && !(letter.envelope() != null && letter.envelope().isDeadLettered());
     return fromElsewhere ? null : byName;
   }
 
-  /** Whether a message's bytes would get into a topic whose records a converter has written. */
+  /**
+   * Whether a redrive would write the unconverted body to a topic of converter-serialized records.
+   */
   boolean isTypedTopicOf(StoredDeadLetter letter) {
     return letter.converted() != null
         && (topic.isEmpty()
@@ -99,10 +101,10 @@ public record RedriveTarget(
   }
 
   /**
-   * Builds the record for an envelope, without its block and attempts, and with newly projected
-   * headers (KFK-10).
+   * Builds the record for an envelope, without its {@code dead_letter} block and attempts, and with
+   * newly projected headers (KFK-10).
    *
-   * @param keepHeaders whether the message's other headers follow those
+   * @param keepHeaders whether the message's other headers follow the projected headers
    * @param now in ms since the epoch; Kafka rejects a timestamp that is far ahead
    */
   ProducerRecord<byte[], byte[]> envelope(

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores a dead-letter topic's ledger in a compacted topic, such as {@code _orders.dlq.redriven}.
- * Group offsets could not hold it: they expire, and cannot say which records a filter skipped. Not
- * thread-safe.
+ * Group offsets could not hold the ledger: they expire, and cannot say which records a filter
+ * skipped. Not thread-safe.
  */
 public final class TopicLedger implements Ledger, AutoCloseable {
   /**
@@ -137,7 +137,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
       if (!isForbidden(e)) {
         throw e;
       }
-      // If the usual name is legal, nobody grants access to the fallback.
+      // Ignore the denial: where the usual name is legal, nobody grants access to the fallback
+      // topic.
       return Optional.empty();
     }
   }
@@ -197,7 +198,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
 
   /**
    * Imports the progress of a redrive connector without a ledger, such as one of release 1.0.0.
-   * Each record before its offsets was either redriven or copied to the end of the topic.
+   * Each record before the group's offsets was either redriven or copied to the end of the topic.
    *
    * @param store false to update only the in-memory state
    * @return whether the group has such offsets in this topic

@@ -40,8 +40,8 @@ public record TopicRange(String topic, String id, List<Long> starts, List<Long> 
     return Optional.of(
         new TopicRange(
             topic,
-            // In an unshared ledger even the zero id identifies this topic, and earlier releases
-            // have stored it.
+            // In an unshared ledger even an all-zero topic id is unambiguous, and earlier releases
+            // have stored that id.
             TopicLedger.mayBeShared(topic)
                 ? PartitionIds.ofTopic(description)
                 : description.topicId().toString(),
