@@ -17,7 +17,7 @@ final class Assumptions {
    */
   static List<String> of(ConnectorSettings settings, boolean topicChosen) {
     List<String> lines = settings.isSource() ? ofSource(settings, topicChosen) : ofSink(settings);
-    if (settings.broker() == BrokerFacts.REDIS
+    if (settings.broker().equals(BrokerFacts.REDIS)
         && !settings.broker().readsStreams(settings)
         && !settings.has("redis.list.push")
         && !settings.is("redis.laravel", "true")) {
@@ -60,7 +60,7 @@ final class Assumptions {
           "A new sink starts at the beginning of its topic. To send only new records, add --set %s=latest."
               .formatted(Keys.OFFSET_RESET));
     }
-    if (sink.broker() == BrokerFacts.PULSAR && !sink.has("pulsar.batching")) {
+    if (sink.broker().equals(BrokerFacts.PULSAR) && !sink.has("pulsar.batching")) {
       lines.add(
           "Batches mix keys, so Key_Shared consumers would share a key's messages. For such consumers, add --set pulsar.batching="
               + (sink.broker().skipsByOffset(sink)

@@ -256,7 +256,7 @@ public final class InitCommand implements Callable<Integer> {
         || !(TopicTemplate.isLegal(first(topicName)) || topicName.contains("${"))) {
       throw usage("The queue needs a name, and the topic one of letters, digits, '.', '_' and '-'");
     }
-    if (region != null && broker != BrokerFacts.SQS) {
+    if (region != null && !broker.equals(BrokerFacts.SQS)) {
       throw usage("--region is for sqs only; use --address");
     }
     if (exactlyOnce && direction == Direction.sink) {
@@ -282,7 +282,7 @@ public final class InitCommand implements Callable<Integer> {
                 + broker;
     ConnectorSettings view = new ConnectorSettings(config);
     if (view.isSource()
-        && broker == BrokerFacts.REDIS
+        && broker.equals(BrokerFacts.REDIS)
         && broker.readsStreams(view)
         && !settings.containsKey(broker.subscriptionKey())) {
       // The default consumer group is named after the connector, so a renamed source would read the
@@ -352,7 +352,7 @@ public final class InitCommand implements Callable<Integer> {
     for (String key : broker.addressKeys()) {
       String value = example.get(key);
       boolean chosen =
-          broker == BrokerFacts.SQS
+          broker.equals(BrokerFacts.SQS)
               ? region != null || String.valueOf(queue).contains(":")
               : address != null;
       // A config provider's placeholder gets a separate note.
@@ -361,7 +361,7 @@ public final class InitCommand implements Callable<Integer> {
           && !chosen
           && !settings.containsKey(key)
           && !Secrets.isPlaceholder(value)) {
-        taken.add((broker == BrokerFacts.SQS ? "--region " : "--address ") + value);
+        taken.add((broker.equals(BrokerFacts.SQS) ? "--region " : "--address ") + value);
       }
     }
     if (!taken.isEmpty()) {
@@ -400,14 +400,14 @@ public final class InitCommand implements Callable<Integer> {
     own.forEach(key -> config.replace(key, exampleQueue(), queueName));
     if (address != null) {
       String key = addressKey(address, own.get(0));
-      if (broker != BrokerFacts.SQS && !key.equals(own.get(0))) {
+      if (!broker.equals(BrokerFacts.SQS) && !key.equals(own.get(0))) {
         config.remove(own.get(0));
       }
       config.put(key, address);
     }
     if (region != null) {
       config.put("sqs.region", region);
-    } else if (broker == BrokerFacts.SQS
+    } else if (broker.equals(BrokerFacts.SQS)
         && (queueName + " " + address).matches("arn:.*|.*://[^/]*(amazonaws\\.|api\\.aws).*")) {
       Matcher named = REGION.matcher((queueName.contains(":") ? queueName : "") + " " + address);
       config.put("sqs.region", named.find() ? named.group(1) : "");

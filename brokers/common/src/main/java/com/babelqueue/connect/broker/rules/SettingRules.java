@@ -88,7 +88,8 @@ public final class SettingRules {
     if (property.key().matches("ttl.ms|priority|persistent|group|partition.key|body.kind")) {
       return " on " + sink.broker() + ", which has no such field and ignores the header " + header;
     }
-    boolean list = sink.broker() == BrokerFacts.REDIS && sink.is("redis.queue.type", "", "list");
+    boolean list =
+        sink.broker().equals(BrokerFacts.REDIS) && sink.is("redis.queue.type", "", "list");
     if (list && (sink.is("redis.laravel", "true") || sink.is("redis.frame.enabled", "false"))) {
       return ": the list's elements are bare bodies";
     } else if (list
