@@ -178,8 +178,7 @@ public final class PulsarAdmin {
     return json.readTree(send("GET", TOPICS + topicAndPath, ""));
   }
 
-  private String send(String method, String path, String body)
-      throws IOException, InterruptedException {
+  String send(String method, String path, String body) throws IOException, InterruptedException {
     HttpResponse<String> answer = answer(method, path, body);
     if (answer.statusCode() >= FIRST_ERROR) {
       throw new IllegalStateException(answer + ": " + answer.body());

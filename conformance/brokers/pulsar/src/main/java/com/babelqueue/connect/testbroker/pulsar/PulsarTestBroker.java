@@ -76,7 +76,7 @@ public final class PulsarTestBroker implements TestBroker {
   private final OtherConsumers consumers;
   private final Map<String, Producer<byte[]>> producers = new HashMap<>();
 
-  private PulsarTestBroker(PulsarServer server, boolean batches) {
+  PulsarTestBroker(PulsarServer server, boolean batches) {
     this.server = server;
     this.batches = batches;
     ClientBuilder builder = PulsarClient.builder().serviceUrl(server.url().toString());

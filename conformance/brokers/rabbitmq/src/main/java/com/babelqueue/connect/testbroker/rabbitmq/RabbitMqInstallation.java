@@ -20,12 +20,14 @@ record RabbitMqInstallation(Path script, Path erlang) {
   /** The current version where it is installed, otherwise the operating system's. */
   static Optional<RabbitMqInstallation> preferred() {
     return InstalledServers.folder("rabbitmq-server")
-        .map(
-            folder ->
-                new RabbitMqInstallation(
-                    folder.resolve("lib/rabbitmq/sbin/rabbitmq-server"),
-                    folder.resolve("lib/erlang/bin")))
+        .map(RabbitMqInstallation::ofConda)
         .or(RabbitMqInstallation::ofSystem);
+  }
+
+  /** The package of conda-forge that is installed in a folder. */
+  static RabbitMqInstallation ofConda(Path folder) {
+    return new RabbitMqInstallation(
+        folder.resolve("lib/rabbitmq/sbin/rabbitmq-server"), folder.resolve("lib/erlang/bin"));
   }
 
   /** The operating system's package, which is 3.10 on Debian 12. */

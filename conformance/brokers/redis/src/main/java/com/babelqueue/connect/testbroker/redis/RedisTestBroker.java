@@ -83,10 +83,10 @@ public final class RedisTestBroker implements TestBroker {
         .toList();
   }
 
-  /** Starts one of the {@link #programs}. */
-  public static RedisTestBroker startProgram(Path program) {
+  /** Starts a server's program, such as one of {@link #programs}, with more configuration. */
+  public static RedisTestBroker startProgram(Path program, String... configuration) {
     return new RedisTestBroker(
-        RedisProcess.start(Optional.of(program), List.of(), TlsListener.NONE));
+        RedisProcess.start(Optional.of(program), List.of(configuration), TlsListener.NONE));
   }
 
   /** Whether {@link #startValkey} can work on this machine. */
