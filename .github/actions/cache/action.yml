@@ -10,5 +10,5 @@ runs:
           ~/.m2/repository/*/*
           !~/.m2/repository/com/babelqueue
           ~/.cache/babelqueue
-        key: ${{ github.job }}-${{ env.SUITE }}-${{ hashFiles('**/pom.xml', '.ci/install-servers', '**/install-moto', 'docs/site/requirements.txt', 'conformance/compatibility/released-commits') }}
+        key: ${{ github.job }}-${{ env.SUITE }}-${{ hashFiles('**/pom.xml', '.ci/install-servers', '**/install-moto', '**/install-field', 'docs/site/requirements.txt', 'conformance/compatibility/released-commits') }}
         restore-keys: ${{ github.job }}-

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -53,18 +54,32 @@ final class ProductionSite implements AutoCloseable {
               "log.initial.task.delay.ms",
               "3600000"));
 
-  final ConnectWorkerProcess worker =
-      ConnectWorkerProcess.start(
-          WorkerSettings.of(kafka)
-              .withStockDefaults()
-              .withLongSession()
-              .withProperty("offset.flush.interval.ms", "1000")
-              .withPlugin(InteropCluster.plugins()),
-          "768m");
+  final ConnectWorkerProcess worker;
 
   private final TempDirectory folder = TempDirectory.create("ordinary");
+  private String bootstrapServers = kafka.bootstrapServers();
 
   record Output(String out, String err) {}
+
+  ProductionSite() {
+    this(UnaryOperator.identity());
+  }
+
+  /** Starts one whose worker has more settings. */
+  ProductionSite(UnaryOperator<WorkerSettings> more) {
+    WorkerSettings settings =
+        WorkerSettings.of(kafka)
+            .withStockDefaults()
+            .withLongSession()
+            .withProperty("offset.flush.interval.ms", "1000")
+            .withPlugin(InteropCluster.plugins());
+    worker = ConnectWorkerProcess.start(more.apply(settings), "768m");
+  }
+
+  /** Sets the command line's {@code --bootstrap-server}. */
+  void useBootstrapServers(String servers) {
+    bootstrapServers = servers;
+  }
 
   /** The settings that {@code init} writes for a broker, with more of {@code --set}. */
   Map<String, String> init(
@@ -77,6 +92,11 @@ final class ProductionSite implements AutoCloseable {
         .connection(broker.address())
         .forEach((key, value) -> words.add("--set=" + key + "=" + value));
     Stream.of(settings).forEach(setting -> words.add("--set=" + setting));
+    return init(words);
+  }
+
+  /** The settings that this command line of {@code init} writes. */
+  Map<String, String> init(List<String> words) throws Exception {
     JsonNode file = Message.tree(run(words).out());
     Map<String, String> config = new TreeMap<>(Map.of("name", file.path("name").asText()));
     file.path("config")
@@ -85,9 +105,14 @@ final class ProductionSite implements AutoCloseable {
     return config;
   }
 
+  /** The JSON of a {@code check} that exits with 0. */
+  JsonNode report(Map<String, String> config) throws Exception {
+    return Message.tree(ask("check", save(config), "--json").out());
+  }
+
   /** Each warning and note of a {@code check} that exits with 0, as "kind setting: text". */
   List<String> check(Map<String, String> config) throws Exception {
-    JsonNode report = Message.tree(ask("check", save(config), "--json").out());
+    JsonNode report = report(config);
     assertThat(report.path("unchecked")).isEmpty();
     List<String> findings = new ArrayList<>();
     for (String kind : List.of("warning", "note")) {
@@ -122,6 +147,15 @@ final class ProductionSite implements AutoCloseable {
   /** Returns what an {@code apply} that exits with 0 has printed on standard error. */
   String apply(Map<String, String> config) throws Exception {
     return ask("apply", save(config)).err();
+  }
+
+  /** The same for several files at once. */
+  String apply(List<Map<String, String>> configs) throws Exception {
+    List<String> words = new ArrayList<>(List.of("apply"));
+    for (Map<String, String> config : configs) {
+      words.add(save(config, config.get("name")));
+    }
+    return run(withServers(words.toArray(String[]::new))).err();
   }
 
   /** Creates a connector without the command line. */
@@ -176,7 +210,11 @@ final class ProductionSite implements AutoCloseable {
   }
 
   private String save(Map<String, String> config) throws IOException {
-    Path file = folder.path().resolve("connector.json");
+    return save(config, "connector");
+  }
+
+  private String save(Map<String, String> config, String name) throws IOException {
+    Path file = folder.path().resolve(name + ".json");
     new ObjectMapper()
         .writeValue(file.toFile(), Map.of("name", config.get("name"), "config", patient(config)));
     return file.toString();
@@ -197,7 +235,7 @@ final class ProductionSite implements AutoCloseable {
     List<String> all = new ArrayList<>(List.of(words));
     all.add("--timeout=60s");
     all.add("--worker=" + worker.rest().address());
-    all.add("--bootstrap-server=" + kafka.bootstrapServers());
+    all.add("--bootstrap-server=" + bootstrapServers);
     return all;
   }
 
