@@ -108,4 +108,12 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
     latest.remove(topic);
     return super.newProducerImpl(topic, partition, settings, schema, interceptors, created, name);
   }
+
+  /** Shortens Netty's quiet period of two seconds, which is longer than a stopping task waits. */
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // The superclass waits for the threads.
+  public void shutdown() throws PulsarClientException {
+    eventLoopGroup.shutdownGracefully(100, 15_000, TimeUnit.MILLISECONDS);
+    super.shutdown();
+  }
 }

@@ -36,7 +36,16 @@ public final class FailoverLookup implements LookupService {
 
   private FailoverLookup(PulsarClientImpl client, List<String> urls) {
     replaced = client.getLookup();
-    hosts = urls.stream().map(client::getLookup).toList();
+    hosts = urls.stream().map(url -> lookupOf(client, url)).toList();
+  }
+
+  /** Returns one host's lookup service. Over HTTP, the client reads the URL from its settings. */
+  private static LookupService lookupOf(PulsarClientImpl client, String url) {
+    String all = client.getConfiguration().getServiceUrl();
+    client.getConfiguration().setServiceUrl(url);
+    LookupService lookup = client.getLookup(url);
+    client.getConfiguration().setServiceUrl(all);
+    return lookup;
   }
 
   /**
