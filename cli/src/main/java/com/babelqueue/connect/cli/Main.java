@@ -177,7 +177,7 @@ public final class Main {
     if (message.startsWith("Missing required parameter: 'FILE'") && fromTopic != null) {
       String topic = fromTopic.getValue();
       if (topic != null && !topic.isEmpty()) {
-        message += "; write it before --from-topic, which took " + topic + " as its topic";
+        message += "; write the file before --from-topic, which took " + topic + " as its topic";
       }
     }
     terminal.error(message + ". See " + command.getCommandSpec().qualifiedName() + " --help.");
@@ -197,7 +197,7 @@ public final class Main {
 
   private static String describe(Throwable e) {
     if (Causes.find(e, OutOfMemoryError.class).isPresent()) {
-      return "Out of memory. Allow more, for example with JAVA_OPTS=-Xmx2g.";
+      return "Out of memory. Raise the heap limit, for example with JAVA_OPTS=-Xmx2g.";
     }
     return e instanceof CommandFailure
         ? String.valueOf(e.getMessage())

@@ -278,7 +278,7 @@ class WorkerCommandsTest {
     String five = "producer.override.max.in.flight.requests.per.connection=5";
 
     assertThat(check("a.properties", (source + five).getBytes(UTF_8)).exits(0).out())
-        .contains("KAFKA-15591", "Remove it");
+        .contains("KAFKA-15591", "Remove this setting");
     assertThat(check("a.properties", source.getBytes(UTF_8)).exits(0).err().lines())
         .allMatch(line -> line.contains("not checked"));
     assertThat(advice(source))

@@ -19,7 +19,7 @@ import org.apache.kafka.connect.data.Schema;
  */
 final class AvroScalars {
   private static final long MILLIS_PER_DAY = 86_400_000L;
-  private static final String ROUND = "; set inexact.numbers=round to accept it";
+  private static final String ROUND = "; set inexact.numbers=round to accept it rounded";
   private static final Pattern INTEGER = Pattern.compile("-?\\d+");
   private static final Pattern UUID =
       Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
@@ -193,7 +193,7 @@ final class AvroScalars {
     String finer = Objects.requireNonNullElse(parts.group(4), "");
     int digits = avroType.endsWith("nanos") ? 6 : avroType.endsWith("micros") ? 3 : 0;
     if (!rounds && finer.chars().skip(digits).anyMatch(digit -> digit != '0')) {
-      throw new Misfit("is finer than a " + avroType + ROUND);
+      throw new Misfit("has a time precision that is finer than a " + avroType + ROUND);
     }
     long count = instant.toEpochMilli();
     try {

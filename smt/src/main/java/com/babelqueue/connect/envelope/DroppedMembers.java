@@ -61,7 +61,7 @@ public final class DroppedMembers {
     if (loggedPaths < paths.size() && warnings < MAX_WARNINGS) {
       LOG.warn(
           "Members that the schema {} does not name are dropped: {}. Add them to the schema, or set"
-              + " unknown.members=fail to refuse such records. Each is logged once, in at most {} warnings",
+              + " unknown.members=fail to refuse such records. Each member is logged once, in at most {} warnings",
           root.name(),
           String.join(", ", paths.subList(loggedPaths, paths.size())),
           MAX_WARNINGS);

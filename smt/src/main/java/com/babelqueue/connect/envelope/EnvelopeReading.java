@@ -230,7 +230,7 @@ final class EnvelopeReading {
       return "Key /job is not a string and is ignored";
     }
     return job != null && urn != null
-        ? "Key /urn is ignored beside /job and is not written again"
+        ? "Key /urn is ignored beside /job and is not written again when the envelope is re-encoded"
         : null;
   }
 

@@ -177,7 +177,8 @@ public final class EnvelopeWriter {
         }
       }
       if (META_KEYS.contains(key)) {
-        throw new IllegalArgumentException("meta." + key + " has its own setting");
+        throw new IllegalArgumentException(
+            "meta." + key + " has its own setting and cannot be added as an extra meta key");
       }
       if (extraMeta.containsKey(key)) {
         throw new IllegalArgumentException("meta." + key + " is given twice");

@@ -38,7 +38,9 @@ public enum ForbiddenKey {
 
   /** Returns the key's text for {@link Envelope#warnings()}, without a full stop. */
   String warning() {
-    return "Forbidden key " + pointer + " is ignored and is not written again";
+    return "Forbidden key "
+        + pointer
+        + " is ignored and is not written again when the envelope is re-encoded";
   }
 
   /** Returns the key's bit, for sets that are kept in an int. */

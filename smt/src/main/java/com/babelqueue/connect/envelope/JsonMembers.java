@@ -59,7 +59,7 @@ public final class JsonMembers {
     Map<String, Member> members = new LinkedHashMap<>();
     for (Member member : JsonOutline.of(json, EnvelopeScanner.DEFAULT_MAX_DEPTH).root()) {
       if (members.put(member.name(), member) != null && !mayRepeat) {
-        throw new IllegalArgumentException("has a name more than once in one object");
+        throw new IllegalArgumentException("has a member name more than once in one object");
       }
     }
     return new JsonMembers(json, Collections.unmodifiableMap(members));

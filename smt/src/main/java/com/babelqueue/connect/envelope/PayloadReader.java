@@ -53,7 +53,7 @@ public final class PayloadReader {
       super(
           "leaves out more fields of its schema than max.absent.fields="
               + limit
-              + " allows; raise that setting and the worker's heap");
+              + " allows; raise that setting and the worker's heap size");
     }
   }
 

@@ -54,7 +54,8 @@ public final class PayloadText {
       return json;
     }
     if (wrapField == null) {
-      throw new IllegalArgumentException("the content is not an object, and wrap.field is not set");
+      throw new IllegalArgumentException(
+          "the content is not an object, and wrap.field is not set; set wrap.field to wrap the content in an object");
     }
     if (json != null) {
       StringBuilder out = new StringBuilder("{");

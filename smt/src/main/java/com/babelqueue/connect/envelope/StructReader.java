@@ -128,7 +128,7 @@ final class StructReader {
           needsKnownMember
               ? "has only members that the schema does not name: "
                   + paths
-                  + "; spell its properties as the body does, also in letter case, or remove its additionalProperties: false"
+                  + "; spell the schema's properties as the body does, also in letter case, or remove the schema's additionalProperties: false"
               : "has members that the schema does not name: "
                   + paths
                   + "; add them to the schema, or set unknown.members=drop");
@@ -163,8 +163,7 @@ final class StructReader {
       if (values.size() > 1 || (!dropsUnknown && count > values.size())) {
         throw misfit(
             at.child(field.name()),
-            "is given by several members; send only one, or give each a field of its own with the"
-                + " member's name in its aliases");
+            "is given by several members; send only one, or give each member a field of its own, with the member's name in that field's aliases");
       }
       renamed.addLost(field, values, unknown);
       if (!values.isEmpty()) {
@@ -211,7 +210,7 @@ final class StructReader {
     if (type == JsonType.NULL) {
       // Converters would replace the null with the default.
       if (!schema.isOptional() || schema.defaultValue() != null) {
-        throw misfit(at, "must not be null; add null to its type to allow that");
+        throw misfit(at, "must not be null; add null to its type in the schema to allow that");
       }
       return null;
     }
@@ -277,7 +276,8 @@ final class StructReader {
     long absentAfter = absentFields;
     Struct first = null;
     List<String> records = new ArrayList<>();
-    String fault = "its members belong to different records; send only those of one record";
+    String fault =
+        "its members belong to different records; send only the members of one Avro record";
     for (List<Field> group : AvroUnions.candidates(branches, json, names)) {
       for (Field branch : group) {
         absentFields = absentBefore;
@@ -298,7 +298,7 @@ final class StructReader {
       }
       if (records.size() > 1) {
         throw new Misfit(
-            "matches both %s and %s; send a member that only one of them has"
+            "matches both %s and %s; send a member that only one of these records has"
                 .formatted(records.get(0), records.get(1)));
       }
       if (first != null) {

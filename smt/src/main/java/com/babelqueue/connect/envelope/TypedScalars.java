@@ -125,7 +125,9 @@ final class TypedScalars {
               ? Long.valueOf(text)
               : integer(text);
       case FLOAT64 -> float64(text);
-      default -> throw new IllegalArgumentException("has a schema of type " + schema.type());
+      default ->
+          throw new IllegalArgumentException(
+              "has a schema of the unsupported type " + schema.type());
     };
   }
 
@@ -133,7 +135,9 @@ final class TypedScalars {
     Long exact = JsonNumbers.exactLong(lexeme);
     if (exact == null) {
       throw new Misfit(
-          "must be an integer of 64 bits; change its type, or set " + TEXT + " to keep its digits");
+          "must be an integer of 64 bits; change its type in the schema, or set "
+              + TEXT
+              + " to keep its digits");
     }
     return exact;
   }
@@ -151,7 +155,7 @@ final class TypedScalars {
       throw new Misfit(
           "has more digits than a double holds; set "
               + ROUND
-              + " or text, or for ParseJson make it a decimal with multipleOf and schema.types=full");
+              + " or text, or for ParseJson make the property a decimal with multipleOf and schema.types=full");
     }
     return nearest;
   }
@@ -167,7 +171,7 @@ final class TypedScalars {
       throw new Misfit(
           "has more than the "
               + JsonHints.DECIMAL_DIGITS
-              + " digits of a decimal; remove its multipleOf or format, and set "
+              + " digits of a decimal; remove its multipleOf or format from the schema, and set "
               + TEXT);
     }
     if (rounds
@@ -178,7 +182,7 @@ final class TypedScalars {
     throw new Misfit(
         "has more than "
             + scale
-            + " decimal places; give it a smaller multipleOf, or set "
+            + " decimal places; give it a smaller multipleOf in the schema, or set "
             + ROUND);
   }
 
@@ -187,15 +191,14 @@ final class TypedScalars {
     Instant instant = parts.matches() ? instant(parts) : null;
     if (instant == null) {
       throw new Misfit(
-          "must be a date-time with an offset, such as 2026-01-31T08:00:00Z; remove its format to"
-              + " keep any text");
+          "must be a date-time with an offset, such as 2026-01-31T08:00:00Z; remove its format from the schema to keep any text");
     }
     String finer = parts.group(4);
     if (!rounds && finer != null && finer.chars().anyMatch(digit -> digit != '0')) {
       throw new Misfit(
           "is finer than the milliseconds of a Timestamp; set "
               + ROUND
-              + " to cut it off, or remove its format to keep the text");
+              + " to truncate it to milliseconds, or remove its format from the schema to keep the text");
     }
     return Date.from(instant);
   }
@@ -228,7 +231,8 @@ final class TypedScalars {
   }
 
   private static Date date(String text) throws Misfit {
-    String fault = "must be a date, such as 2026-01-31; remove its format to keep any text";
+    String fault =
+        "must be a date, such as 2026-01-31; remove its format from the schema to keep any text";
     if (!DATE.matcher(text).matches()) {
       throw new Misfit(fault);
     }

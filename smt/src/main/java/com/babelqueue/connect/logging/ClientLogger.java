@@ -63,7 +63,9 @@ public final class ClientLogger implements InvocationHandler {
       Class<?> factory = Class.forName(Logger.class.getName() + "Factory");
       return (ILoggerFactory) factory.getMethod("getILoggerFactory").invoke(null);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("the worker's slf4j is of an unknown kind", e);
+      throw new IllegalStateException(
+          "the worker's slf4j version is not supported: LoggerFactory.getILoggerFactory cannot be called",
+          e);
     }
   }
 

@@ -63,7 +63,7 @@ final class AvroScalarSchemas {
 
   static Schema enumeration(String name, JsonNode json, String path) {
     if (json.path("symbols").isEmpty()) {
-      throw AvroSchema.refusal(path, "is an enum without symbols; list them");
+      throw AvroSchema.refusal(path, "is an enum without symbols; list the enum's symbols");
     }
     SchemaBuilder type = SchemaBuilder.string().name(name).parameter(JsonHints.ENUM, name);
     for (JsonNode each : json.path("symbols")) {
@@ -94,7 +94,8 @@ final class AvroScalarSchemas {
     Schema decimal = decimal(type, json, path);
     if (size > MAX_DIGITS
         || BigInteger.TEN.pow(json.path("precision").asInt()).bitLength() >= size * Byte.SIZE) {
-      throw AvroSchema.refusal(path, "needs a size that holds its precision, up to " + MAX_DIGITS);
+      throw AvroSchema.refusal(
+          path, "needs a size that holds its precision, in bytes, up to " + MAX_DIGITS);
     }
     return decimal;
   }

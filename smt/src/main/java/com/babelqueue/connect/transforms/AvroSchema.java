@@ -78,7 +78,7 @@ final class AvroSchema {
     }
     if (!RECORDS.contains(file.path("type").asText())) {
       throw new IllegalArgumentException(
-          "is an Avro schema, but not a record; use the topic's record");
+          "is an Avro schema, but not a record; use the topic's record schema");
     }
     Schema root = type(file, "", "");
     checkDepth(root, 0);
@@ -188,14 +188,14 @@ final class AvroSchema {
 
   private Schema record(String name, JsonNode fields, String namespace, String path) {
     if (!fields.isArray()) {
-      throw refusal(path, "has no list of fields; add one");
+      throw refusal(path, "has no list of fields; add a fields array");
     }
     SchemaBuilder record = SchemaBuilder.struct().name(name);
     for (JsonNode field : fields) {
       String member = field.path("name").asText();
       String at = path + "/" + member;
       if (record.field(checkedName(member, at)) != null) {
-        throw refusal(at, "occurs twice; remove one");
+        throw refusal(at, "occurs twice; remove one of the two fields");
       }
       Schema type = type(field.path("type"), namespace, at);
       record.field(member, type);

@@ -146,7 +146,7 @@ final class BodySchema {
               own,
               fullNames == schema.fields().size()
                   ? "set schema.types=full"
-                  : "remove one from the schema");
+                  : "remove one of the two properties from the schema");
         }
         String member = path + "/" + field.name();
         if (!own.equals(field.name())) {

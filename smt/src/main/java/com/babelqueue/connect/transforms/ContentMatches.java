@@ -56,7 +56,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
               ConfigDef.NO_DEFAULT_VALUE,
               ConfigDef.LambdaValidator.with(ContentMatches::checkContent, () -> "a template"))
           .high(
-              "What is compared: ${body.PATH}, ${header.NAME}, ${property.NAME}, ${key} or"
+              "The part of the record that is compared with values: ${body.PATH}, ${header.NAME}, ${property.NAME}, ${key} or"
                   + " ${key.PATH}, or text with several variables.");
 
   private static final Setting<List<String>> VALUES =
@@ -66,12 +66,12 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
               ConfigDef.LambdaValidator.with(
                   ContentMatches::checkValues, () -> "values or patterns"))
           .high(
-              "The values or patterns that match. They are case-sensitive, and * stands for any text.");
+              "The values or patterns that content must match. They are case-sensitive, and * stands for any text.");
 
   private static final Setting<Boolean> INVERT =
       Setting.flag("invert", false)
           .high(
-              "Makes the predicate true for the records that do not match, so that Filter keeps only matching records. Unlike a transform's negate, it stays false for dead letters.");
+              "Makes the predicate true for the records that do not match, so that Filter keeps only matching records. Unlike a transform's negate, invert leaves the predicate false for dead letters.");
 
   private static final Setting<Outcome> MISSING =
       Setting.oneOf("missing", Outcome.NO_MATCH)
@@ -105,7 +105,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
 
   private static void checkValues(String setting, @Nullable Object value) {
     if (!(value instanceof List<?> list) || list.isEmpty() || list.contains("")) {
-      throw new ConfigException(setting, value, "must list at least one value, and no empty one");
+      throw new ConfigException(setting, value, "must list at least one value, and no empty value");
     }
   }
 

@@ -96,7 +96,7 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
    */
   @Nullable SchemaViolation firstViolation(JsonNode value) {
     if (!isComparable(value)) {
-      return SchemaViolation.unplaced("a number in it is too long");
+      return SchemaViolation.unplaced("a number in it is too long to validate");
     }
     List<Error> errors;
     try {
@@ -105,7 +105,7 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
       // Untrusted input must not fail the task, whether a pattern runs too long on it or a $ref
       // recurses too deeply.
       return SchemaViolation.unplaced(
-          "it cannot be judged to its end (a pattern takes too long, or a $ref recurses too deeply)");
+          "validation could not finish (a pattern takes too long, or a $ref recurses too deeply)");
     }
     if (errors.isEmpty()) {
       return null;

@@ -68,7 +68,7 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<Boolean> HEADERS =
       Setting.flag("headers", true)
           .medium(
-              "Whether to set the six bq- headers from the envelope. An existing bq-attempts is kept if it is a non-negative integer. meta.queue has no header. To keep meta.created_at as the record's timestamp, run ProjectHeaders first.");
+              "Whether to set the six bq- headers, such as bq-job, from the envelope. An existing bq-attempts is kept if it is a non-negative integer. meta.queue has no header. To keep meta.created_at as the record's timestamp, run ProjectHeaders first.");
 
   private static final Setting<String> DIRECTORY =
       Setting.text(PayloadSchemas.DIRECTORY, null, new PayloadSchemas.Validator())
@@ -178,7 +178,10 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
       return extracted(record, envelope, schema, struct);
     }
     if (noSchema == NoSchema.FAIL) {
-      throw failure(record, "has no schema with properties for its URN", null);
+      throw failure(
+          record,
+          "has no schema with properties for its URN; add a schema to schemas.directory, or set no.schema=pass",
+          null);
     }
     return record;
   }

@@ -205,7 +205,7 @@ final class FullSchema {
         throw new IllegalArgumentException(
             "has a property that becomes the field "
                 + ADDITIONAL_FIELD
-                + ", which is needed for the members without a property; remove that property");
+                + ", which is reserved for the members that the schema does not name; remove that property");
       }
       record
           .field(ADDITIONAL_FIELD, map)
@@ -293,7 +293,7 @@ final class FullSchema {
       record.parameter(JsonHints.OMIT_NULL + field, "true");
     }
     if (record.field(field) != null) {
-      throw BodySchema.sameField(field, "remove one from the schema");
+      throw BodySchema.sameField(field, "remove one of the two properties from the schema");
     }
     record.field(field, type.build());
   }

@@ -22,7 +22,7 @@ enum HeaderType {
       Setting.oneOf("header.type", STRING)
           .medium(
               "Type of the header values that are written: string for a header.converter of StringConverter,"
-                  + " bytes for ByteArrayConverter. Other converters change the text.");
+                  + " bytes for ByteArrayConverter. Other header converters may alter the values.");
 
   static ConfigDef define(ConfigDef config) {
     return Setting.define(config, SETTING);

@@ -48,7 +48,7 @@ final class JsonTree {
       return READER.readTree(json, start, end - start);
     } catch (NumberFormatException e) {
       // The cause is omitted because its message quotes the number.
-      throw new IOException("a number has an exponent beyond an int");
+      throw new IOException("a number has an exponent beyond an int (32 bits)");
     }
   }
 

@@ -91,7 +91,8 @@ record MeshEnvelope(@Nullable String wrapField, @Nullable String defaultNode, St
     }
     String node = meta.text(NODE) == null ? defaultNode : meta.text(NODE);
     if (node == null) {
-      throw new MeshViolation("has no meta.mesh_node, and node is not set");
+      throw new MeshViolation(
+          "has no meta.mesh_node, and node is not set in the transform's settings");
     }
     if (envelope.createdAt() < 0) {
       throw new MeshViolation("has no meta.created_at");

@@ -111,7 +111,9 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
     try {
       return RecordBody.of(record);
     } catch (DataException e) {
-      throw new MeshViolation("has a value of " + record.value().getClass().getName());
+      throw new MeshViolation(
+          "has a value that cannot be read as JSON, of type "
+              + record.value().getClass().getName());
     }
   }
 

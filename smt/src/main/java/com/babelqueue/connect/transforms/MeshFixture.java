@@ -23,7 +23,7 @@ final class MeshFixture {
     MeshHeaders checked = MeshHeaders.of(name -> text(headers, name));
     String node = event.names().contains("node") ? event.text("node") : checked.node();
     if (!checked.node().equals(node)) {
-      throw new MeshViolation("has a header x-node that differs from its node");
+      throw new MeshViolation("has a header x-node that differs from its node member");
     }
     return MeshMessage.of(
         MeshSubject.of(event.text("module"), event.text("key")), checked, body, others(headers));

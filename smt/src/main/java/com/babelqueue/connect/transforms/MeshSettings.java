@@ -42,12 +42,11 @@ final class MeshSettings {
   private static final Setting<SubjectIn> SUBJECT =
       Setting.oneOf("subject", SubjectIn.TOPIC)
           .high(
-              "Where an event's subject is read and written: topic makes it the record's"
-                  + " topic, header puts it into subject.header and leaves the topic alone.");
+              "Where a mesh event's subject is read and written: topic uses the record's topic; header uses the header named in subject.header and leaves the topic unchanged.");
 
   private static final Setting<String> SUBJECT_HEADER =
       Setting.text("subject.header", "x-subject", new ConfigDef.NonEmptyString())
-          .low("Header that carries the subject when subject is header.");
+          .low("With subject=header, the header that carries the mesh event's subject.");
 
   private static final Setting<Key> KEY =
       Setting.oneOf("key", Key.NONE)
@@ -57,7 +56,7 @@ final class MeshSettings {
   private static final Setting<String> NODE =
       Setting.text("node")
           .medium(
-              "The x-node of an event converted from an envelope without meta.mesh_node. If unset, such an envelope is refused.");
+              "The x-node header of a mesh event converted from an envelope without meta.mesh_node. If unset, such an envelope is refused.");
 
   private static final Setting<String> LANG =
       Setting.text(

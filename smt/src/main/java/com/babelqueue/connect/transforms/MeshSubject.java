@@ -28,7 +28,8 @@ record MeshSubject(String module, String key) {
       throw new MeshViolation("has a module that is not one token of letters, digits, _ and -");
     }
     if (key == null || !isDotted(key)) {
-      throw new MeshViolation("has a key that is not tokens of letters, digits, _ and - with dots");
+      throw new MeshViolation(
+          "has a key that is not tokens of letters, digits, _ and - with dots between them");
     }
     MeshSubject subject = new MeshSubject(module, key);
     if (subject.text().length() > MAX_TOPIC_LENGTH) {

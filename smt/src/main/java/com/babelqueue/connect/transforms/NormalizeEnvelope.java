@@ -25,12 +25,12 @@ import org.apache.kafka.connect.data.Schema;
 public final class NormalizeEnvelope<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
   /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
-      "Remove the forbidden keys from the BabelQueue envelope in the record value and write its URN as job only; the rest is unchanged.";
+      "Remove the forbidden keys from the BabelQueue envelope in the record value and write its URN only in job, not urn; the rest is unchanged.";
 
   private static final Setting<Boolean> COMPACT =
       Setting.flag("compact", false)
           .low(
-              "Whether to remove insignificant white space from a value of bytes or text. A Map or Struct has none.");
+              "Whether to remove insignificant white space from a value of bytes or text. A Map or Struct is unaffected.");
 
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF = Setting.define(headerlessConfig(), COMPACT);

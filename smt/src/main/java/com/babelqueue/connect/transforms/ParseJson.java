@@ -76,13 +76,13 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private static final Setting<String> SCHEMA_FILE =
       Setting.optionalText("schema.file")
           .high(
-              "A JSON Schema or Avro schema (.avsc) of the body, on every worker. With a schema the value becomes a Struct,"
+              "The path, on every worker, of the body's JSON Schema or Avro schema (.avsc). With a schema the value becomes a Struct,"
                   + " which Avro and Protobuf converters need; otherwise it becomes a schemaless map. ParseJson checks types and"
                   + " most required properties, but is not a full validator. See docs/parse-json.md.");
 
   private static final Setting<String> SCHEMA_JSON =
       Setting.optionalText("schema.json")
-          .medium("The schema itself instead of schema.file, for workers without file access.");
+          .medium("The schema's text, instead of schema.file, for workers without file access.");
 
   private static final Setting<SchemaTypes> SCHEMA_TYPES =
       Setting.oneOf("schema.types", SchemaTypes.BASIC)
@@ -94,7 +94,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private static final Setting<Unions> SCHEMA_UNIONS =
       Setting.oneOf("schema.unions", Unions.CONFLUENT)
           .low(
-              "The Avro converter whose union naming schema.types=full uses: confluent (also for Apicurio) or glue.");
+              "The Avro converter for which unions are named, with schema.types=full or an Avro schema: confluent (also for Apicurio) or glue.");
 
   private static final Setting<String> SCHEMA_NAME =
       Setting.optionalText("schema.name")
@@ -127,7 +127,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       Setting.integer("max.inflated.bytes", 1_000_000, ConfigDef.Range.between(1, 1 << 30))
           .low(
               "The most bytes that a gzip body may inflate to; a larger body is refused as"
-                  + " record_too_large. Before you raise it, raise the producer's max.request.size"
+                  + " record_too_large. Before raising this limit, raise the producer's max.request.size"
                   + " and the topic's max.message.bytes, or the converted record fails the task.");
 
   /**
@@ -268,7 +268,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     if (!unloggedNames.isEmpty()) {
       LOG.warn(
           "ParseJson renames members whose names Avro and Protobuf do not allow: {}. With another"
-              + " converter, field.names=keep leaves them as they are",
+              + " converter, field.names=keep leaves the names as they are",
           unloggedNames.toString());
       unloggedNames = Map.of();
     }

@@ -75,7 +75,9 @@ record PayloadSchemas(Map<String, byte[]> byUrn, List<String> warnings) {
                   + "; add \"$id\" with the URN of the messages");
         }
         if (byUrn.put(urn, json) != null) {
-          throw fault(directory, "has a second schema of " + urn + " in " + name + "; remove one");
+          throw fault(
+              directory,
+              "has a second schema of " + urn + " in " + name + "; remove one of the two files");
         }
       } catch (IllegalArgumentException e) {
         throw fault(directory, "holds " + name + ", which " + e.getMessage());
@@ -116,7 +118,8 @@ record PayloadSchemas(Map<String, byte[]> byUrn, List<String> warnings) {
     try {
       return URLDecoder.decode(name.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("has a % in its name that encodes nothing; write %25", e);
+      throw new IllegalArgumentException(
+          "has a % in its name that encodes nothing; write %25 for a literal %", e);
     }
   }
 

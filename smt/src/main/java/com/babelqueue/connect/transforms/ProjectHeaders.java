@@ -49,7 +49,7 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<AttemptsFrom> ATTEMPTS =
       Setting.oneOf("attempts", AttemptsFrom.BODY)
           .medium(
-              "Source of bq-attempts: body takes the counter of the envelope, keep-header keeps the"
+              "Source of bq-attempts: body takes the envelope's attempts field; keep-header keeps the"
                   + " last bq-attempts header of the record when it is a non-negative integer.");
 
   /** The settings of this transform. */

@@ -43,20 +43,19 @@ public final class ReconcileAttempts<R extends ConnectRecord<R>> extends Envelop
   private static final Setting<String> RULE =
       Setting.text("rule", ConfigDef.NO_DEFAULT_VALUE, RULE_SETTING)
           .high(
-              "How to combine the broker's count with the body's counter. kafka: the header, even if lower. sqs, servicebus, artemis-jms: the larger of the counter and the count minus one. pulsar, artemis (AMQP), rabbitmq: the larger of the counter and the count. none: the counter alone.");
+              "How to combine the broker's delivery count (count.header) with the envelope's attempts. kafka: the count, even if lower. sqs, servicebus, artemis-jms: the larger of attempts and the count minus one. pulsar, artemis (AMQP), rabbitmq: the larger of attempts and the count. none: attempts alone.");
 
   private static final Setting<String> COUNT_HEADER =
       Setting.text("count.header")
           .medium(
-              "Header that carries the broker's delivery count; the last one counts when it is"
-                  + " repeated. The default depends on rule: "
+              "Header that carries the broker's delivery count; if the header is repeated, its last value counts. The default depends on rule: "
                   + defaultHeaders()
                   + ".");
 
   private static final Setting<Target> WRITE =
       Setting.oneOf("write", Target.HEADER)
           .medium(
-              "Where the result is written: header sets bq-attempts, body changes only the counter in the value, and both does both.");
+              "Where the reconciled attempts are written: header sets bq-attempts, body changes only the envelope's attempts field, and both sets both.");
 
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =

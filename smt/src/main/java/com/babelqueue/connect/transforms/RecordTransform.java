@@ -49,7 +49,7 @@ abstract class RecordTransform<R extends ConnectRecord<R>> implements Transforma
                     ? "; this transform has no settings"
                     : NearestName.isTypoOf(key, nearest)
                         ? "; the nearest known one is " + nearest
-                        : "; the known ones are "
+                        : "; the known settings are "
                             + String.join(", ", new TreeSet<>(definition.names()))));
       }
     }

@@ -40,7 +40,7 @@ final class RefusedRecords {
               TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC,
               new TopicTemplate.Validator(UrnRoute.OWN_VARIABLES))
           .medium(
-              "The topic for routed records, which must differ from their original topic. ${topic} stands for the record's topic.");
+              "With behavior=route, the topic for refused records. It must differ from their original topic. ${topic} stands for the record's topic.");
 
   private final Behavior behavior;
   private final TopicTemplate routeTopic;
@@ -94,7 +94,9 @@ final class RefusedRecords {
     }
     String topic = TopicTemplate.legalized(routeTopic.render(record.topic()));
     if (topic.equals(record.topic())) {
-      throw failure(record, reason + "; " + ROUTE_TOPIC + " names the topic it is on");
+      throw failure(
+          record,
+          reason + "; " + ROUTE_TOPIC + " names the topic it is on, so set a different topic");
     }
     if (reported.add(code)) {
       LOG.warn(

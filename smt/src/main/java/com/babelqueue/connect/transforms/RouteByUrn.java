@@ -69,7 +69,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
               TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC,
               new TopicTemplate.Validator(UrnRoute.OWN_VARIABLES))
           .medium(
-              "The topic for a source's records whose routed topic is missing, invalid or not allowed, with the reason in bq-error-reason. It may use ${topic}. In a sink, such a record is handled according to Connect's errors.* settings.");
+              "The topic for a source's records whose routed topic name is incomplete, invalid or not allowed, with the reason in bq-error-reason. It may use ${topic}. In a sink, such a record is handled according to Connect's errors.* settings.");
 
   private static final Setting<NoMatch> NO_MATCH =
       Setting.oneOf("no.match", NoMatch.PASS)
@@ -80,12 +80,12 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
   private static final Setting<String> DEFAULT_TOPIC =
       Setting.text("default.topic", null, new TopicTemplate.Validator(UrnRoute.VARIABLES))
           .medium(
-              "The topic for unmatched messages with no.match=default. It takes the variables of routes. If a variable has no value, a source sends the message to dead.letter.topic, and a sink raises an error.");
+              "The topic for unmatched messages with no.match=default. It may use the same variables as routes. If a variable has no value, a source sends the message to dead.letter.topic, and a sink raises an error.");
 
   private static final Setting<IllegalTopic> ILLEGAL_TOPIC =
       Setting.oneOf("illegal.topic", IllegalTopic.LEGALIZE)
           .medium(
-              "What happens when a variable gives a name that Kafka refuses: legalize replaces illegal characters, such as the colons of ${urn}, with _ and cuts at 249 characters; fail raises an error.");
+              "What happens when a route produces a topic name that Kafka refuses: legalize replaces illegal characters, such as the colons of ${urn}, with _ and cuts at 249 characters; fail raises an error.");
 
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
@@ -145,7 +145,9 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
     }
     return switch (noMatch) {
       case PASS -> record;
-      case FAIL -> throw RefusedRecords.failure(record, "has a URN that no route matches");
+      case FAIL ->
+          throw RefusedRecords.failure(
+              record, "has a URN that no route matches; add a route, or change no.match");
       case DEFAULT ->
           routed(record, defaultTopic, UrnRoute.render(defaultTopic, record.topic(), envelope));
     };
@@ -191,7 +193,8 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
     String topic = TopicTemplate.legalized(deadLetterTopic.render(record.topic()));
     if (topic.equals(record.topic())) {
       throw RefusedRecords.failure(
-          record, fault + "; " + DEAD_LETTER_TOPIC + " names the topic it is on");
+          record,
+          fault + "; " + DEAD_LETTER_TOPIC + " names the topic it is on, so set a different topic");
     }
     return ChangedRecord.deadLetter(record, topic, reason, "The message " + fault);
   }

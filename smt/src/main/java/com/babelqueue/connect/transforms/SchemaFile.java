@@ -99,13 +99,13 @@ final class SchemaFile {
    */
   private static String cause(JsonProcessingException e) {
     if (e instanceof JsonEOFException) {
-      return "it ends too early; close every quote, brace and bracket";
+      return "the JSON ends too early; close every quote, brace and bracket";
     }
     if (e instanceof StreamConstraintsException) {
       return "it is nested too deeply or has too long a value; use fewer levels and shorter values";
     }
     return e instanceof MismatchedInputException
-        ? "something follows the schema; remove it"
+        ? "something follows the schema; remove the trailing text"
         : "check the commas, colons, double quotes and values there";
   }
 }

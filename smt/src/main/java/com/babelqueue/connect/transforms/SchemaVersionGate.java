@@ -35,8 +35,7 @@ public final class SchemaVersionGate<R extends ConnectRecord<R>> extends RecordT
   private static final Setting<String> HEADER =
       Setting.text("header", ContractHeaders.SCHEMA_VERSION, new ConfigDef.NonEmptyString())
           .medium(
-              "Header that carries the schema version. Records of other connectors may have it as"
-                  + " x-schema-version (RabbitMQ) or bq_schema_version (Artemis).");
+              "Header that carries the schema version. Records of other connectors may use the header x-schema-version (RabbitMQ) or bq_schema_version (Artemis).");
 
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
@@ -82,8 +81,7 @@ public final class SchemaVersionGate<R extends ConnectRecord<R>> extends RecordT
     if (!retypingReported && versions.stream().anyMatch(Number.class::isInstance)) {
       retypingReported = true;
       LOG.warn(
-          "Header {} arrives as a number: if it was sent as text, the header.converter changes it and"
-              + " the gate cannot tell 1 from 01. Use ByteArrayConverter or StringConverter.",
+          "Header {} arrives as a number: if it was sent as text, the header.converter changes it and SchemaVersionGate cannot tell 1 from 01. Use ByteArrayConverter or StringConverter.",
           header);
     }
   }

@@ -46,7 +46,7 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
               ConfigDef.LambdaValidator.with(
                   (setting, value) -> valuePartsOf(value), () -> "at least one field for the body"))
           .high(
-              "The fields in order, each as NAME:TYPE=body, NAME:TYPE=header.HEADER or NAME:TYPE=text.CONSTANT. TYPE is string, bytes, int32,"
+              "The Struct's fields in order, each as NAME:TYPE=body, NAME:TYPE=header.HEADER or NAME:TYPE=text.CONSTANT. TYPE is string, bytes, int32,"
                   + " int64, float64 or boolean; int64 takes a time as milliseconds. A missing header gives null. A record is refused if a value does not match its field's TYPE. The record keeps its headers.");
 
   private static final Setting<String> SCHEMA_NAME =
@@ -58,7 +58,8 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
               "key.fields",
               List.of(),
               ConfigDef.LambdaValidator.with(ToStruct::partsOf, () -> "as for fields"))
-          .low("The fields of a Struct that replaces the key. If empty, the key is unchanged.");
+          .low(
+              "The fields of a Struct that replaces the record key, written as in fields. If empty, the key is unchanged.");
 
   private static final Setting<String> KEY_SCHEMA_NAME =
       Setting.text("key.schema.name", "MessageKey").low("The name of the key's Struct.");
@@ -96,7 +97,7 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
         throw new ConfigException(
             setting,
             entry,
-            "must be like Body:string=body or Id:string=header.mq_id, each name once");
+            "must be like Body:string=body or Id:string=header.mq_id, with each field name used only once");
       }
       parts.put(
           field.group(1),

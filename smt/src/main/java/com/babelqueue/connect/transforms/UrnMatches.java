@@ -42,8 +42,7 @@ public final class UrnMatches<R extends ConnectRecord<R>> extends EnvelopePredic
     List<?> patterns = value instanceof List<?> list ? list : List.of();
     if (patterns.isEmpty()
         || patterns.stream().anyMatch(pattern -> AsciiWhitespace.isBlank((String) pattern))) {
-      throw new ConfigException(
-          setting, value, "must name at least one URN, and none that is blank");
+      throw new ConfigException(setting, value, "must name at least one URN, and no blank URN");
     }
   }
 

@@ -30,7 +30,7 @@ public final class ValidateEnvelope<R extends ConnectRecord<R>> extends Validati
   private static final Setting<EnvelopeSchema> SCHEMA =
       Setting.oneOf("schema", EnvelopeSchema.NONE)
           .medium(
-              "Extra checks on an acceptable envelope: none, or producer for all that the contract's JSON Schema requires of a producer: job and not only urn, attempts, all five meta keys, UUIDs as"
+              "Extra checks on an acceptable envelope: none, or producer for BabelQueue's JSON Schema for producers, which requires the field job (urn alone is not enough), attempts, all five meta keys, UUIDs as"
                   + " trace_id and meta.id, a known meta.lang, a complete dead_letter.");
 
   /** The settings of this transform. */

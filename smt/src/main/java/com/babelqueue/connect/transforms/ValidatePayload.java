@@ -41,12 +41,12 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
       Setting.text(
               PayloadSchemas.DIRECTORY, ConfigDef.NO_DEFAULT_VALUE, new PayloadSchemas.Validator())
           .high(
-              "The directory of payload schemas, on each worker. Each *.json file directly in it is a draft-07 JSON Schema for the URN in its $id. If $id is absent or a URL, the file name is the URN, with %3A allowed for a colon. A URN without a schema passes.");
+              "The directory of payload schemas, on each worker. Each *.json file directly in it is a draft-07 JSON Schema for the URN in its $id. If $id is absent or a URL, the file name is the URN, with %3A allowed for a colon. A message whose URN has no schema passes.");
 
   private static final Setting<Keywords> KEYWORDS =
       Setting.oneOf("keywords", Keywords.CONTRACT)
           .medium(
-              "Which schema keywords are enforced. contract is what every consumer checks: const, enum, a single type, required, properties, additionalProperties=false, items, minLength and minimum. Other keywords are ignored and logged, as is a keyword whose schema lacks the matching type, such as minLength without type string. draft-07 is the whole standard except format, with $ref only within the file.");
+              "Which schema keywords are enforced. contract enforces what every BabelQueue consumer checks: const, enum, a single type, required, properties, additionalProperties=false, items, minLength and minimum. Other keywords are ignored and logged, as is a keyword whose schema lacks the matching type, such as minLength without type string. draft-07 is the whole standard except format, with $ref only within the file.");
 
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
@@ -88,8 +88,7 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
     List<String> ignored = IgnoredKeywords.of(schema);
     if (!ignored.isEmpty()) {
       LOG.warn(
-          "In the schema of {} these keywords are ignored, because the contract does not have them or"
-              + " their type is missing: {}. Set {}=draft-07 for all keywords",
+          "In the schema of {} these keywords are ignored, because the BabelQueue contract does not support them or their schema lacks the matching type: {}. Set {}=draft-07 for all keywords",
           urn,
           String.join(", ", ignored),
           KEYWORDS);
@@ -121,7 +120,7 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
           schema.apply(JsonTree.read(envelope.body(), envelope.dataStart(), envelope.dataEnd()));
       return violation == null ? null : refuses + violation;
     } catch (IOException e) {
-      return refuses + "a number in it is too long";
+      return refuses + "a number in it is too long to validate";
     }
   }
 

@@ -48,7 +48,7 @@ final class WrapSettings {
   private static final Setting<String> URN =
       Setting.text("urn", null, new NameTemplate.Validator(VARIABLES))
           .high(
-              "The URN to use if urn.from finds none; ${topic} stands for the record's topic. Set this, urn.from or both.");
+              "The envelope's URN if urn.from finds no URN; ${topic} stands for the record's topic. Set this, urn.from or both.");
 
   private static final Setting<List<String>> URN_FROM =
       Setting.list("urn.from", List.of(), RecordSource.validator(Set.of()))
@@ -59,12 +59,12 @@ final class WrapSettings {
           .high(
               "Where meta.id is taken from."
                   + SOURCES
-                  + " The keyword coordinates, which is also the fallback, derives a stable UUID from topic, partition and offset. For a source record it uses the source partition and offset, key and value, and is random without a source offset.");
+                  + " The keyword coordinates, which is also the fallback, derives a stable UUID from topic, partition and offset. For a source record the UUID comes from the source partition and offset, key and value, and is random without a source offset.");
 
   private static final Setting<String> ID_SPACE =
       Setting.text("id.space", "")
           .low(
-              "A namespace for the ids from coordinates. Set it when topics of the same name in several"
+              "A namespace for the ids that id.from=coordinates derives. Set it when topics of the same name in several"
                   + " clusters feed one consumer.");
 
   private static final Setting<List<String>> TRACE_FROM =
@@ -72,7 +72,7 @@ final class WrapSettings {
           .medium(
               "Where trace_id is taken from."
                   + SOURCES
-                  + " traceparent takes the trace id of that W3C header, as a UUID. The fallback is a UUID derived from meta.id.");
+                  + " The keyword traceparent takes the trace id of that W3C header, as a UUID. The fallback is a UUID derived from meta.id.");
 
   private static final Setting<String> DATA_FROM =
       Setting.text("data.from", VALUE, RecordSource.validator(DATA_WORDS))
@@ -94,7 +94,7 @@ final class WrapSettings {
               "lang",
               EnvelopeWriter.LANG,
               ConfigDef.ValidString.in(EnvelopeWriter.LANGS.toArray(new String[0])))
-          .low("meta.lang: the language of the producer.");
+          .low("The envelope's meta.lang: the producer's programming language.");
 
   private static final Setting<Envelopes> ENVELOPES =
       Setting.oneOf("envelopes", Envelopes.PASS)
@@ -106,7 +106,7 @@ final class WrapSettings {
   private static final Setting<Output> OUTPUT =
       Setting.oneOf("output", Output.AUTO)
           .medium(
-              "Type of the new value: auto writes text if the value was text, and otherwise bytes. Use bytes with ByteArrayConverter, and string with StringConverter, which cannot write bytes.");
+              "Type of the new value: auto writes text if the value was text, and otherwise bytes. Use bytes with ByteArrayConverter, and string with StringConverter, which would write bytes as text such as [B@1b6d3586.");
 
   static final ConfigDef CONFIG_DEF =
       Setting.define(

@@ -207,7 +207,7 @@ class ContentMatchesTest {
     "${body.}, a, has an unknown variable",
     "${property.typ}, a, ${property.type}",
     "${key}, '', at least one value",
-    "${key}, 'a,', no empty one"
+    "${key}, 'a,', no empty value"
   })
   void refusesSettingsThatCouldDropEverything(String content, String values, String error) {
     assertThatThrownBy(() -> predicate(content, values))

@@ -249,7 +249,7 @@ class ValidatePayloadTest extends TransformContract {
             "{'x':1e999999999}",
             "a number in it is too long",
             "{'x':1,'s':'" + "a".repeat(60) + "b'}",
-            "it cannot be judged to its end");
+            "validation could not finish");
     refused.forEach(
         (data, violation) ->
             assertThatThrownBy(() -> transform.apply(data("urn:a", data)))

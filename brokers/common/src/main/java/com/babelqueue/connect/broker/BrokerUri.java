@@ -37,7 +37,7 @@ public final class BrokerUri {
           setting,
           form,
           text.isEmpty()
-              ? "it is empty, so fill it in or remove it"
+              ? "it is empty, so fill it in or remove the setting"
               : quoted ? "remove the quotes around it" : "its scheme is missing or wrong");
     }
     URI uri;
@@ -73,7 +73,7 @@ public final class BrokerUri {
     return hosts.indexOf('_', hosts.lastIndexOf('@') + 1) < 0
         ? Optional.empty()
         : Optional.of(
-            "a host name in a URI cannot have an underscore, so use an alias or the IP address");
+            "a host name in a URI cannot have an underscore, so use a DNS alias or the IP address");
   }
 
   private static ConfigException refused(String setting, String form, String cause) {

@@ -45,7 +45,7 @@ public final class ConnectionKeys {
           .as(Duration::ofMillis)
           .low(
               "Validation timeout",
-              "How long in ms validation waits for the broker. A worker that is still loading the client's classes retries for up to 60 s.");
+              "How long in ms validation waits for the broker. While the worker is still loading the broker client's classes, validation retries for up to 60 s.");
 
   private ConnectionKeys() {}
 

@@ -136,8 +136,7 @@ final class CredentialRotation {
     }
     if (!left.isEmpty() && !left.equals(ignored)) {
       LOG.warn(
-          "Ignored new values of {}: a running task applies only valid credentials for the same"
-              + " address. Correct the values, or restart the connector to apply them",
+          "Ignored new values of {}: a running task applies only valid credentials for the same broker address. Correct the values, or restart the connector to apply them",
           left);
     }
     ignored = left;

@@ -45,7 +45,7 @@ public final class Interception {
               + type.getName()
               + " has no method "
               + String.join(" or ", missing)
-              + "; use the client in the plugin jar");
+              + "; use the client library version that the plugin jar bundles");
     }
     InvocationHandler handler =
         (proxy, method, arguments) -> {

@@ -27,19 +27,21 @@ public final class OAuth2Settings {
                 prefix + "oauth2.token.endpoint.url",
                 null,
                 ValueCheck.ofText("http or https URL", HttpAddress::parse))
-            .medium("Token endpoint", "The identity provider's token endpoint.");
+            .medium("Token endpoint", "The URL of the identity provider's OAuth 2 token endpoint.");
     clientId =
         Setting.text(prefix + "oauth2.client.id")
             .medium("Client id", "The client id for the client credentials grant.");
     clientSecret =
         Setting.secret(prefix + "oauth2.client.secret")
-            .medium("Client secret", "The client's secret.");
+            .medium("Client secret", "The client secret for the OAuth 2 client credentials grant.");
     scope =
         Setting.text(prefix + "oauth2.scope")
-            .medium("Scope", "The scopes to request, separated by spaces.");
+            .medium("Scope", "The OAuth 2 scopes to request, separated by spaces.");
     audience =
         Setting.text(prefix + "oauth2.audience")
-            .medium("Audience", "The audience to request, if the provider needs one.");
+            .medium(
+                "Audience",
+                "The OAuth 2 audience to request, if the identity provider requires one.");
   }
 
   public void define(ConfigDef def) {

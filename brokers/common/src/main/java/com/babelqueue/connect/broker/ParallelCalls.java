@@ -50,7 +50,7 @@ public final class ParallelCalls {
       List<Future<R>> futures =
           items.stream().map(item -> pool.submit(() -> question.ask(item))).toList();
       for (Future<R> answer : futures) {
-        results.add(CallPool.answer(answer, "asking about queues"));
+        results.add(CallPool.answer(answer, "querying the broker about queues"));
       }
       return results;
     } finally {

@@ -86,12 +86,11 @@ final class Acls {
       }
     }
     if (connector.mayRoute()) {
-      notes.add("A transform may choose other topics. Grant the same on those topics.");
+      notes.add("A transform may choose other topics. Grant the same permissions on those topics.");
     }
     if (connector.view().isExactlyOnceSource()) {
       notes.add(
-          "Exactly-once also needs the worker's offsets topic, and the transactional ids that begin"
-              + " with its group.id. See Kafka's documentation of Connect.");
+          "Exactly-once also needs ACLs on the worker's offsets topic, and on the transactional ids that begin with the worker's group.id. See Kafka's documentation of Connect.");
     }
   }
 
@@ -251,7 +250,7 @@ final class Acls {
     if (!prefix.equals(name)) {
       arguments.addAll(List.of("--resource-pattern-type", "prefixed"));
       notes.add(
-          "The prefixed grant covers every %s that begins with '%s'. Narrow it if you know the names."
+          "The prefixed grant covers every %s that begins with '%s'. Narrow the grant if you know the names."
               .formatted(resource, prefix));
     }
     grants.add(arguments);

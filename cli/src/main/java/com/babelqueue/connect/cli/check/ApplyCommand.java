@@ -27,11 +27,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "apply",
-    description = "Check files, create or update their connectors, and wait for them.",
+    description =
+        "Check files, create or update their connectors, and wait until the connectors are healthy.",
     footer = {
       "",
       "Exits with 1 if a file has a problem, a connector does not get healthy,",
-      "or a new one writes only dead letters.",
+      "or a new connector writes only dead letters.",
       "",
       "Examples:",
       "  babelqueue-connect apply orders.json",

@@ -93,7 +93,7 @@ final class ChangeRules {
     String remedy =
         " no longer be "
             + (before.isSource() ? "read" : "written")
-            + ". If you meant to add a connector, restore this one and give the new one another name.";
+            + ". If you meant to add a connector, restore this connector and give the new one another name.";
     List<String> lost = new ArrayList<>();
     for (SettingChange change : changes) {
       String key = change.key();
@@ -183,7 +183,7 @@ final class ChangeRules {
               .orElse("waiting messages");
       return Stream.of(
           new Consequence(
-              "For the new selector Artemis recreates the subscription %s of %s, and drops its %s. To keep them, stop the producers and drain the subscription first."
+              "For the new selector Artemis recreates the subscription %s of %s, and drops its %s. To keep the messages, stop the producers and drain the subscription first."
                   .formatted(subscription, queue.name, count),
               List.of()));
     }
@@ -198,7 +198,7 @@ final class ChangeRules {
               String[] parts = (binding + (binding.contains("=") ? "" : "=")).split("\\s*=\\s*", 2);
               return leftBehind(
                   "The binding " + binding + " of " + queue.name,
-                  "still routes messages to it",
+                  "still routes messages to that queue",
                   UNBIND_COMMAND,
                   Worker.segment(namespace("VHOST")),
                   Worker.segment(parts[0]),
@@ -215,7 +215,7 @@ final class ChangeRules {
     String address = QueueAddress.of(before, name).name();
     String subscription = before.subscription();
     String what = "The subscription " + subscription + " of " + name;
-    String grows = "keeps every later message, which its removal discards";
+    String grows = "keeps every later message; removing it discards those messages";
     String[] entity = name.split("(?i)/subscriptions/", -1);
     if (broker.equals(BrokerFacts.SERVICE_BUS) && entity.length == 2 && !entity[1].contains("/")) {
       return leftBehind("The subscription " + name, grows, REMOVE_COMMAND, entity[0], entity[1]);

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "check",
-    description = "Check connector files with a worker and Kafka; print the problems.",
+    description = "Check connector files against a worker and Kafka; print the problems.",
     footer = {
       "",
       "Examples:",

@@ -231,7 +231,7 @@ final class FileFindings {
         .forEach(
             topic ->
                 report.addUnchecked(
-                    "Topic %s was not checked. Grant Describe on it to the user of --command-config."
+                    "Topic %s was not checked. Grant Describe on that topic to the user of --command-config."
                         .formatted(topic)));
   }
 
@@ -324,7 +324,7 @@ final class FileFindings {
         "The worker has no plugin " + type,
         nearest != null
             ? "Write " + nearest + "."
-            : "Unpack the plugin's archive below the worker's plugin.path and restart the worker. It has: "
+            : "Unpack the plugin's archive below the worker's plugin.path and restart the worker. The worker has: "
                 + installed.stream()
                     .map(c -> c.replaceFirst(".*\\.", ""))
                     .collect(Collectors.joining(", "))

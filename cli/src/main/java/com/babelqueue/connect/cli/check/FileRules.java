@@ -66,7 +66,7 @@ final class FileRules {
           Finding.problem(
                   key,
                   "The value has quotes, which in a .properties file are part of the value",
-                  "Remove them.")
+                  "Remove the quotes.")
               .warningIf(possible && !connector.setting(Keys.CLASS).matches("[\"'].*")));
     } else if (MisreadValues.hasComment(value)) {
       problems.add(
@@ -92,7 +92,7 @@ final class FileRules {
       problems.add(
           Finding.warning(
               key,
-              "The value has a shell variable, which a worker uses as it is written",
+              "The value has a shell variable, which a worker does not expand",
               "Write ${env:%s}, and add env to the worker's config.providers."
                   .formatted(hidden ? "NAME" : variable.get())));
     }

@@ -62,7 +62,7 @@ final class FileSet {
                       Finding.problem(
                           "name",
                           owner + " also has a connector named " + name,
-                          "Give each a name of its own.")));
+                          "Give each connector a name of its own.")));
         }
       }
     }

@@ -175,7 +175,7 @@ final class QueueRules {
                 key,
                 "Topic %s has a schema of type %s, and the sink sends any bytes, from which consumers can read wrong values"
                     .formatted(queue.name, queue.schema),
-                "To dead-letter bodies that do not match, set %s=true. To send all without this warning, set it to false."
+                "To dead-letter bodies that do not match, set %s=true. To send all bodies without this warning, set it to false."
                     .formatted(key)));
   }
 

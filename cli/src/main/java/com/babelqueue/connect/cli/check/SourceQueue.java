@@ -66,7 +66,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
   static String remedyForSharing(ConnectorState source, String stop) {
     return source.subscription().isEmpty()
         ? stop + ", or give the source a queue of its own that gets a copy of each message."
-        : "%s. After a rename, keep %s, since a new subscription repeats or skips messages. Set another value only if both need every message."
+        : "%s. After a rename, keep %s, since a new subscription repeats or skips messages. Set another value only if both consumers need every message."
             .formatted(stop, source.broker().subscriptionKey());
   }
 

@@ -258,9 +258,9 @@ final class Topology {
   private static Finding competition(SourceQueue own, SourceQueue other) {
     return Finding.warning(
         own.setting(),
-        "The source %s also reads %s, so each gets only some of the messages"
+        "The source %s also reads %s, so each source gets only some of the messages"
             .formatted(other.source().name(), other.address().name()),
-        SourceQueue.remedyForSharing(own.source(), "Delete one of them"));
+        SourceQueue.remedyForSharing(own.source(), "Delete one of the two sources"));
   }
 
   Optional<String> loopThrough(String connector) {

@@ -107,7 +107,7 @@ final class BacklogRules {
             member ->
                 Finding.warning(
                     named ? ReturnAddress.GROUP : "name",
-                    "Consumer group %s is in use by %s at %s%s, so each would get only some of the records"
+                    "Consumer group %s is in use by %s at %s%s, so that consumer and this sink would each get only some of the records"
                         .formatted(
                             sink.group(),
                             member.clientId(),
@@ -140,7 +140,7 @@ final class BacklogRules {
                     names(unread.keySet().stream().map(TopicPartition::topic).toList()),
                     Terminal.count(count, "record"),
                     Times.age(oldest.getAsLong(), kafka.clock())),
-            "To send only new records, set %s=latest. To send all without this warning, set it to earliest."
+            "To send only new records, set %s=latest. To send all records without this warning, set it to earliest."
                 .formatted(Keys.OFFSET_RESET)));
   }
 
@@ -172,8 +172,8 @@ final class BacklogRules {
         : Optional.of(
             Finding.warning(
                 Keys.ERRORS_TOPIC,
-                ("Dead letters can be lost: Connect gives each dead letter the time of its record, and topic %s keeps records for %s."
-                        + " For about %s that the sink has yet to send, that time is over or nearly over")
+                ("Dead letters can be lost: Connect gives each dead letter the timestamp of its record, and topic %s keeps records for %s."
+                        + " For about %s that the sink has yet to send, that retention time is over or nearly over")
                     .formatted(
                         topic,
                         Times.age(now - retention.orElseThrow().toMillis(), kafka.clock()),
@@ -221,7 +221,9 @@ final class BacklogRules {
             skips ? Keys.NULL_VALUES : "headers.set",
             "Kafka compacts %s, but the sink %s"
                 .formatted(names(compacted), String.join(" and ", lost)),
-            "If the consumers need them, set " + String.join(" and ", remedies) + "."));
+            "If the queue's consumers need that data, set "
+                + String.join(" and ", remedies)
+                + "."));
   }
 
   /** Checks that the latest records would get a group or session; see {@link GroupRules#ofSink}. */

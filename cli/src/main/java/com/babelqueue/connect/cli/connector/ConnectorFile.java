@@ -213,7 +213,7 @@ public final class ConnectorFile {
     if (wrapped && root.hasNonNull("name")) {
       String name = root.path("name").asText();
       if (!name.equals(settings.getOrDefault("name", name))) {
-        throw new CommandFailure(file + " has two different names. Remove the one in config.");
+        throw new CommandFailure(file + " has two different names. Remove the name in config.");
       }
       settings.put("name", name);
     }
@@ -242,7 +242,10 @@ public final class ConnectorFile {
         String name = resource.at("/metadata/name").asText();
         if (!names.add(resource.at("/metadata/namespace").asText() + "/" + name)) {
           throw new CommandFailure(
-              file + " has two connectors named " + name + ". Give each a name of its own.");
+              file
+                  + " has two connectors named "
+                  + name
+                  + ". Give each connector a name of its own.");
         }
         connectors.add(ofResource(file, resource));
       }
@@ -295,7 +298,8 @@ public final class ConnectorFile {
 
   private static Entry single(TextFile saved, List<Entry> entries) {
     if (entries.size() > 1) {
-      throw new CommandFailure(saved.file() + " has several connectors. Give each a file.");
+      throw new CommandFailure(
+          saved.file() + " has several connectors. Give each connector a file.");
     }
     return entries.get(0);
   }

@@ -70,7 +70,7 @@ public record ProducerTip(Map<String, String> settings, String remark) {
     String ofWorker =
         rule.socketBuffer().isEmpty()
             ? ""
-            : " A worker with producer.send.buffer.bytes=-1 needs no override of it.";
+            : " A worker with producer.send.buffer.bytes=-1 needs no override of that setting.";
     return rule.areMuchFaster()
         ? new ProducerTip(rule.overrides(), rule.assumptions() + ofWorker)
         : new ProducerTip(rule.socketBuffer(), rule.whyNoLargerBatch() + ofWorker);

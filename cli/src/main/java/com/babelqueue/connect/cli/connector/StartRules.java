@@ -77,8 +77,8 @@ public final class StartRules {
         found.add(
             Finding.problem(
                 prefix + key.name,
-                "A source with any topic.creation setting cannot start without this one",
-                "Add it; -1 stands for Kafka's default."));
+                "A source with any topic.creation setting cannot start without this setting",
+                "Add the setting; -1 stands for Kafka's default."));
       }
     }
     for (Finding finding : KafkaDefinitions.refused(settings, prefix, KafkaDefinitions.ofTopic())) {
@@ -136,7 +136,7 @@ public final class StartRules {
       found.add(
           Finding.warning(
               copies,
-              "Kafka creates no topic with this factor, so the sink starts only if its dead-letter topic exists",
+              "Kafka creates no topic with this replication factor, so the sink starts only if its dead-letter topic exists",
               "Set 1 or more, or -1 for Kafka's default."));
     }
   }
@@ -233,7 +233,7 @@ public final class StartRules {
             Finding.problem(
                     KafkaDefinitions.PRODUCER + "delivery.timeout.ms",
                     "The producer cannot start with a delivery.timeout.ms below linger.ms plus request.timeout.ms",
-                    "Set at least " + withDefaults + ", or lower those two settings.")
+                    "Set at least " + withDefaults + ", or lower linger.ms or request.timeout.ms.")
                 .warningIf(timeout >= written));
   }
 

@@ -93,7 +93,7 @@ public final class ValidationFindings {
             ? "the wrong topics are checked"
             : skips
                 ? "the tasks fail rather than skip new records as already sent"
-                : "retries and dead letters go there";
+                : "retries and dead letters go to that other cluster";
     String expected =
         certain ? client + ".override.bootstrap.servers" : "the worker's bootstrap.servers";
     String unless =
@@ -132,7 +132,7 @@ public final class ValidationFindings {
   /** Returns a remedy for Connect's own messages, which say only what is wrong; may be empty. */
   private static String remedy(Optional<String> provider, String message, String doc) {
     if (provider.isPresent()) {
-      return "The value refers to the config provider %s. Check that the worker's config.providers has it, and that the provider has this entry."
+      return "The value refers to the config provider %s. Check that the worker's config.providers lists that provider, and that the provider has this entry."
           .formatted(provider.get());
     }
     String purpose = doc.split("(?<=\\.) ", 2)[0];

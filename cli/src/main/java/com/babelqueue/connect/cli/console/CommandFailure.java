@@ -18,6 +18,6 @@ public final class CommandFailure extends RuntimeException {
   /** Returns the error line for a failure that the JVM or its machine caused; empty for others. */
   public static Optional<String> ofEnvironment(Throwable failure) {
     return EnvironmentFault.in(failure)
-        .map(fault -> "On this machine " + fault + ". JAVA_OPTS takes the JVM's options.");
+        .map(fault -> "On this machine " + fault + ". Set the JVM's options in JAVA_OPTS.");
   }
 }

@@ -148,7 +148,7 @@ final class DeadLetterView {
           "The body or a part of it is missing or damaged. Unless the detail says where the message is,"
               + " look for a later copy: an interrupted source writes all parts again.";
       case NOT_LOADED ->
-          "The body of %s does not fit in memory. Allow five times as much, for example with JAVA_OPTS=-Xmx2g."
+          "The body of %s does not fit in memory. Raise the heap to five times that size, for example with JAVA_OPTS=-Xmx2g."
               .formatted(Terminal.count(letter.bytes(), "byte"));
     };
   }
@@ -176,7 +176,7 @@ final class DeadLetterView {
       cut = text.length() > SHOWN_CHARACTERS || lines.size() > SHOWN_LINES;
     }
     if (cut) {
-      terminal.say("Only the beginning is shown. --body writes all of it.");
+      terminal.say("Only the beginning is shown. --body writes the whole body.");
     }
   }
 

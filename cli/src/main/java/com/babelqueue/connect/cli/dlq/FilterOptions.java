@@ -15,7 +15,8 @@ final class FilterOptions {
       order = 1,
       split = ",",
       paramLabel = "CODE",
-      description = "Only these reasons, as dlq list shows them, or the broader poison and failed.")
+      description =
+          "Only these reasons, as dlq list shows them, or the broader categories poison and failed.")
   List<String> reasons = new ArrayList<>();
 
   @Option(
@@ -32,7 +33,7 @@ final class FilterOptions {
       split = ",",
       paramLabel = "NAME",
       description =
-          "Only from these queues or topics, such as orders or sqs:orders; * is a wildcard.")
+          "Only dead letters from these queues or topics, such as orders or sqs:orders; * is a wildcard.")
   List<String> queues = new ArrayList<>();
 
   @Option(

@@ -88,7 +88,8 @@ final class RedriveCommand extends TopicCommand {
       order = 12,
       split = ",",
       paramLabel = "TOPIC",
-      description = "Let dead letters return to this topic although TOPIC is not named after it.")
+      description =
+          "Let dead letters return to this work topic although the dead-letter topic is not named after it.")
   List<String> workTopics = new ArrayList<>();
 
   @Option(
@@ -187,7 +188,7 @@ final class RedriveCommand extends TopicCommand {
       throw usage("--max must be at least 1");
     }
     if (to.equals(topic) || (!to.isEmpty() && !TopicTemplate.isLegal(to))) {
-      throw usage("--to must name another topic");
+      throw usage("--to must name another topic than the dead-letter topic, with a valid name");
     }
     return new Redrive(
         new RedriveSelection(filter, format, max == null ? 0 : max, again, !yes),
@@ -232,7 +233,7 @@ final class RedriveCommand extends TopicCommand {
         if (id.startsWith("connect-") && !ledger.offsetsWithoutLedger(id).isEmpty()) {
 
           terminal.note(
-              "Connector %1$s has read %2$s before. If it was a redrive that kept no ledger, add --after-connector %1$s, or its dead letters return again."
+              "Connector %1$s has read %2$s before. If it was a redrive that kept no ledger, add --after-connector %1$s, or the dead letters that it returned are redriven again."
                   .formatted(id.substring("connect-".length()), topic));
         }
       }

@@ -102,16 +102,17 @@ final class RedriveSummary {
     String origin = report.example(why).origin();
     return switch (why) {
       case ALREADY_REDRIVEN, NOT_SELECTED -> null;
-      case NOT_AN_ENVELOPE -> "Redrive it with --message-format auto.";
+      case NOT_AN_ENVELOPE -> "Redrive this dead letter with --message-format auto.";
       case NO_TARGET ->
           origin.startsWith("kafka:")
-              ? "Allow its topic with --work-topic "
+              ? "Allow its original topic with --work-topic "
                   + origin.substring("kafka:".length())
-                  + ", or name one with --to."
+                  + ", or name a topic with --to."
               : "Name a topic with --to.";
       case TYPED ->
-          "The message has to pass its source again: name with --to a topic that a sink returns to the queue. See docs/avro.md.";
-      case NO_SINK -> "Start that sink, or name another with --sink; --sink '*' is for every sink.";
+          "The message has to pass through its source connector again: with --to, name a topic that a sink sends to the queue. See docs/avro.md.";
+      case NO_SINK ->
+          "Start the sink that this dead letter is for, or name another sink with --sink; --sink '*' is for every sink.";
       case INCOMPLETE -> "dlq show says where its message may be.";
       case TOO_LARGE ->
           "Raise max.message.bytes of the target topic, or save the message with dlq show --body.";

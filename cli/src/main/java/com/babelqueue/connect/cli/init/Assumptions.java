@@ -62,7 +62,7 @@ final class Assumptions {
     }
     if (sink.broker().equals(BrokerFacts.PULSAR) && !sink.has("pulsar.batching")) {
       lines.add(
-          "Batches mix keys, so Key_Shared consumers would share a key's messages. For such consumers, add --set pulsar.batching="
+          "Batches mix keys, so Key_Shared consumers would each get some of one key's messages. For such consumers, add --set pulsar.batching="
               + (sink.broker().skipsByOffset(sink)
                   ? "none."
                   : "key, which keeps only each key's order."));

@@ -137,7 +137,7 @@ public final class InitCommand implements Callable<Integer> {
       names = "--worker-config",
       paramLabel = "FILE",
       description =
-          "The worker's properties, for its client settings. With --from: the old worker's, also for its converters.")
+          "The worker's properties, for its client settings. With --from: the old worker's properties, which also give its converters.")
   @Nullable Path workerConfig;
 
   @Option(
@@ -151,13 +151,13 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--queue",
       paramLabel = "NAME",
-      description = "The queue. Default: the topic's name, or that of --from.")
+      description = "The queue. Default: the topic's name, or the queue in the --from file.")
   @Nullable String queue;
 
   @Option(
       names = "--topic",
       paramLabel = "NAME",
-      description = "The Kafka topic. Default: the queue's name, or that of --from.")
+      description = "The Kafka topic. Default: the queue's name, or the topic in the --from file.")
   @Nullable String topic;
 
   @Option(
@@ -194,7 +194,8 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "${COMPLETION-CANDIDATES}. Default: by the ending of --output, else json.")
+      description =
+          "${COMPLETION-CANDIDATES}. Default: by the file extension of --output, else json.")
   @Nullable ConfigFormat format;
 
   @Option(names = "--json", description = "The same as --format json.")
@@ -254,7 +255,8 @@ public final class InitCommand implements Callable<Integer> {
         topic == null ? TopicTemplate.legalized(shortName(queueName).replace("*", "all")) : topic;
     if (queueName.isBlank()
         || !(TopicTemplate.isLegal(first(topicName)) || topicName.contains("${"))) {
-      throw usage("The queue needs a name, and the topic one of letters, digits, '.', '_' and '-'");
+      throw usage(
+          "The queue needs a name, and the topic a name of letters, digits, '.', '_' and '-'");
     }
     if (region != null && !broker.equals(BrokerFacts.SQS)) {
       throw usage("--region is for sqs only; use --address");
@@ -446,7 +448,7 @@ public final class InitCommand implements Callable<Integer> {
     config.put(Keys.IDENTICAL_MESSAGES, uniqueIds == Answer.yes ? "may-lose" : "may-duplicate");
     if (uniqueIds == null) {
       terminal.note(
-          "Does every message have an id of its own? Then add --unique-ids yes. Without that, a crash can duplicate messages, but loses none.");
+          "Does every message have an id of its own? Then add --unique-ids yes. Without that option, a crash can duplicate messages, but loses none.");
     }
   }
 
@@ -544,7 +546,7 @@ public final class InitCommand implements Callable<Integer> {
     terminal.note(migration.notes());
     if (isResource && !edits) {
       terminal.note(
-          "The output is no KafkaConnector resource. To keep it a resource, use --format strimzi");
+          "The output is not a KafkaConnector resource. To keep it a resource, use --format strimzi");
     } else if (chosenFormat() == ConfigFormat.properties && !theirs.initialState().isEmpty()) {
       terminal.note("Properties have no initial_state, so the connector starts at once.");
     }
@@ -585,7 +587,9 @@ public final class InitCommand implements Callable<Integer> {
       throw new CommandFailure(
           workerConfig
               + " is not a properties file with key.converter and value.converter. "
-              + (from == null ? "Leave out --worker-config." : "Name them with --set instead."));
+              + (from == null
+                  ? "Leave out --worker-config."
+                  : "Name the converters with --set instead."));
     }
     return worker;
   }

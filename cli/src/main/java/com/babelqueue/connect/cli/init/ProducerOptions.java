@@ -39,7 +39,7 @@ final class ProducerOptions {
       names = "--bootstrap-server",
       paramLabel = "HOST:PORT",
       description =
-          "Kafka, to give the connector the fastest client settings that its topics allow.")
+          "Kafka's address, used to give the connector the fastest client settings that its topics allow.")
   @Nullable String servers;
 
   @Option(

@@ -42,7 +42,7 @@ final class StrimziResource {
     this.resource = parse();
     if (find(resource, "spec", "version") != null) {
       throw new CommandFailure(
-          file.file() + " has spec.version, which is that of the old plugin. Remove it.");
+          file.file() + " has spec.version, which is the old plugin's version. Remove that field.");
     }
     refuseAnchors(required("metadata", "name"));
     refuseAnchors(required("spec"));
@@ -102,7 +102,7 @@ final class StrimziResource {
           file.file()
               + " has a YAML anchor in line "
               + (node.getStartMark().getLine() + 1)
-              + ". Write its value out where it is used.");
+              + ". Replace the anchor and its aliases with the value.");
     }
     if (node instanceof MappingNode mapping) {
       mapping.getValue().forEach(entry -> refuseAnchors(entry.getValueNode()));

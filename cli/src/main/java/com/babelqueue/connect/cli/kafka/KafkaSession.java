@@ -148,7 +148,7 @@ public final class KafkaSession implements AutoCloseable {
         context
             .terminal()
             .note(
-                "Kafka denies access to topic %s, so redriven dead letters count as waiting. Grant Read on it."
+                "Kafka denies access to topic %s, so redriven dead letters count as waiting. Grant Read on that topic."
                     .formatted(TopicLedger.topicOf(range.topic())));
       }
       return Ledger.NONE;
@@ -236,14 +236,18 @@ public final class KafkaSession implements AutoCloseable {
     Throwable cause = failure.getCause();
     String root = cause == null ? detail : String.valueOf(Causes.last(cause).getMessage());
     if (Causes.find(failure, ConnectException.class).isPresent()) {
-      return kafka + " did not respond: connection refused. Start it, or check --bootstrap-server.";
+      return kafka
+          + " did not respond: connection refused. Start Kafka, or check --bootstrap-server.";
     }
     if (Causes.find(failure, UnknownTopicOrPartitionException.class).isPresent()
         || root.contains("not present in metadata")) {
       return kafka + ": " + attempted + " failed, since there is no such topic. Create it.";
     }
     if (Causes.find(failure, AuthorizationException.class).isPresent()) {
-      return kafka + " denied " + attempted + ". Grant it to the user of --command-config.";
+      return kafka
+          + " denied "
+          + attempted
+          + ". Grant that permission to the user of --command-config.";
     }
     if (Causes.find(failure, TimeoutException.class).isPresent()) {
       return "%s did not respond within %d s. Check --bootstrap-server, and TLS and SASL in --command-config."

@@ -70,12 +70,12 @@ final class Camel implements Vendor {
         && !conversion.redirection.hasTopic()
         && !conversion.old.isFlag(Keys.KAFKA_TOPIC)) {
       conversion.note(
-          "The file has no topics, so the topic is test, as in Camel. For another, add --set topics=TOPIC");
+          "The file has no topics, so the topic is test, as in Camel. For another topic, add --set topics=TOPIC");
     }
     String topics = conversion.old.take("topics", "test");
     if (OldSettings.split(topics).size() > 1 && !conversion.redirection.hasTopic()) {
       conversion.ask(
-          "Camel copied each message to all of its topics, and this source writes it to one. Add --set topics=TOPIC.");
+          "Camel copied each message to all of its topics, and this source writes each message to one topic. Add --set topics=TOPIC.");
     }
     conversion.set("kafka.topic", String.join(",", OldSettings.split(topics)));
     conversion.shareQueues();
@@ -94,7 +94,8 @@ final class Camel implements Vendor {
       transforms.remove(onKey);
       key = Shape.plain(SqsConversion.MESSAGE_ID);
       if (Converter.of(conversion, Converter.KEY) == Converter.WITH_SCHEMA) {
-        conversion.differs(Difference.key, "It has the schema of a string, and had none.");
+        conversion.differs(
+            Difference.key, "The key now has the schema of a string, and had none before.");
       }
     }
     String onValue = transforms.firstOnValue();

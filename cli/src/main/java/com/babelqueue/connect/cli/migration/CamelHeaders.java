@@ -87,7 +87,7 @@ final class CamelHeaders {
     }
     if (conversion.broker() == Conversion.Broker.SERVICE_BUS) {
       conversion.set("message.correlation.id", variable(header(conversion, "CorrelationId")));
-      return "Of Camel's own headers, only the header for the correlation id sets a property; others depend on its release, and are not verified."
+      return "Of Camel's own headers, only the header for the correlation id sets a property; other headers depend on Camel's release, and are not verified."
           + " For another property, adapt and add --set 'message.content.type=${header.CamelHeader.NAME}'";
     }
     StringJoiner renames = new StringJoiner(",");
@@ -96,7 +96,7 @@ final class CamelHeaders {
       renames.add(EARLY + property.early() + "=mq_" + property.ours().replace('.', '_'));
     }
     if (isSpring(conversion)) {
-      return "Camel's headers for the timestamp, delivery mode, user id and cluster id no longer count. message.timestamp and message.persistent set the first two.";
+      return "Camel's headers for the timestamp, delivery mode, user id and cluster id no longer have an effect. message.timestamp and message.persistent set the timestamp and delivery mode.";
     }
     conversion.set("headers.rename", renames.add(conversion.get("headers.rename")).toString());
     String mode =
@@ -104,9 +104,9 @@ final class CamelHeaders {
             ? EARLY + "DELIVERY_MODE"
             : header(conversion, "DeliveryMode");
     conversion.set("rabbitmq.property.delivery.mode", variable(mode));
-    return "Camel's headers for the timestamp, user id and cluster id no longer count; message.timestamp sets the first. If your release has the delivery mode in another header than "
+    return "Camel's headers for the timestamp, user id and cluster id no longer have an effect; message.timestamp sets the timestamp. If your release has the delivery mode in another header than "
         + mode
-        + ", name that in rabbitmq.property.delivery.mode.";
+        + ", name that header in rabbitmq.property.delivery.mode.";
   }
 
   /** Sets Spring's defaults: a content type for every message, and an encoding for text. */
@@ -118,14 +118,14 @@ final class CamelHeaders {
     conversion.set("rabbitmq.property.content.type", conversion.get("message.content.type"));
     conversion.set("message.content.type", type);
     conversion.note(
-        "The default content type is %s, as in Camel's source code for %s; that is not verified by a run. For another, add --set message.content.type=TYPE"
+        "The default content type is %s, as in Camel's source code for %s; that is not verified by a run. For another content type, add --set message.content.type=TYPE"
             .formatted(type, text ? "a string" : "bytes"));
     if (text) {
       if (!conversion.old.mentions(header(conversion, "ContentEncoding"))) {
         conversion.set("message.content.encoding", "UTF-8");
       }
       conversion.note(
-          "Text is always sent as UTF-8, whatever Camel's header for the encoding says. message.content.encoding sets only the label.");
+          "Text is always sent as UTF-8, whatever Camel's header for the encoding says. message.content.encoding sets only the message's encoding property.");
     }
   }
 

@@ -102,7 +102,7 @@ final class Confluent implements Vendor {
         Shape.struct(
             "",
             SQS_KEY.formatted(conversion.queues()),
-            "It has the fields QueueUrl, MessageId and MessageGroupId, which were not checked against Confluent's records; compare it with one of yours."),
+            "The key has the fields QueueUrl, MessageId and MessageGroupId, which were not checked against Confluent's records; compare it with one of your records."),
         Shape.struct("", SQS_VALUE, ""));
   }
 
@@ -132,7 +132,7 @@ final class Confluent implements Vendor {
         Shape.struct(
             "",
             SERVICE_BUS_VALUE,
-            "It lacks the fields lockToken, lockedUntilUtc and messageProperties; the properties are headers. timeToLive is in milliseconds, and never -1."));
+            "The value lacks the fields lockToken, lockedUntilUtc and messageProperties; the properties are headers. timeToLive is in milliseconds, and never -1."));
   }
 
   private static String connectionString(Conversion conversion) {
@@ -204,7 +204,7 @@ final class Confluent implements Vendor {
             + REDELIVERED
             + ",rabbitmq.*=rabbitmq.*,*=rabbitmq.*'");
     conversion.note(
-        "There is no header rabbitmq.delivery.tag, and none for a property that a message lacks. No setting adds them.");
+        "There is no header rabbitmq.delivery.tag, and no header for a property that a message lacks. No setting adds these headers.");
     conversion.transforms.refuseThoseNaming("rabbitmq\\.delivery\\.tag");
     RabbitMqConversion.topics(
         conversion, map(conversion, "rabbitmq.queue.topic.map"), conversion.get("kafka.topic"));

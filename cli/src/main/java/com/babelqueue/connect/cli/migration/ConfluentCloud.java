@@ -58,7 +58,7 @@ final class ConfluentCloud implements Vendor {
             || conversion.flag("rabbitmq.forward.kafka.key", false)
             || !conversion.transforms.firstOnKey().isEmpty())) {
       conversion.ask(
-          "The file does not say how the topic's keys are written. Look at one, and add --set key.converter=CLASS; for text such as Struct{...} that is "
+          "The file does not say how the topic's keys are written. Look at a key, and add --set key.converter=CLASS; for text such as Struct{...} the class is "
               + Converter.TEXT_CLASS);
       // A temporary value, so that no later step asks for the worker's converter.
       conversion.set(Converter.KEY, Converter.TEXT_CLASS);

@@ -160,7 +160,7 @@ final class Conversion {
   void unsupported(String key, String why) {
     if (!old.take(key).isEmpty()) {
       ask(
-          "%1$s cannot be converted: %2$s. To go without it, add --set %1$s="
+          "%1$s cannot be converted: %2$s. To drop this setting, add --set %1$s="
               .formatted(old.spelling(key), why));
     }
   }

@@ -48,7 +48,7 @@ enum Converter {
             .forEach(
                 key ->
                     conversion.ask(
-                        "Connect ignored %1$s, since the file has no %2$s. Add --set %1$s=VALUE with the worker's value, or with none."
+                        "Connect ignored %1$s, since the file has no %2$s. Add --set %1$s=VALUE with the worker's value, or with an empty value."
                             .formatted(key, setting)));
       }
     }
@@ -105,7 +105,7 @@ enum Converter {
         conversion.note(
             "Headers are plain text in Kafka, as with Connect's default header.converter."
                 + (conversion.source
-                    ? " If the worker has another, name it with --set header.converter=CLASS."
+                    ? " If the worker has another header converter, name it with --set header.converter=CLASS."
                     : ""));
       }
     }

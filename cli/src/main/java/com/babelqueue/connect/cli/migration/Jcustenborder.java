@@ -90,7 +90,7 @@ final class Jcustenborder implements Vendor {
         Shape.struct(
             names + "Message",
             "consumerTag:string=header.rabbitmq.consumer.tag\nbody:bytes=body",
-            "It lacks the fields envelope and basicProperties, whose content is in the record's headers.");
+            "The value lacks the fields envelope and basicProperties, whose content is in the record's headers.");
     String format = conversion.old.take("message.converter");
     if (format.matches("com\\.github\\..*\\.(String|Bytes)SourceMessageConverter")) {
       key = Shape.optionalKey("mq_id", true);
@@ -98,7 +98,8 @@ final class Jcustenborder implements Vendor {
       conversion.note(
           "There is no header amqp, and no setting rebuilds it: each of its fields is a header of its own.");
     } else if (!format.matches("com\\.github\\..*\\.MessageConverter")) {
-      conversion.unsupported("message.converter", "the records of that class are unknown");
+      conversion.unsupported(
+          "message.converter", "the record format of that converter class is unknown");
     }
     Transforms transforms = conversion.transforms;
     String first = transforms.firstOnKey();
@@ -136,7 +137,7 @@ final class Jcustenborder implements Vendor {
               .filter(type -> !own.containsKey(type.replaceFirst(":.*", "")))
               .collect(Collectors.joining(",")));
       conversion.note(
-          "The header JMSMessageID is the record's position instead of a random id, and JMSTimestamp the record's time. headers.set holds both.");
+          "The header JMSMessageID is the record's position instead of a random id, and JMSTimestamp the record's time. headers.set defines both headers.");
     }
     SinkRecords.keepBytes(conversion);
   }

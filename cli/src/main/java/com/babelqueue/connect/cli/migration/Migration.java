@@ -240,7 +240,7 @@ public record Migration(
               .formatted(former, GROUP, group));
     } else {
       conversion.set(GROUP, group);
-      conversion.note(GROUP + " makes it continue at the old connector's offsets.");
+      conversion.note(GROUP + " makes the sink continue at the old connector's offsets.");
     }
   }
 

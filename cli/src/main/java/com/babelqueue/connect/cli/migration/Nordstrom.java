@@ -68,7 +68,7 @@ final class Nordstrom implements Vendor {
     }
     if (Converter.ofValue(conversion) == Converter.BYTES) {
       conversion.note(
-          "The body is the record's value, where the old connector sent only an address such as [B@1b6d3586.");
+          "The body is the record's value, where the old connector sent only a Java object address such as [B@1b6d3586.");
     }
     conversion.note(
         "The old connector skipped each record that it could not send. Now such a record is retried, or handled according to errors.tolerance.");

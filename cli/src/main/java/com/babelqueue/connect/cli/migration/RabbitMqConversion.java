@@ -74,7 +74,7 @@ final class RabbitMqConversion {
       if (!routed.equals(topics.getOrDefault(queue, fallback))) {
         conversion.differs(
             Difference.destination,
-            "The queue %s goes to %s, like another queue whose name differs only in special characters. A connector of its own avoids that."
+            "The queue %s goes to %s, like another queue whose name differs only in special characters. A separate connector for this queue avoids that."
                 .formatted(queue, routed));
       }
     }

@@ -63,7 +63,7 @@ public record Redirection(String queue, String topic) {
         && Stream.of(queue, queue.replaceFirst("(?i)/subscriptions/.*", ""))
             .noneMatch(entity.group(1)::equalsIgnoreCase)) {
       conversion.ask(
-          "The connection string has the EntityPath of another queue. Add --set servicebus.connection.string=VALUE with one for "
+          "The connection string has the EntityPath of another queue. Add --set servicebus.connection.string=VALUE with a connection string for "
               + queue
               + " or its namespace.");
     }

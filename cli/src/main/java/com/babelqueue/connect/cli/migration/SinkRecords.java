@@ -58,7 +58,7 @@ final class SinkRecords {
         || !conversion.transforms.firstOnKey().isEmpty()) {
       conversion.differs(
           Difference.key,
-          "A key of bytes is sent as text and one with fields as JSON, and not in Java's form, such as Struct{id=7}. A string or an integer stays the same.");
+          "A key of bytes is sent as text and a key with fields as JSON, and not in Java's form, such as Struct{id=7}. A string or an integer stays the same.");
     }
     return "${key}";
   }

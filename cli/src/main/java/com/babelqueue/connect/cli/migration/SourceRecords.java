@@ -9,7 +9,7 @@ import java.util.Map;
  */
 final class SourceRecords {
   private static final String OTHER_SCHEMA =
-      "Its schema may differ in name, documentation and which fields are optional. That changes the bytes, and a schema registry may refuse it.";
+      "The schema may differ in name, documentation and which fields are optional. That changes the bytes, and a schema registry may refuse it.";
   private static final String FROM_HEADER = "string=header.";
   private static final Map<String, String> SHORT_KEYS =
       Map.of("header:mq_id", "id", "header:sqs.group.id", "group");
@@ -37,8 +37,8 @@ final class SourceRecords {
     conversion.note(
         "Records have the broker's metadata as headers, and properties such as the content type in mq_ headers. "
             + (fields.contains("=header.")
-                ? "The transform formerRecord reads some of these headers, so leave them out with a DropHeaders transform behind it, not with headers.exclude."
-                : "To leave some out, add --set 'headers.exclude=mq_*' or other names."));
+                ? "The transform formerRecord reads some of these headers, so leave them out with a DropHeaders transform after formerRecord, not with headers.exclude."
+                : "To leave some headers out, add --set 'headers.exclude=mq_*' or other names."));
   }
 
   /** Returns the simplest key that converts to the same bytes as the old key. */
@@ -70,7 +70,7 @@ final class SourceRecords {
       boolean groups = conversion.readsGroups();
       conversion.differs(
           Difference.key,
-          "It is the %s, since ByteArrayConverter cannot write the old Struct."
+          "The key is the %s, since ByteArrayConverter cannot write the old Struct."
               .formatted(groups ? "message's group" : "bare message id"));
       return Shape.plain(groups ? Keys.GROUP_AS_KEY : "id");
     }
@@ -104,7 +104,7 @@ final class SourceRecords {
       if (first.isEmpty()) {
         conversion.differs(
             Difference.value,
-            "It is the bare body. The old value was a Struct, which StringConverter writes as Struct{...}.");
+            "The value is the bare body. The old value was a Struct, which StringConverter writes as Struct{...}.");
         return converter == Converter.TEXT ? Shape.TEXT : Shape.BYTES;
       }
       if (transforms.aliases().stream()
@@ -134,7 +134,7 @@ final class SourceRecords {
     boolean bare = converter.isPlain() && transforms.firstOnValue().isEmpty();
     if (bare && converter == Converter.TEXT && value.equals(Shape.BYTES)) {
       conversion.note(
-          "The value is the body as text, where StringConverter wrote only an address such as [B@1b6d3586.");
+          "The value is the body as text, where StringConverter wrote only a Java object address such as [B@1b6d3586.");
     }
     String keyFields =
         switch (key.kind()) {

@@ -26,7 +26,7 @@ final class SqsConversion {
         "Before the switch, allow sqs:GetQueueAttributes"
             + (conversion.source ? ", sqs:ChangeMessageVisibility" : "")
             + (queue.startsWith("http") ? "" : ", sqs:GetQueueUrl")
-            + " on the queue. The old connector's IAM policy may lack this.");
+            + " on the queue. The old connector's IAM policy may lack these permissions.");
   }
 
   /**
@@ -61,7 +61,9 @@ final class SqsConversion {
     }
     conversion.askFor(
         "sqs.message.group.id",
-        "'" + group + "' for a FIFO queue, and the same without a value for a standard queue.",
+        "'"
+            + group
+            + "' for a FIFO queue, or the same flag with an empty value for a standard queue.",
         "The queue's name comes from a config provider.");
     return !conversion.old.peek("sqs.message.group.id").isEmpty();
   }

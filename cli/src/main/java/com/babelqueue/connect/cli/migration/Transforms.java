@@ -172,7 +172,7 @@ final class Transforms {
                   .ifPresent(
                       name ->
                           conversion.ask(
-                              "The transform %s needs %s, which only the old connector has. Change it in the file, or go without it: --set %stype="
+                              "The transform %s needs %s, which only the old connector has. Change the transform in the file, or drop the transform: --set %stype="
                                   .formatted(alias, name, own)));
             }
           });

@@ -48,7 +48,7 @@ final class Trial {
                         "errors\\.deadletterqueue\\.topic\\.name|dead\\.letter\\.topic|transforms\\..+\\.route\\.topic")
                 ? TopicTemplate.legalized(name) + ".dlq"
                 : value);
-    trial.note("This trial runs beside the old connector. Delete it afterwards.");
+    trial.note("This trial runs beside the old connector. Delete the trial connector afterwards.");
     if (!trial.source) {
       isolateSink(name, trial, real);
     } else if (destinationsOf(real, "kafka.topic").contains(trial.redirection.topic())) {

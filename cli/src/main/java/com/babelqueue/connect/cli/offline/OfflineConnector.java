@@ -173,14 +173,14 @@ public final class OfflineConnector {
     if (file != null) {
       unchecked.add(
           file
-              + " names a file that only the workers may have, so it was not checked, and further checks may depend on it.");
+              + " names a file that only the workers may have, so the file was not checked, and further checks may depend on that file.");
     } else if (!standIns.mayCause(finding)) {
       findings.add(finding);
     } else if (finding.isProblem()) {
       unchecked.add(
           "The check of "
               + finding.setting()
-              + " depends on a config provider, and further checks may depend on it.");
+              + " depends on a config provider, and further checks may depend on that setting.");
     }
   }
 

@@ -81,7 +81,7 @@ public final class TransformSteps {
           Finding.problem(
               key,
               "There is no predicate to negate",
-              "Remove it, or add " + prefix + "predicate."));
+              "Remove this setting, or add " + prefix + "predicate."));
     } else if (!settings.is(key, "true", "false")) {
       refusals.add(Finding.problem(key, "The value is not a boolean", "Set it to true or false."));
     }
@@ -104,7 +104,8 @@ public final class TransformSteps {
             || settings.isUnknown("predicates")
         ? Optional.empty()
         : Optional.of(
-            Finding.problem(key, predicate + " is not listed in predicates", "Add it there."));
+            Finding.problem(
+                key, predicate + " is not listed in predicates", "Add the alias to predicates."));
   }
 
   /** Creates and configures a step; on failure it returns null and adds to {@link #problems}. */

@@ -149,7 +149,7 @@ public final class VersionRules {
     return value.equalsIgnoreCase(String.valueOf(key.defaultValue))
         ? Optional.empty()
         : Optional.of(
-            Finding.problem(prefix + name, cause, "Upgrade the workers, or do without it.")
+            Finding.problem(prefix + name, cause, "Upgrade the workers, or remove this setting.")
                 .warningIf(mayWork));
   }
 

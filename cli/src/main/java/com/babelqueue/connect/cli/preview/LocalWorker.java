@@ -80,7 +80,7 @@ final class LocalWorker {
     Class<?> type = settings.isReinjector() ? null : connector.type().orElse(null);
     Consumer<String> both = unknown.andThen(general);
     both.accept(
-        "This ran %sthe transforms and converters of Kafka %s. A worker of another version may ignore settings of its transforms, which the check command finds with that worker."
+        "This ran %sthe transforms and converters of Kafka %s. A worker of another version may ignore settings of its transforms, which the check command finds when run against that worker."
             .formatted(
                 type == null
                     ? ""
@@ -91,7 +91,7 @@ final class LocalWorker {
       this.plugin = given -> PluginPath.call(type, () -> opened.apply(given));
     } else if (connector.isSource()) {
       throw new CommandFailure(
-          "Only its own code knows what "
+          "Only the connector's own code knows what "
               + settings.text(Keys.CLASS)
               + " makes of a message. preview takes the sources of this project, and any sink.");
     } else {
@@ -223,7 +223,7 @@ final class LocalWorker {
     Runnable offsetRead =
         () ->
             unknown.accept(
-                "An id that a transform derives from a source's offset is made up. A worker gives another.");
+                "An id that a transform derives from a source's offset is made up. A worker derives a different id.");
     return PositionedRecord.unwrap(
         connector
             .transforms()
@@ -276,7 +276,7 @@ final class LocalWorker {
       unknown.accept(
           (topics.isEmpty() ? "topics.regex does not match " : "topics does not name ")
               + topic
-              + ", so this sink may never get its records.");
+              + ", so this sink may never get that topic's records.");
     }
     SchemaAndValue key = keys.read(topic, null, sample.key());
     SchemaAndValue value = values.read(topic, null, sample.body());

@@ -160,7 +160,7 @@ final class OutcomeView {
         .lines()
         .forEach(line -> terminal.content(INDENT + INDENT, line));
     if (text.length() > SHOWN_CHARACTERS) {
-      terminal.indented(INDENT, "Only the beginning is shown. --json has all of it.");
+      terminal.indented(INDENT, "Only the beginning is shown. --json has the whole content.");
     }
   }
 }

@@ -109,7 +109,8 @@ public final class PreviewCommand implements Callable<Integer> {
       names = {"--queue", "--topic"},
       order = 5,
       paramLabel = "NAME",
-      description = "Where the sample is read. Default: the connector's first queue or topic.")
+      description =
+          "The queue or topic that the sample comes from. Default: the connector's first queue or topic.")
   @Nullable String queue;
 
   @Option(
@@ -194,7 +195,7 @@ public final class PreviewCommand implements Callable<Integer> {
     byte[] bytes = SampleFile.bytes(body == null ? SampleFile.STANDARD_INPUT : body);
     if (TextEncoding.explain(bytes).isPresent()) {
       unknown.add(
-          "The body has a byte order mark or is UTF-16, and is taken as it is. If an editor did that, save it as plain UTF-8.");
+          "The body has a byte order mark or is UTF-16, and is taken as it is. If an editor changed the encoding, save the file as plain UTF-8.");
     }
     return List.of(flags.withBody(bytes));
   }
@@ -246,7 +247,7 @@ public final class PreviewCommand implements Callable<Integer> {
       }
     }
     unknown.add(
-        "Each queue and topic is taken to exist, and to accept what the file allows. %s stands for the current time, and %s for a generated id."
+        "Each queue and topic is taken to exist, and to accept every message that the connector's settings allow. %s stands for the current time, and %s for a generated id."
             .formatted(Preview.TIME, Preview.ID));
   }
 

@@ -107,7 +107,7 @@ final class TopicSamples {
     Set<String> topics = topic == null || topic.isEmpty() ? own : Set.of(topic);
     if (topics.isEmpty()) {
       throw new CommandFailure(
-          "Kafka at %s has no %s that the file names. Name one with --from-topic TOPIC."
+          "Kafka at %s has no %s that the file names. Name a topic with --from-topic TOPIC."
               .formatted(kafka.address(), connector.isSource() ? "dead-letter topic" : "topic"));
     }
     LatestRecords latest =

@@ -99,7 +99,8 @@ public final class BridgeStatus {
     ConnectorState named = all.get(name);
     if (named == null) {
       String advice =
-          Suggestion.question(name, all.keySet(), "Run status without a name to list them.");
+          Suggestion.question(
+              name, all.keySet(), "Run status without a name to list the connectors.");
       throw new CommandFailure(
           "The worker at %s has no connector %s. %s".formatted(worker.address(), name, advice));
     }

@@ -83,7 +83,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
     if (!after.isAssigned(group, behind)) {
       return Flow.unknown(
           waiting
-              + ", and no task has joined its group. Unless it is starting, see the worker's log.");
+              + ", and no task has joined its group. Unless the sink is starting, see the worker's log.");
     }
     return reportsStalls
         ? Flow.FLOWING
@@ -137,13 +137,13 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
       if (!member.clientId().startsWith(TASK_CLIENT)) {
         return Optional.of(
             Flow.stalled(
-                "consumer %s at %s has joined group %s and takes the sink's records. Stop it, or give it another group.id."
+                "consumer %s at %s has joined group %s and takes the sink's records. Stop that consumer, or give it another group.id."
                     .formatted(member.clientId(), member.host().replace("/", ""), sink.group())));
       }
       if (Collections.frequency(tasks, member.clientId()) > 1) {
         return Optional.of(
             Flow.unknown(
-                "group %s has a task twice. Unless a worker has just died, another Connect cluster has a sink of this name, which takes records from this one. Rename one of them."
+                "group %s has a task twice. Unless a worker has just died, another Connect cluster has a sink of this name, which takes records from this sink. Rename one of the sinks."
                     .formatted(sink.group())));
       }
     }
@@ -169,7 +169,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
     return Flow.unknown(
         "Kafka does not show "
             + resource
-            + ". Grant Describe on it to the user of --command-config.");
+            + ". Grant Describe on that resource to the user of --command-config.");
   }
 
   private static Flow foreign() {

@@ -29,7 +29,7 @@ final class Rollout {
   /** What the command did, such as "created". */
   final String change;
 
-  Flow flow = Flow.unknown("no worker has started it. See the worker's log.");
+  Flow flow = Flow.unknown("no worker has started the connector. See the worker's log.");
   boolean healthy;
 
   private final Secrets secrets;

@@ -186,7 +186,9 @@ public final class StatusCommand implements Callable<Integer> {
     terminal.say(
         source.name()
             + " is limited by Connect's producer."
-            + (tip.settings().isEmpty() ? "" : " Set these, replacing any existing values:"));
+            + (tip.settings().isEmpty()
+                ? ""
+                : " Set these settings, replacing any existing values:"));
     tip.lines().forEach(terminal::verbatim);
     terminal.say(tip.remark());
   }

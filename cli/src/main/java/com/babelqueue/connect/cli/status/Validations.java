@@ -204,7 +204,7 @@ final class Validations implements AutoCloseable {
           "the worker did not try its broker in time. Run status with the connector's name, or raise --timeout.");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof CommandFailure failure) {
-        return Result.unknown("the worker did not validate it. " + failure.getMessage());
+        return Result.unknown("the worker did not validate the connector. " + failure.getMessage());
       }
       throw new IllegalStateException(e);
     }
@@ -244,7 +244,8 @@ final class Validations implements AutoCloseable {
       broker.timedOutFor = connector.name();
       boolean busy = Duration.ofNanos(System.nanoTime() - lastBusyNanos).toMillis() < limit / 2;
       if (busy || limit < usualTimeoutMs(connector)) {
-        return Result.unknown(message + ". Run status with its name, or raise --timeout.");
+        return Result.unknown(
+            message + ". Run status with the connector's name, or raise --timeout.");
       }
     } else if (code.isEmpty()) {
       // Settings that an earlier release accepted may be refused now, before any broker is tried.

@@ -171,7 +171,7 @@ public final class Worker {
     }
     if (response.status() == 400) {
       throw new CommandFailure(
-          "The worker refuses it: "
+          "The worker refuses the request: "
               + response
                   .message()
                   .replaceFirst("(?s)\\s*You can also find.*", "")
@@ -252,10 +252,10 @@ public final class Worker {
       return "unknown host. Check --worker.";
     }
     if (Causes.find(failure, java.net.ConnectException.class).isPresent()) {
-      return "connection refused. Start it, or check --worker.";
+      return "connection refused. Start the worker, or check --worker.";
     }
     return base.startsWith("https") || Causes.find(failure, SSLException.class).isPresent()
-        ? "the connection ended. Check --worker, and --keystore if it demands a certificate."
+        ? "the connection ended. Check --worker, and --keystore if the worker demands a certificate."
         : "no HTTP response. Check --worker; the port may expect https.";
   }
 

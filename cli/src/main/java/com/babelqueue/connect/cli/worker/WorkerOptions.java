@@ -84,7 +84,7 @@ public final class WorkerOptions {
     if (trustStore != null || keyStore != null) {
       if (!scheme.equals("https")) {
         throw new CommandFailure(
-            "The worker's URL is not https, so the stores would not be used. Change --worker.");
+            "The worker's URL is not https, so the truststore and keystore would not be used. Change --worker.");
       }
       http.sslContext(tls(context));
     }

@@ -41,7 +41,7 @@ final class ClusterGuard {
     String named = consumed.isEmpty() ? "" : namedCluster();
     if (named.isEmpty()) {
       LOG.warn(
-          "Cannot verify that {} is the cluster that this sink reads. Make sure that it is, or new records can be skipped as already sent",
+          "Cannot verify that {} is the cluster that this sink reads. Make sure that both are the same cluster, or new records can be skipped as already sent",
           KafkaSettings.BOOTSTRAP_SERVERS);
     } else if (!named.equals(consumed)) {
       throw ConnectErrors.fatal(

@@ -45,7 +45,9 @@ final class DeliveryRules {
     if (!parsed.deduplicatesById() && parsed.idempotency().enabled()) {
       problems.add(
           "idempotency.store",
-          "cannot be combined with " + SinkConfig.DELIVERY + ", which needs the order of offsets");
+          "cannot be combined with "
+              + SinkConfig.DELIVERY
+              + ", which needs the order of offsets to detect duplicates; remove idempotency.store");
     }
     if (!READ_COMMITTED.equals(parsed.originalsStrings().get(Keys.ISOLATION))) {
       problems.add(

@@ -56,7 +56,7 @@ public abstract class SinkConfig extends BridgeConfig {
       inFlightBytesSetting(
           "The most bytes of messages that one task holds: an eighth sent and unconfirmed, a "
               + "quarter waiting to be sent, and half waiting for destinations that refuse messages. "
-              + "Each part is at least 4 MiB, or the whole setting if that is less. A single"
+              + "Each part is at least 4 MiB, or this setting's value if that is less. A single"
               + " larger message is sent alone.");
 
   public static final Setting<Integer> MAX_RATE =
@@ -72,7 +72,7 @@ public abstract class SinkConfig extends BridgeConfig {
               "Confirmation timeout",
               "How long in ms the task waits for a confirmation before it reconnects and resends "
                   + "the unconfirmed messages, one at a time at first and with a longer timeout. While "
-                  + "heartbeats or other confirmations arrive, it waits ten times as long.");
+                  + "heartbeats or other confirmations arrive, the task waits ten times as long.");
 
   public static final Setting<Duration> REFUSED_TIMEOUT =
       Setting.number("refused.timeout.ms", 300_000, Range.atLeast(0))
@@ -102,7 +102,7 @@ public abstract class SinkConfig extends BridgeConfig {
               "Records without a value",
               "What happens to a record with a null value (a tombstone). send delivers a"
                   + " message without a body, with the record's key in the header mq_key."
-                  + " With message.format raw or auto, a record that a source made of a message without a"
+                  + " With message.format raw or auto, a record created from a broker message without a"
                   + " body (header mq_body_kind=null) is always sent.");
 
   public static final Setting<Boolean> SKIP_EMPTY =
@@ -118,9 +118,7 @@ public abstract class SinkConfig extends BridgeConfig {
               Map.of("dead-letter-topic", PoisonPolicy.DEAD_LETTER))
           .high(
               "Poison records",
-              "What happens to a record that is not an acceptable envelope, or that the version"
-                  + " gate refuses. forward sends only the value and headers, fail stops the task, and"
-                  + " dead-letter-topic equals dead-letter. For ordinary messages "
+              "What happens to a record that should be an envelope but is not acceptable, or that the version gate refuses: dead-letter (alias dead-letter-topic), fail (stop the task) or forward (send only the value and headers). For ordinary messages "
                   + "set message.format instead.");
 
   public static final Setting<List<String>> RETRY_TIERS =
@@ -129,7 +127,7 @@ public abstract class SinkConfig extends BridgeConfig {
               "Retry tiers",
               "The delays after which a delivery that the broker refused is retried, such as "
                   + "5s,30s,5m,30m. The record waits in <topic>.retry.<n>, where 1 is the shortest, and "
-                  + "the re-injection connector, with the same list, brings it back. If empty, the message is resent "
+                  + "the re-injection connector, with the same list, returns the record to its topic. If empty, the message is resent "
                   + "at once, before anything else to its destination. Needs kafka.bootstrap.servers.");
 
   public static final Setting<Integer> MAX_ATTEMPTS =
@@ -156,8 +154,7 @@ public abstract class SinkConfig extends BridgeConfig {
                   SinkConfig::checkWorkTopics))
           .low(
               "Work topics",
-              "The topics that a record may name as its origin in the header bq-original-topic. Its retry and"
-                  + " dead-letter topics are then named after that origin, and otherwise after the topic it was read from.");
+              "The topics that a record may name as its origin in the header bq-original-topic. The record's retry and dead-letter topics are then named after that origin, and otherwise after the consumed topic.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
@@ -261,7 +258,7 @@ public abstract class SinkConfig extends BridgeConfig {
     KafkaSettings.addTo(
         retries,
         "",
-        "to which the connector itself writes retries and dead letters; if empty, the connector writes neither, and Connect's errors.* settings handle unsendable records");
+        "to which the connector itself writes retries and dead letters; if empty, the connector writes no retries or dead letters, and Connect's errors.* settings handle unsendable records");
   }
 
   /**

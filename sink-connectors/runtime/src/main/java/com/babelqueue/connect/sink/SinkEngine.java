@@ -274,8 +274,7 @@ final class SinkEngine {
           long from = offsets.rewind(partition, offset);
           context.offset(partition, from);
           LOG.warn(
-              "Task {}: the broker has lost confirmed messages of {}, probably in a failover; they"
-                  + " are sent again from offset {}",
+              "Task {}: the broker has lost confirmed messages of {}, probably in a failover; the messages are sent again from offset {}",
               task,
               partition,
               from);

@@ -80,7 +80,7 @@ final class SinkKafkaRules {
     for (String setting : needing) {
       problems.add(
           converter,
-          ("%1$s has the sink write records to Kafka byte for byte, but %2$s decodes them. Keep dead"
+          ("%1$s has the sink write records to Kafka byte for byte, but %2$s decodes the records. Keep dead"
                   + " letters with errors.tolerance=all and errors.deadletterqueue.topic.name instead, or use"
                   + " ByteArrayConverter")
               .formatted(setting, converter));
@@ -90,7 +90,7 @@ final class SinkKafkaRules {
   private static String loopProblem(String topic) {
     return "also matches "
         + topic
-        + ", to which the connector writes: it would read its own records. Exclude such topics, for example"
+        + ", to which the connector writes: the connector would read its own records. Exclude such topics, for example"
         + " with (?!.*\\.(dlq|retry\\.\\d+)$) in front";
   }
 

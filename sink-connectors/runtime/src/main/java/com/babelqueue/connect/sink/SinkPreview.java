@@ -27,7 +27,7 @@ public class SinkPreview {
 
   /** Returns a sentence that says what the preview cannot know without the broker. */
   protected String unknown() {
-    return "This plugin has no preview of its sender, so the broker's own fields,"
+    return "This plugin has no broker-specific preview, so the broker's own fields,"
         + " an envelope's headers and the broker's limits are left out.";
   }
 
@@ -65,7 +65,9 @@ public class SinkPreview {
               + " lets the task go on");
     } else if (mapped instanceof MessageMappingResult.OfOtherSink other) {
       return Preview.outcome(
-          "skipped", "other_sink", "It is a retry or redrive for the group " + other.group());
+          "skipped",
+          "other_sink",
+          "The record is a retry or redrive for the group " + other.group());
     } else if (mapped instanceof MessageMappingResult.Aside) {
       return Preview.outcome(
           "skipped", "own_topic", "The sink writes its own retries or dead letters to this topic");

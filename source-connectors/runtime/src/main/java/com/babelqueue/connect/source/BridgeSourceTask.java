@@ -189,9 +189,7 @@ public abstract class BridgeSourceTask extends SourceTask {
     Duration taken = Duration.ofNanos(System.nanoTime() - createdNanos);
     if (taken.compareTo(LONG_START) > 0) {
       LOG.warn(
-          "Task {} of {} waited {} s for the worker to read its offsets topic. After a crash that is"
-              + " normal: the open transaction has to time out first, which a lower"
-              + " producer.override.transaction.timeout.ms shortens. If every start is slow and the offsets topic is large, set its segment.bytes to a few MiB",
+          "Task {} of {} waited {} s for the worker to read its offsets topic. After a crash that is normal: the open transaction has to time out first; a lower producer.override.transaction.timeout.ms shortens the wait. If every start is slow and the offsets topic is large, set its segment.bytes to a few MiB",
           config.taskId(),
           config.connectorName(),
           taken.toSeconds());
@@ -206,7 +204,7 @@ public abstract class BridgeSourceTask extends SourceTask {
     if (withoutTransactions) {
       throw ConnectErrors.fatal(
           ExactlyOnceSettings.SUPPORT
-              + "=required needs a worker with transactions: a distributed one with"
+              + "=required needs a worker with transactions: a distributed worker with"
               + " exactly.once.source.support=enabled");
     }
     try {

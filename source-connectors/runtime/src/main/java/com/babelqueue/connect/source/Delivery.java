@@ -106,7 +106,7 @@ public final class Delivery {
     try {
       reading.accept(builder);
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      builder.fault = "the client cannot read it: " + e.getClass().getSimpleName();
+      builder.fault = "the client cannot read the message: " + e.getClass().getSimpleName();
       builder.outOfMemory = e instanceof OutOfMemoryError;
     }
     return builder.build();

@@ -82,13 +82,12 @@ public abstract class SourceConfig extends BridgeConfig {
               "Kafka topic",
               "The topic that records go to: a name, or a template with ${queue}, "
                   + "${property.NAME} (such as ${property.type}), ${header.NAME}, ${body.PATH} (a "
-                  + "value in a JSON body), and for envelopes ${urn} and ${meta.queue}. All but "
-                  + "${queue} come from the message, so they need kafka.topic.allowed.");
+                  + "value in a JSON body), and for envelopes ${urn} and ${meta.queue}. All variables except ${queue} come from the message, so they need kafka.topic.allowed.");
 
   public static final Setting<List<String>> TOPIC_DENIED =
       Setting.list("kafka.topic.denied", AllowedNames.STATE_TOPICS)
           .medium(
-              "Topics no message may choose",
+              "Topics denied to dynamic routing",
               "Names or patterns of topics that dynamic routing never writes to; overrides "
                   + "kafka.topic.allowed. The default protects Kafka Connect's internal topics; add your "
                   + "workers' config.storage.topic, offset.storage.topic and status.storage.topic if "
@@ -98,8 +97,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text("kafka.key.fallback", KeySource.NONE, new KeySource.Validator())
           .low(
               "Fallback key",
-              "The record key for a message that lacks the value of kafka.key. It takes the same"
-                  + " values, and has no effect with kafka.key=none.");
+              "The record key for a message that lacks the field that kafka.key selects. Takes the same values as kafka.key, and has no effect with kafka.key=none.");
 
   public static final Setting<String> KEY =
       Setting.text(KeySource.SETTING_KEY, KeySource.NONE, new KeySource.Validator())
@@ -123,8 +121,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text("kafka.timestamp", "created_at", TIMESTAMPS)
           .low(
               "Record timestamp",
-              "A record's timestamp: created_at (an envelope's meta.created_at, and now for other messages),"
-                  + " received (now; for backlogs older than the topic's retention) or message (like created_at, but"
+              "A record's timestamp: created_at (an envelope's meta.created_at; the current time for other messages), received (the current time; for backlogs older than the topic's retention) or message (like created_at, but"
                   + " other messages get the message's timestamp, or else the broker's, unless that timestamp is too far in the future).");
 
   public static final Setting<Boolean> TOPIC_SANITIZE =
@@ -153,7 +150,7 @@ public abstract class SourceConfig extends BridgeConfig {
               "Largest record",
               "The largest record in bytes, including key, headers and overhead."
                   + " Keep it at or below the producer's max.request.size and the"
-                  + " topic's max.message.bytes. Larger messages follow oversize.policy.");
+                  + " topic's max.message.bytes. Larger messages are handled according to oversize.policy.");
 
   public static final Setting<Long> MAX_RECEIVE_BYTES =
       Setting.number("max.receive.bytes", 0, Range.atLeast(0))
@@ -165,14 +162,13 @@ public abstract class SourceConfig extends BridgeConfig {
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
-          "The most unacknowledged messages in one task. A crash duplicates these messages. While a queue waits at a refused record, the task may exceed "
-              + "this and max.in.flight.bytes by a tenth. With many queues, one more message may arrive from each queue that was empty. The default is 4000 on Artemis, and "
+          "The most unacknowledged messages in one task. A crash duplicates these messages. While a refused record blocks a queue, the task may exceed this limit and max.in.flight.bytes by 10%. With many queues, one more message may arrive from each queue that was empty. The default is 4000 on Artemis, and "
               + "10000 on Pulsar and Redis or with exactly.once.support=required.");
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
       inFlightBytesSetting(
           "The most bytes of unacknowledged messages in one task; the last"
-              + " message may exceed it. The client's prefetch adds 32 MiB by default."
+              + " message may exceed this limit. The client's prefetch adds 32 MiB by default."
               + " For the heap size see docs/tuning.md.");
 
   public static final Setting<Integer> MAX_BATCH_RECORDS =
@@ -187,8 +183,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.integer(Keys.CONSUMERS_PER_QUEUE, 1, Range.between(1, 100))
           .low(
               "Tasks per queue",
-              "How many tasks may read the same queue, within tasks.max. More than one loses"
-                  + " the queue's order.");
+              "How many tasks may read the same queue, within tasks.max. With more than one task, message order is lost.");
 
   public static final Setting<PoisonPolicy> POISON_POLICY =
       Setting.oneOf(
@@ -201,9 +196,9 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "that Kafka would never accept: dead-letter-topic or dead-letter (keeps body, "
                   + "properties and headers, and adds the reason), reject (the broker's own dead-letter"
                   + " mechanism), fail (stop the task) or forward (write body and headers to the "
-                  + "topic). It also applies to a refused record with errors.tolerance=all; forward "
+                  + "topic). The policy also applies to a refused record with errors.tolerance=all; forward "
                   + "then writes a dead letter. Even fail writes a dead letter if a waiting message nears its "
-                  + "queue's delivery limit. For ordinary messages set message.format instead.");
+                  + "queue's delivery limit. For messages that are not envelopes, set message.format instead.");
 
   public static final Setting<String> DEAD_LETTER_TOPIC =
       deadLetterTopicSetting(
@@ -221,7 +216,7 @@ public abstract class SourceConfig extends BridgeConfig {
               "Delivery limit",
               "The most deliveries, the task's own retries included, before a message is handled"
                   + " according to poison.policy; 0 is off. RabbitMQ classic queues and"
-                  + " Redis lists keep no count, so only retries count there.");
+                  + " Redis lists keep no count, so only the task's retries count there.");
 
   public static final Setting<OversizePolicy> OVERSIZE_POLICY =
       Setting.oneOf("oversize.policy", OversizePolicy.HOLD)
@@ -240,8 +235,7 @@ public abstract class SourceConfig extends BridgeConfig {
               "What happens to a message whose record a transform filtered out: settle "
                   + "(acknowledge it), reject (the broker's own dead-letter mechanism) or release "
                   + "(requeue it after 1 s, doubling up to 5 minutes). The values reject and release also apply to a "
-                  + "failure that errors.tolerance=all ignores. With settle a failed message is kept or "
-                  + "dead-lettered; see docs/delivery.md.");
+                  + "failure that errors.tolerance=all ignores. With settle, a message whose record failed is handled according to poison.policy; with exactly-once or streams the task may fail. Without the worker's JMX metrics, an explicit settle loses that message; see docs/delivery.md.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
@@ -252,14 +246,14 @@ public abstract class SourceConfig extends BridgeConfig {
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       excludedHeadersSetting(
           "Message headers not to copy; * matches any text. Overrides "
-              + "headers.include. Also applies to the mq_ headers of properties and to the headers that headers.metadata adds, but not to dead letters.");
+              + "headers.include. Also applies to the mq_ headers, which carry message properties, and to the headers that headers.metadata adds, but not to dead letters.");
 
   public static final Setting<Boolean> HEADERS_METADATA =
       Setting.flag(Keys.HEADERS_METADATA, false)
           .low(
               "Metadata headers",
               "Whether the broker's own metadata (message id, sent time, group, exchange, sequence"
-                  + " number) is added as headers under the broker's prefix.");
+                  + " number) is added as record headers, prefixed with the broker's name.");
 
   static final Setting<HeaderFormat> HEADERS_FORMAT =
       Setting.oneOf(Keys.HEADERS_FORMAT, HeaderFormat.AUTO)
@@ -275,7 +269,7 @@ public abstract class SourceConfig extends BridgeConfig {
           .low(
               "Attempts written to",
               "Where the attempt count is written if the broker's count is higher than the envelope's:"
-                  + " header (only bq-attempts; the body is unchanged) or both (also the body's counter).");
+                  + " header (only bq-attempts; the body is unchanged) or both (also the envelope's attempts field).");
 
   /**
    * The setting values with which messages are rejected to the broker, for {@link
@@ -383,8 +377,7 @@ public abstract class SourceConfig extends BridgeConfig {
         kafka,
         "",
         "where the connector checks that a dynamically chosen topic exists and may be written, and"
-            + " whether a topic is compacted; it writes nothing there. If it is empty or a router"
-            + " renames topics, records are not checked, and a record that Kafka refuses is handled"
+            + " whether a topic is compacted; it writes nothing there. If this setting is empty or a transform renames topics, records are not checked, and a record that Kafka refuses is handled"
             + " according to errors.tolerance. Use the credentials of the worker's producer");
   }
 

@@ -99,7 +99,7 @@ public class SourcePreview {
           config.queuesSetting()
               + " does not name the queue "
               + given
-              + ", so this source may never get its messages.");
+              + ", so this source may never get that queue's messages.");
     }
     return given;
   }

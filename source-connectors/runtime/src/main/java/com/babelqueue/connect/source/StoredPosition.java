@@ -102,7 +102,7 @@ public final class StoredPosition {
     if (config.droppedRecords() != DroppedRecords.SETTLE) {
       problems.accept(
           SourceConfig.DROPPED_RECORDS.key(),
-          "must be settle: a stream keeps its messages, so none can be rejected or requeued");
+          "must be settle: a stream keeps its messages, so no message can be rejected or requeued");
     }
     if (SourceConfig.CONSUMERS_PER_QUEUE.of(config) > 1) {
       problems.accept(

@@ -81,7 +81,7 @@ public final class ArtemisBody {
     try {
       body.checkConversion(message);
     } catch (JMSException e) {
-      throw new IllegalStateException("the client does not give out the properties", e);
+      throw new IllegalStateException("Qpid JMS failed to read the message's properties", e);
     }
     return body;
   }
@@ -180,7 +180,7 @@ public final class ArtemisBody {
       String text = kind == BodyKind.TEXT ? message.getBody(String.class) : null;
       if (text == null ? (bytes == null && trueSize > 0) : text.startsWith(NOT_CONVERTED)) {
         damage =
-            "Artemis cannot convert the body of a Core message without a type; send it as text or"
+            "Artemis cannot convert the body of a Core message without a type; send the message as text or"
                 + " bytes";
       }
     } else if (claimed == JmsTypes.BYTES_MESSAGE
@@ -198,7 +198,7 @@ public final class ArtemisBody {
               + size
               + " of its "
               + trueSize
-              + " bytes over AMQP; read it with a Core client, and turn compressLargeMessage off"
+              + " bytes over AMQP; read the message with a Core client, and turn compressLargeMessage off"
               + " on its producer";
     } else if (damage == null
         && IntStream.range((int) trueSize, converted.length).allMatch(i -> converted[i] == 0)) {

@@ -73,7 +73,9 @@ public final class ArtemisFailures {
       return tls.get();
     }
     if (find(failure, InvalidClientIDException.class).isPresent()) {
-      return outage("the broker has not heard yet that the last connection ended", failure);
+      return outage(
+          "the broker has not heard yet that the last connection ended, so the client id is still in use",
+          failure);
     }
     if (find(failure, UnknownHostException.class).isPresent()) {
       return outage("the host name in " + ArtemisSettings.URI + " is unknown", failure);

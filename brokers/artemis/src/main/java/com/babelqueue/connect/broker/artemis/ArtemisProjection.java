@@ -114,7 +114,7 @@ public final class ArtemisProjection {
               .build(),
           ArtemisHeaders.typed(message));
     } catch (JMSException e) {
-      throw new IllegalStateException("The client cannot make the message", e);
+      throw new IllegalStateException("Qpid JMS cannot build the message for the preview", e);
     }
   }
 

@@ -90,9 +90,9 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
     facts.consumers = queue.consumers();
     if (!selector.isEmpty()) {
       facts.independentConsumers = true;
-      facts.reason = "the source takes only what matches its selector";
+      facts.reason = "the source takes only messages that match its selector";
     } else if (!queue.name().equals(name.queue())) {
-      facts.reason = "the address of the queue " + queue.name();
+      facts.reason = "this name is an address; its queue is " + queue.name();
     }
     return facts;
   }

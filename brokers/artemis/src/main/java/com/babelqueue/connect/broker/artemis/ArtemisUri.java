@@ -86,7 +86,8 @@ final class ArtemisUri {
     int end = text.lastIndexOf(')');
     String rest = end < 0 ? null : text.substring(end + 1);
     if (rest == null || !(rest.isEmpty() || rest.startsWith("?"))) {
-      throw new IllegalArgumentException("close the list with ), and begin options with ?");
+      throw new IllegalArgumentException(
+          "close the failover list with ), and begin options with ?");
     }
     List<Node> nodes = new ArrayList<>();
     String credentials = null;
@@ -102,7 +103,7 @@ final class ArtemisUri {
   private static URI uri(String setting, String text) {
     if (text.regionMatches(true, 0, "tcp://", 0, "tcp://".length())) {
       throw new IllegalArgumentException(
-          "the connector speaks AMQP, so write amqp:// for tcp:// (port 61616 also accepts AMQP by default)");
+          "the connector speaks AMQP, so write amqp:// instead of tcp:// (port 61616 also accepts AMQP by default)");
     }
     if (text.regionMatches(true, 0, "ssl://", 0, "ssl://".length())) {
       throw new IllegalArgumentException(
@@ -229,12 +230,12 @@ final class ArtemisUri {
   private static void checkIntended(String name, Password value) {
     ArtemisUri uri = parse(name, value);
     if (value.value().contains("#")) {
-      throw new ConfigException(name + " is cut short by a #; write it as %23");
+      throw new ConfigException(name + " is cut short by a #; write the # as %23");
     }
     if (uri.nodes.stream()
         .anyMatch(node -> !node.scheme.contains("ws") && node.path.length() > 1)) {
       throw new ConfigException(
-          name + " has a path, which only WebSocket addresses use; remove it");
+          name + " has a path, which only WebSocket addresses use; remove the path");
     }
   }
 }

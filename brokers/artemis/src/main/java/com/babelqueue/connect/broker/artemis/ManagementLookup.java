@@ -233,7 +233,7 @@ public final class ManagementLookup implements AutoCloseable {
                 setting,
                 "The broker has a destination literally named "
                     + resolved.name()
-                    + " with the prefix in its name, so the connector uses that destination",
+                    + " (prefix included), so the connector uses that destination",
                 "If you mean " + parsed.name() + ", leave out the prefix."));
   }
 

@@ -69,7 +69,7 @@ public final class OutboundHeaders implements OutboundHeadersMXBean {
       if (typed || header.value() instanceof String) {
         headers.add(header);
       } else {
-        drop(header, "its value is not text; set message.format=auto to carry it");
+        drop(header, "its value is not text; set message.format=auto to carry the header");
       }
     }
     Set<String> used = new HashSet<>(taken);

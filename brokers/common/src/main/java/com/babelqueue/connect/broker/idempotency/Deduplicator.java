@@ -212,7 +212,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   public void close() {
     if (!unwritten.isEmpty()) {
       LOG.warn(
-          "The task stops with {} ids that its idempotency store has not saved; their messages are not recognized as duplicates if they come again. Check the store",
+          "The task stops with {} message ids that its idempotency store has not saved; their messages are not recognized as duplicates if redelivered. Check that the store is reachable",
           unwritten.size());
     }
     store.close();

@@ -27,8 +27,7 @@ public final class IdempotencySettings {
       Setting.oneOf("idempotency.store", StoreKind.NONE)
           .medium(
               "Deduplication store",
-              "Where the ids of delivered messages (for envelopes, meta.id) are kept for deduplication. memory is per task and lost when it stops; redis is shared by all tasks. An id is "
-                  + "stored only after success; messages without an id are never deduplicated. Two tasks "
+              "Where the ids of delivered messages (for envelopes, meta.id) are kept for deduplication. memory is per task and lost when the task stops; redis is shared by all tasks. An id is stored only after successful delivery; messages without an id are never deduplicated. Two tasks "
                   + "that get the same message at the same moment may both deliver it. While the store "
                   + "is unavailable, the task waits.");
 
@@ -40,14 +39,14 @@ public final class IdempotencySettings {
           .as(Duration::ofMillis)
           .medium(
               "Deduplication period",
-              "How long in ms an id is kept. Make it longer than the broker may take to redeliver "
+              "How long in ms a message id is kept for deduplication. Make it longer than the broker may take to redeliver "
                   + "a message.");
 
   private static final Setting<Integer> MAX_ENTRIES =
       Setting.integer("idempotency.max.entries", 100_000, Range.atLeast(1))
           .low(
               "Messages in memory",
-              "How many ids a task's memory store keeps, about 150 bytes each. "
+              "How many message ids a task's memory store keeps, about 150 bytes each. "
                   + "The oldest are evicted first, which the metric IdempotencyEvictions counts.");
 
   public static final Setting<String> NAMESPACE =

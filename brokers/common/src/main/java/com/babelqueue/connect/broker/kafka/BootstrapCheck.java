@@ -148,17 +148,17 @@ final class BootstrapCheck {
     String advice =
         tls == null
             ? "check that it is Kafka's port, and whether " + PROTOCOL + " must be SSL or SASL_SSL"
-            : "check that it is a port of Kafka with TLS, as " + PROTOCOL + " says";
+            : "check that the port is a Kafka listener with TLS, as " + PROTOCOL + " says";
     try {
       Socket socket = tls == null ? plain : tls.secure(plain, certifiedName(plain, address));
       if (tls != null) {
-        advice = "check that it is Kafka's port, and whether it demands a client certificate";
+        advice = "check that it is Kafka's port, and whether Kafka demands a client certificate";
       }
       ByteBuffer versions = versions(address, socket);
       if (!usesSasl() && supportsMetadataVersion(versions)) {
         // A SASL listener answers ApiVersions for anybody, and disconnects at any other request.
         advice =
-            "if it demands authentication, set %s=SASL_%s, %ssasl.mechanism and %ssasl.jaas.config"
+            "if Kafka demands authentication, set %s=SASL_%s, %ssasl.mechanism and %ssasl.jaas.config"
                 .formatted(
                     PROTOCOL, protocol, KafkaSettings.CLIENT_PREFIX, KafkaSettings.CLIENT_PREFIX);
         requestMetadata(socket);

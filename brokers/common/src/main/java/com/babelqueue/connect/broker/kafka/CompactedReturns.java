@@ -69,7 +69,7 @@ final class CompactedReturns {
     if (found && (last == null || !last.mayCompact())) {
       LOG.warn(
           "Topic {} is compacted, or its settings cannot be read, so retries and redrives with a key"
-              + " reach all of its sinks. Give the sink a return topic, or grant DescribeConfigs;"
+              + " reach all of its sinks, not only the sink that failed. Give the sink a return topic, or grant DescribeConfigs;"
               + " see docs/dead-letters.md",
           topic);
     }

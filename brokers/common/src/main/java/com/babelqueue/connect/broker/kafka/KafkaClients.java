@@ -123,7 +123,7 @@ final class KafkaClients {
     if (addresses.isEmpty() || !addresses.stream().allMatch(BootstrapCheck::isAddress)) {
       throw BrokerException.misconfigured(
           KafkaSettings.BOOTSTRAP_SERVERS,
-          "the address is malformed; write host:9092, with commas between several",
+          "the address is malformed; write host:9092, with commas between several addresses",
           null);
     }
     return addresses;

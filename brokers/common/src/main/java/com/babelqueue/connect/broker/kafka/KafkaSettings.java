@@ -203,7 +203,7 @@ public final class KafkaSettings {
               name ->
                   problems.accept(
                       CLIENT_PREFIX + CommonClientConfigs.SECURITY_PROTOCOL_CONFIG,
-                      "must be SSL or SASL_SSL: without it "
+                      "must be SSL or SASL_SSL: otherwise "
                           + CLIENT_PREFIX
                           + name
                           + " is not used and nothing is encrypted"));

@@ -165,7 +165,7 @@ public final class KafkaWriter implements AutoCloseable {
       connections.close();
       throw BrokerException.misconfigured(
           KafkaSettings.CLIENT_PREFIX + "*",
-          "Authentication failed when the producer connected to Kafka; check its SASL credentials"
+          "Authentication failed when the producer connected to Kafka; check the producer's SASL credentials"
               + " and TLS stores",
           null);
     }

@@ -85,7 +85,7 @@ public final class TopicStates implements AutoCloseable {
     } catch (BrokerException e) {
       if (outage.failed(e, ticker.getAsLong())) {
         LOG.warn(
-            "Cannot check topics before records are written; check kafka.bootstrap.servers and its permissions: {}",
+            "Cannot check topics before records are written; check kafka.bootstrap.servers and the Kafka user's permissions: {}",
             e.getMessage());
       }
       if (!e.isRetriable()) {

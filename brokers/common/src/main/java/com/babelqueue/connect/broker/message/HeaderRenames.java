@@ -144,7 +144,7 @@ public final class HeaderRenames {
         throw new ConfigException(
             key,
             entry,
-            "must be old=new, such as tenant=x-tenant; headers.exclude removes a header");
+            "must be old=new, such as tenant=x-tenant; to remove a header, use headers.exclude");
       }
       String from = names[0].strip();
       String to = names[1].strip();

@@ -31,14 +31,14 @@ public enum MessageFormat {
       Setting.flag("envelope.accept.empty.list", false)
           .low(
               "Accept an empty list as data",
-              "Whether an envelope may have \"data\":[], which PHP SDKs before 1.17 write for an empty"
+              "Whether an envelope may have \"data\":[], which BabelQueue's PHP SDKs before 1.17 write for an empty"
                   + " payload. The body is delivered unchanged.");
 
   public static final Setting<Boolean> NONCONFORMING =
       Setting.flag("envelope.accept.nonconforming", false)
           .low(
               "Accept nonconforming envelopes",
-              "Whether to accept envelopes without trace_id, data or meta, or with another meta.schema_version, as the SDKs' workers do. The body is delivered unchanged. The version gate still applies, and transforms treat such envelopes as invalid.");
+              "Whether to accept envelopes without trace_id, data or meta, or with an unsupported meta.schema_version, as the BabelQueue SDKs' workers do. The body is delivered unchanged. The version gate (the schema version header check) still applies, and transforms treat such envelopes as invalid.");
 
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*)}");
 

@@ -43,7 +43,7 @@ final class FilterWatch {
       warning =
           "has passed no message since it started, and its transforms have dropped "
               + dropped
-              + "; unless that is intended, stop the connector and correct its filter";
+              + "; unless that is intended, stop the connector and correct its filter transform";
       if (first) {
         LOG.warn("This task {}", warning);
       }

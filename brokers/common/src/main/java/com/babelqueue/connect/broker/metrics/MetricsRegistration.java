@@ -111,7 +111,7 @@ public final class MetricsRegistration implements AutoCloseable {
         server.unregisterMBean(name);
       }
     } catch (JMException e) {
-      LOG.debug("Counters {} were gone already", name, e);
+      LOG.debug("Metrics {} were already unregistered", name, e);
     }
   }
 }

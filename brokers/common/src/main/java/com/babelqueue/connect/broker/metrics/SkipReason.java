@@ -19,14 +19,15 @@ public enum SkipReason {
           + " and ListDeadLetterSourceQueues), list the queue by name, or set queues.include.dead.letters=true"),
   EXCLUDED("excluded by queues.exclude"),
   INTERNAL(
-      "named like a delay queue or a worker's internal list; if it is an ordinary queue, list it by name"),
+      "named like a delay queue or a job worker's internal list; if it is an ordinary queue, list it by name"),
   TEMPORARY("exclusive or auto-delete, so it belongs to another consumer"),
   SUBSCRIPTION("a subscription of a multicast address; to read it, list it by name"),
-  SESSIONS("its use of sessions differs from this source's; read it with another source"),
+  SESSIONS(
+      "its use of sessions does not match servicebus.sessions.enabled; read it with another source"),
   NOT_RECEIVABLE("disabled for receiving, or forwards its messages"),
   UNSUPPORTED_NAME("its name has a comma, a * or surrounding spaces; rename it"),
   OTHER_TYPE(
-      "a source reads either streams or other queues; see redis.queue.type or rabbitmq.stream.offset"),
+      "of another queue type, and a source reads either streams or other queues; see redis.queue.type or rabbitmq.stream.offset"),
 
   /** A reason that a later release has added. */
   OTHER("see the worker's log");

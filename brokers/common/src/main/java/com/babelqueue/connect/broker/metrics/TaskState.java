@@ -256,7 +256,7 @@ public class TaskState implements TaskStateMXBean {
     if (!filter.droppedAll && (starting || oldestAt != null || getInFlightMessages() > 0)) {
       return new TaskProgress(
           Stage.PENDING,
-          "is still connecting, or waits for its first confirmation; raise --wait, or run status for the cause");
+          "is still connecting, or waits for its first confirmation of a delivery; raise --wait, or run status for the cause");
     }
     return new TaskProgress(filter.droppedAll ? Stage.FILTERED : Stage.NO_MESSAGE, "");
   }

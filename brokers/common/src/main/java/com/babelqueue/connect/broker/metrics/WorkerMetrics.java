@@ -66,7 +66,7 @@ public final class WorkerMetrics {
     } catch (IllegalArgumentException e) {
       // A metrics failure must not affect messages.
       LOG.warn(
-          "Cannot register this task's plugin metrics, since a former task's are still there; use JMX");
+          "Cannot register this task's plugin metrics, since a former task's metrics are still registered; read the metrics over JMX");
     }
     return registration::showDepths;
   }

@@ -60,7 +60,7 @@ public final class StoreRetries {
       call.run();
     } catch (BrokerException e) {
       BrokerException failure = reads.judge(e);
-      failed(reads, readOutage, "read", "messages wait until it can", failure);
+      failed(reads, readOutage, "read", "messages wait until it can be read", failure);
       if (!failure.isRetriable()) {
         throw failure;
       }

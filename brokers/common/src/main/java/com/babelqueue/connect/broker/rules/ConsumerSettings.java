@@ -76,7 +76,7 @@ public final class ConsumerSettings {
             ? ""
             : "a task reads "
                 + Amounts.partitions(partitions)
-                + ", and a larger fetch for each would take too much heap");
+                + ", and a larger fetch for each partition would take too much heap");
   }
 
   /**
@@ -109,7 +109,7 @@ public final class ConsumerSettings {
     if (!settings.has(FETCH)) {
       sentences.add(
           obstacle.isEmpty()
-              ? "The fetch assumes that a task reads %s, and takes up to %s of its heap. Lower the fetch size when you add partitions or topics, or reduce tasks.max."
+              ? "The fetch size assumes that a task reads %s, and takes up to %s of its heap. Lower the fetch size when you add partitions or topics, or reduce tasks.max."
                   .formatted(Amounts.partitions(partitions), Amounts.bytes(2L * TASK_FETCH_BYTES))
               : "The fetch keeps its size, since " + obstacle + ".");
     }

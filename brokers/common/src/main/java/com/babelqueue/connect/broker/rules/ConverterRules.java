@@ -60,7 +60,10 @@ public final class ConverterRules {
     }
     if (uses(settings, VALUE, STRING) && !isUtf8(settings)) {
       problems.add(
-          refusal(ENCODING, "would re-encode the message body", "remove it, or set UTF-8"));
+          refusal(
+              ENCODING,
+              "would re-encode the message body",
+              "remove this setting, or set it to UTF-8"));
     }
     if (settings.hasKey()) {
       needed.add(KEY);
@@ -223,7 +226,7 @@ public final class ConverterRules {
           warning(
               Keys.DROPPED_RECORDS,
               "On a worker without JMX metrics, a record on which a transform fails looks like a filtered one, and dropped.records=settle acknowledges its message",
-              "remove that setting to keep the message"));
+              "remove dropped.records to keep the message"));
     }
     if (!sink) {
       registries(settings, warnings);
@@ -235,7 +238,7 @@ public final class ConverterRules {
       warnings.add(
           warning(
               VALUE,
-              "If another project's transform builds its own record with a map or Struct, StringConverter writes Java's text for it, such as {a=1}, and the source cannot notice",
+              "If another project's transform builds its own record with a map or Struct, StringConverter writes that value's toString(), such as {a=1}, and the source cannot notice",
               "Use JsonConverter for such values. For text, end the transforms with Cast$Value and spec=string, so that a map or Struct fails instead"));
     }
     operands(settings, sink, warnings);
@@ -244,7 +247,7 @@ public final class ConverterRules {
           warning(
               prefix + "type",
               prefix + "type also gets dead letters, and may fail on them or change their topic",
-              ("To let them pass, add predicates=dead, predicates.dead.type=org.apache.kafka.connect.transforms.predicates.HasHeaderKey,"
+              ("To let dead letters bypass the transform, add predicates=dead, predicates.dead.type=org.apache.kafka.connect.transforms.predicates.HasHeaderKey,"
                       + " predicates.dead.name=bq-error-reason, %1$spredicate=dead and %1$snegate=true")
                   .formatted(prefix)));
     }
@@ -253,7 +256,7 @@ public final class ConverterRules {
           warning(
               prefix + "type",
               prefix + "type also discards the dead letters that its predicate matches",
-              "To keep them, put the Filter before the transform with behavior=route"));
+              "To keep the dead letters, put the Filter before the transform with behavior=route"));
     }
     return warnings;
   }
@@ -340,8 +343,8 @@ public final class ConverterRules {
         warnings.add(
             warning(
                 VALUE + ".schemaName",
-                "Dead letters would be registered under this name too, which a compatibility rule refuses",
-                "remove it so that each topic has its own schema, or set poison.policy=reject and route no records"));
+                "Dead letters would be registered under this schema name too, which a compatibility rule refuses",
+                "remove schemaName so that each topic has its own schema, or set poison.policy=reject and route no records"));
       }
     }
   }

@@ -117,7 +117,7 @@ final class FilterRules {
             alias,
             Finding.warning(
                 setting,
-                "has text around the variables of its content that none of its values has",
+                "has literal text in its content setting that none of its values contains",
                 "write that text in the values too, or remove it from "
                     + predicate.prefix()
                     + "content")));

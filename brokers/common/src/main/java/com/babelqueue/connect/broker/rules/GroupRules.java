@@ -92,7 +92,8 @@ public final class GroupRules {
                 sink.broker().groupKey(),
                 "Records without the header %s all go into one message group of %s, so only one consumer at a time gets messages"
                     .formatted(GROUP_HEADER, destination(sink)),
-                "For a group for each key, set %s=%s.".formatted(sink.broker().groupKey(), KEY)))
+                "For one message group per record key, set %s=%s."
+                    .formatted(sink.broker().groupKey(), KEY)))
         : Optional.empty();
   }
 
@@ -154,7 +155,7 @@ public final class GroupRules {
     }
     if (sample.keyless() > 0 && !sink.transforms().maySetKey()) {
       remedies.add(
-          "Some records have no key: for those, set %s=${partition}.".formatted(ANY_GROUP));
+          "Some records have no key: for those records, set %s=${partition}.".formatted(ANY_GROUP));
     }
     return ofSessions(sink, sessions, sample, binary, String.join(" ", remedies));
   }

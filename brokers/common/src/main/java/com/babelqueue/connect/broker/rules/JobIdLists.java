@@ -24,7 +24,7 @@ public final class JobIdLists {
   /** Warns of each job-id list that a sink's setting names. */
   static Stream<Finding> ofSink(ConnectorSettings sink, String setting) {
     String cause =
-        "List %s looks like a queue of %s, which holds only job ids. A worker would take each message for the id of a job without data";
+        "List %s looks like a queue of %s, which holds only job ids. A job worker would mistake each message for the id of a job without data";
     String remedy = "If so, write to another list, from which your own code adds the jobs";
     return sink.list(setting).stream()
         .filter(key -> !BrokerFacts.REDIS.readsStreams(sink))

@@ -40,7 +40,7 @@ final class OperandRules {
   /** Returns a step's fault with this value as "cause; remedy"; empty if the step can work. */
   private static String ofValue(Step step, Value value, boolean sink) {
     if (isPlain(value) && namesFields(step)) {
-      return "names a field, and the body has none; put ParseJson before it";
+      return "names a field, and the body has no fields; put ParseJson before it";
     }
     if (value == Value.BYTES && needsText(step)) {
       return "gets bytes, which fail or become Base64; "

@@ -59,7 +59,7 @@ public final class ProducerSettings {
   private static final int MUCH_FASTER = 3;
 
   private static final String RESENT_ALONE =
-      "with errors.tolerance=all each record of a batch that Kafka refuses is resent alone, so a large batch holds up its queue for long";
+      "with errors.tolerance=all each record of a batch that Kafka refuses is resent alone, so a large batch holds up its queue for a long time";
 
   private final ConnectorSettings settings;
   private final List<TopicLimits> topics;
@@ -260,14 +260,14 @@ public final class ProducerSettings {
       return "A larger batch is not advised, since " + RESENT_ALONE + ". Add partitions or tasks.";
     }
     return fallbackReason.isEmpty()
-        ? "Its topics allow no much larger batch. Add partitions or tasks."
+        ? "The source's topics do not allow a much larger batch. Add partitions or tasks."
         : "Whether a larger batch is safe is unknown, since " + fallbackReason + ".";
   }
 
   /** Describes what the {@link #overrides} assume, in sentences. */
   public String assumptions() {
     if (settings.toleratesErrors() || !fallbackReason.isEmpty()) {
-      return "The batch is at most the examples' batch size, since "
+      return "The batch is at most the example configurations' batch size, since "
           + (settings.toleratesErrors() ? RESENT_ALONE : fallbackReason)
           + ".";
     }
@@ -313,7 +313,7 @@ public final class ProducerSettings {
                         + topic.maxBytes()
                         + " of topic "
                         + topic.topic()
-                        + ", which stalls a worker before Kafka 4.2 and slows a later worker",
+                        + ", which stalls a worker before Kafka 4.2 and slows a newer worker",
                     "Set "
                         + BATCH_SIZE
                         + "="

@@ -44,7 +44,7 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
     return keyless && variable.matches("key(\\..*)?")
         ? Optional.of(
             Finding.warning(
-                Keys.KAFKA_KEY, "compares the key, but records have none", "set kafka.key"))
+                Keys.KAFKA_KEY, "compares the key, but records have no key", "set kafka.key"))
         : Optional.empty();
   }
 

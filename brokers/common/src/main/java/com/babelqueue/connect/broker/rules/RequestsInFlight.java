@@ -36,7 +36,7 @@ public final class RequestsInFlight {
                     : " above 1")
                 + " can reorder records, and with idempotence can hold messages until the task"
                 + " restarts (KAFKA-15591)",
-            "Remove it, and for a distant Kafka use the producer settings that babelqueue-connect check --json prints"));
+            "Remove this setting, and for a distant Kafka use the producer settings that babelqueue-connect check --json prints"));
   }
 
   /** Advice for an exactly-once source that has not chosen its number of requests. */

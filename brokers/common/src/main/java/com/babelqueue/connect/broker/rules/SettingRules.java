@@ -91,7 +91,7 @@ public final class SettingRules {
     boolean list =
         sink.broker().equals(BrokerFacts.REDIS) && sink.is("redis.queue.type", "", "list");
     if (list && (sink.is("redis.laravel", "true") || sink.is("redis.frame.enabled", "false"))) {
-      return ": the list's elements are bare bodies";
+      return ": the list's elements are bare bodies, without headers or properties";
     } else if (list
         && !sink.has("redis.frame.enabled")
         && sink.is("message.format", "raw", "auto")) {
@@ -132,8 +132,8 @@ public final class SettingRules {
         : Optional.of(
             Finding.warning(
                 Keys.TASKS_MAX,
-                "tasks.max is %d, but only %d can run, since each needs a queue"
+                "tasks.max is %d, but only %d can run, since each task needs a queue"
                     .formatted(tasks, used),
-                "To let tasks share a queue, at the cost of its order, raise consumers.per.queue"));
+                "To let tasks share a queue, at the cost of message order, raise consumers.per.queue"));
   }
 }

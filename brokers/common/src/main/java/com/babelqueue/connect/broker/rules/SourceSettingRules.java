@@ -91,7 +91,7 @@ public final class SourceSettingRules {
             Finding.warning(
                 Keys.MAX_DELIVERIES,
                 ("%s is a dead-letter queue, whose messages keep the delivery count from their first queue."
-                        + " Those that were delivered %d times there are handled according to poison.policy, and never reach the topic")
+                        + " Messages that were delivered %d times there are handled according to poison.policy, and never reach the topic")
                     .formatted(queue, limit),
                 "Remove max.deliveries"));
   }
@@ -112,10 +112,10 @@ public final class SourceSettingRules {
         "Every reader of the topic needs isolation.level=read_committed, which is not Kafka's default"
             + " (on a sink: consumer.override.isolation.level). "
             + (abortsWhenQuiet
-                ? "Whenever its queue goes quiet, this source writes a record and aborts it, so other readers get duplicates or null"
+                ? "Whenever its queue goes quiet, this source writes a record and aborts it, so read_uncommitted readers get duplicates or null"
                     + " values even without a failure. identical.messages=may-duplicate or"
                     + " transaction.boundary=poll avoids that, with a weaker guarantee after a crash."
-                : "Other readers also get the records that a failure aborts."));
+                : "Readers with read_uncommitted also get the records that a failure aborts."));
   }
 
   private static Optional<Finding> unmasked(ConnectorSettings settings) {
@@ -140,7 +140,7 @@ public final class SourceSettingRules {
                     "Dead letters hold the original message, including what "
                         + step.name()
                         + " masks or removes",
-                    "Restrict who may read their topic, or keep them out of Kafka with "
+                    "Restrict who may read the dead-letter topic, or keep dead letters out of Kafka with "
                         + String.join(" and ", remedies)));
   }
 
@@ -168,7 +168,7 @@ public final class SourceSettingRules {
             "The worker has no JMX metrics, so with errors.tolerance=all a record on which a transform"
                 + " fails looks like a filtered one. "
                 + (settings.is(Keys.DROPPED_RECORDS, "settle")
-                    ? "With dropped.records=settle its message is lost"
+                    ? "With dropped.records=settle that record's message is lost"
                     : "The task fails at the first failed or filtered record"),
             "Add org.apache.kafka.common.metrics.JmxReporter to the worker's metric.reporters, or set errors.tolerance=none"));
   }

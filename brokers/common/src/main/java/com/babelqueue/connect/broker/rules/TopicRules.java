@@ -155,7 +155,7 @@ public final class TopicRules {
           finding.apply(
               "Kafka has no topic "
                   + target.topic()
-                  + ", so the first record for it can hold up all others",
+                  + ", so the first record for it can hold up all other records",
               source == null
                   ? "Create it."
                   : "Create it, or set topic.creation.default.partitions and topic.creation.default.replication.factor.");
@@ -165,7 +165,7 @@ public final class TopicRules {
       case FORBIDDEN ->
           finding.apply(
               "The user of kafka.client.* may not write topic " + target.topic(),
-              "Grant Write on it, and create it if it is missing.");
+              "Grant Write on the topic, and create it if it is missing.");
       default -> Optional.empty();
     };
   }
@@ -189,7 +189,7 @@ public final class TopicRules {
           && settings.is("kafka.key.fallback", "", Keys.NO_KEY)
           && !settings.transforms().maySetKey()) {
         String cause =
-            "keeps only the last message of each group or key, and refuses messages without one";
+            "keeps only the last message of each group or key, and refuses messages without a group or key";
         return Optional.of(
             Finding.note(
                 Keys.KAFKA_KEY, fact + cause, "For those messages, set kafka.key.fallback."));
@@ -209,8 +209,10 @@ public final class TopicRules {
             target.setting(),
             fact
                 + "keeps only the last dead letter of each key"
-                + (created || source.canBeLookedUp() ? "" : ", and refuses those without a key"),
-            "Give it cleanup.policy=delete."));
+                + (created || source.canBeLookedUp()
+                    ? ""
+                    : ", and refuses dead letters without a key"),
+            "Give the topic cleanup.policy=delete."));
   }
 
   private Optional<Finding> tooSmall(SourceTopics source, WrittenTopic target, TopicFacts facts) {
@@ -229,7 +231,7 @@ public final class TopicRules {
     return Optional.of(
         warning(
             Keys.MAX_RECORD_BYTES,
-            "%s takes %d bytes, so a message whose size is between that and %d %s"
+            "%s takes %d bytes per record, so a message whose size is between that limit and %d bytes %s"
                 .formatted(subject(target, facts), limit, largest, outcome),
             "Set %s=%d, or raise the topic's max.message.bytes."
                 .formatted(Keys.MAX_RECORD_BYTES, limit)));
@@ -255,7 +257,7 @@ public final class TopicRules {
         found.add(
             warning(
                 Keys.TOPICS,
-                "Topic %s takes %d bytes, but a record of %s may have %d"
+                "Topic %s takes %d bytes per record, but a record of %s may have %d bytes"
                     .formatted(side.getKey(), limit, topic, input.maxBytes()),
                 "Raise max.message.bytes of " + side.getKey() + "."));
       }
@@ -272,7 +274,7 @@ public final class TopicRules {
     return Finding.problem(
         Keys.TOPICS,
         "Kafka has no topic " + topic,
-        misspelt(topic, others).orElse("Create it, or correct topics."));
+        misspelt(topic, others).orElse("Create it, or correct the setting topics."));
   }
 
   /** Returns "Did you mean ...?" if a name looks like a typo for one of the others. */

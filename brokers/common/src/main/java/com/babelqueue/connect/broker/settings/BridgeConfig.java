@@ -32,7 +32,7 @@ public abstract class BridgeConfig extends RotatableConfig {
       Setting.flag("poison.sdk.format", false)
           .low(
               "Poison in the SDKs' format",
-              "Whether an invalid envelope goes to dead.letter.topic in the BabelQueue SDKs' format: JSON with a dead_letter block. Otherwise its body is unchanged. Headers give the reason either way.");
+              "Whether an invalid envelope goes to dead.letter.topic in the BabelQueue SDKs' format: JSON with a dead_letter block. If false, the dead letter keeps the original body. Headers give the reason either way.");
 
   /**
    * The name, cached since senders read it for each message and {@link #originals} copies all

@@ -130,7 +130,7 @@ public final class QueueSurvey {
 
   /** Notes that the survey's time was up. */
   public void timedOut() {
-    unseen("all that the broker did not tell within " + ConnectionKeys.VALIDATE_TIMEOUT);
+    unseen("the facts that the broker did not report within " + ConnectionKeys.VALIDATE_TIMEOUT);
   }
 
   /** Makes requests, and notes {@code what} as {@link #unseen} if they fail. */
@@ -140,7 +140,7 @@ public final class QueueSurvey {
     } catch (CancellationException e) {
       throw e;
     } catch (BrokerException | RuntimeException e) {
-      LOG.debug("The broker does not tell {}", what, e);
+      LOG.debug("The broker does not report {}", what, e);
       // An interrupt at the timeout says nothing about permissions.
       if (!Thread.currentThread().isInterrupted()) {
         unseen(what);

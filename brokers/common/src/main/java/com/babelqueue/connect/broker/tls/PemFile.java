@@ -103,7 +103,7 @@ final class PemFile {
         // The key has another algorithm; try the next.
       }
     }
-    throw new InvalidKeySpecException("a key of none of the algorithms " + ALGORITHMS);
+    throw new InvalidKeySpecException("a key whose algorithm is not one of " + ALGORITHMS);
   }
 
   private static PKCS8EncodedKeySpec decrypted(byte[] key, char[] password)

@@ -110,7 +110,7 @@ public record TlsFault(Kind kind, @Nullable String said) {
     /** No TLS version or cipher suite in common. */
     PROTOCOL("the broker and this client have no TLS version or cipher suite in common"),
     /** The other side does not speak TLS. */
-    NO_TLS("the broker does not speak TLS there");
+    NO_TLS("the broker does not speak TLS on that port");
 
     private final String text;
 

@@ -33,13 +33,14 @@ public final class TlsSettings {
                 "Whether the connection uses TLS. A URI with a TLS scheme enables TLS too; if TLS is off, the other TLS settings are refused.");
     verify =
         Setting.flag(prefix + "ssl.verify.hostname", true)
-            .low("Verify host name", "Whether the broker's certificate must match its host name.");
+            .low(
+                "Verify host name",
+                "Whether the broker's certificate must match the host name that the client connects to.");
     trustStore =
         Setting.text(prefix + "ssl.truststore.location")
             .medium(
                 "Trust store",
-                "A PKCS12, JKS or PEM file with the certificate authorities to trust; by default "
-                    + "the JDK's.");
+                "A PKCS12, JKS or PEM file with the certificate authorities to trust; by default the JDK's trust store.");
     trustStorePassword =
         Setting.secret(prefix + "ssl.truststore.password")
             .medium("Trust store password", "The password of the trust store.");

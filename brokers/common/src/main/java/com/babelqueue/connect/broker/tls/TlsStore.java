@@ -195,7 +195,9 @@ public final class TlsStore {
   private BrokerException lacks(String what, @Nullable Exception cause) {
     return password() == null
         ? BrokerException.misconfigured(
-            passwordKey(), "without this password the store has no " + what, cause)
+            passwordKey(),
+            "this password is not set, and without it the store has no " + what,
+            cause)
         : BrokerException.misconfigured(locationKey(), "the store has no " + what, cause);
   }
 }

@@ -92,7 +92,7 @@ public final class MisreadValues {
     }
     return hasComment(value)
         ? Optional.of(
-            "has a #, and what follows is part of the value; put a comment on a line of its own")
+            "has a #, and what follows is part of the value; move the comment to a separate line")
         : Optional.empty();
   }
 

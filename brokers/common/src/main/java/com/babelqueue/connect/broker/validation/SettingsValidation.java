@@ -94,7 +94,7 @@ public final class SettingsValidation {
     // A worker accepts a JSON null, and then cannot start the connector.
     posted.keySet().stream()
         .filter(key -> !props.containsKey(key))
-        .forEach(key -> problems.add(key, "must not be null; leave it out for its default"));
+        .forEach(key -> problems.add(key, "must not be null; omit the setting to use its default"));
     IntendedValues.check(def, props, problems::add);
     UnknownSettings.in(props, def, prefixes(rules)).stream()
         .filter(UnknownSettings.Unknown::isMistake)

@@ -136,7 +136,11 @@ public final class UnknownSettings {
                         new Unknown(
                             key,
                             false,
-                            "add " + step.alias() + " to " + step.chain() + ", or it is ignored")));
+                            "add "
+                                + step.alias()
+                                + " to "
+                                + step.chain()
+                                + ", or this setting is ignored")));
       }
     }
     return found;

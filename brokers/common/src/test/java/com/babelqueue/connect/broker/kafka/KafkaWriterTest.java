@@ -199,7 +199,7 @@ class KafkaWriterTest {
       delimiter = '|',
       value = {
         "security.protocol | PLAINTEXT | kafka.client.security.protocol=SASL_PLAINTEXT",
-        "security.protocol | SASL_SSL | a port of Kafka with TLS",
+        "security.protocol | SASL_SSL | a Kafka listener with TLS",
         "sasl.mechanism | GSSAPI | kafka.client.sasl.mechanism: ",
         "sasl.jaas.config | a.Module required password=hunter2 | with the semicolon",
         "sasl.jaas.config | a.Module required password=hunter2; | not on the class path",

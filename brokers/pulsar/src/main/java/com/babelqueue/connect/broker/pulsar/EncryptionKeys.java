@@ -44,7 +44,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
       files("pulsar.decryption.keys")
           .medium(
               "Private keys",
-              "The private keys that decrypt messages, by the producers' key names, such as orders=/etc/keys/orders.pem. A message that none of them decrypts is handled"
+              "The private keys that decrypt messages, by the producers' key names, such as orders=/etc/keys/orders.pem. A message that no key decrypts is handled"
                   + " according to poison.policy, with the headers needed to decrypt it elsewhere.");
 
   /** The public keys with which a sink encrypts. */
@@ -106,9 +106,9 @@ public final class EncryptionKeys implements CryptoKeyReader {
       if (key(name).length == 0) {
         throw BrokerException.misconfigured(
             setting,
-            "the file of "
+            "the file of key "
                 + name
-                + " holds no such key, or cannot be read; check the path and that the file is PEM",
+                + " holds no such key (private to decrypt, public to encrypt), or cannot be read; check the path and that the file is PEM",
             null);
       }
     }

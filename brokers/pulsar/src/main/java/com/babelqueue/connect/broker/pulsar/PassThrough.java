@@ -157,7 +157,8 @@ public final class PassThrough {
         client.newConsumer().loadConf(passed);
       }
     } catch (PulsarClientException e) {
-      throw new IllegalStateException("a client could not be made", e);
+      throw new IllegalStateException(
+          "a Pulsar client for validating the settings could not be created", e);
     }
   }
 }

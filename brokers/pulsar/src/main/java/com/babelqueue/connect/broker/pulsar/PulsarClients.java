@@ -92,7 +92,7 @@ public final class PulsarClients {
       throw BrokerException.misconfigured(
           PulsarSettings.AUTH_PLUGIN.key(), String.valueOf(e.getMessage()), e);
     } catch (PulsarClientException | RuntimeException e) {
-      throw failures.judge("cannot create a client", e);
+      throw failures.judge("cannot create a client for Pulsar", e);
     }
   }
 
@@ -191,7 +191,7 @@ public final class PulsarClients {
     try {
       client.shutdown();
     } catch (PulsarClientException | RuntimeException e) {
-      LOG.debug("A client could not be shut down", e);
+      LOG.debug("A Pulsar client could not be shut down", e);
     }
   }
 

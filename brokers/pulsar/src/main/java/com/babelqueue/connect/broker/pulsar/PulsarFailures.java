@@ -104,15 +104,21 @@ public final class PulsarFailures {
           PulsarSettings.SERVICE_URL.key(), "Pulsar's client cannot parse this URL", failure);
     }
     if (subscriptionTypeKey == null && cause instanceof PulsarClientException.NotAllowedException) {
-      return blame(topicsKey, doing + ": the cluster's policies forbid it", failure);
+      return blame(
+          topicsKey,
+          doing
+              + ": the cluster's policies forbid it; check the topic's and the namespace's policies",
+          failure);
     }
     if (subscriptionTypeKey != null && isRefusedSubscription(cause)) {
       return proven
-          ? Optional.of(BrokerException.outage(doing + ": the subscription is taken", failure))
+          ? Optional.of(
+              BrokerException.outage(
+                  doing + ": the subscription is taken by another consumer", failure))
           : blame(
               subscriptionTypeKey,
               doing
-                  + ": the subscription is in use in a way that this subscription type does not allow",
+                  + ": the subscription is in use in a way that this subscription type does not allow; check the subscription's other consumers and their type",
               failure);
     }
     return Optional.empty();
@@ -127,7 +133,10 @@ public final class PulsarFailures {
     String key = settings.credentialKey();
     if (message.startsWith("Unable to read private key")) {
       // The rest of the text may quote the key.
-      return blame(key, "the OAuth 2 privateKey cannot be read; check the URL and its JSON", null);
+      return blame(
+          key,
+          "the OAuth 2 privateKey cannot be read; check the privateKey URL and the JSON that it points to",
+          null);
     }
     if (!message.startsWith("Unable to obtain an access token")
         && !message.startsWith("Unable to retrieve OAuth 2.0")) {
@@ -139,14 +148,14 @@ public final class PulsarFailures {
             key,
             "the identity provider does not accept the client ("
                 + refusal.group(1)
-                + "); check its id, secret, audience and scope",
+                + "); check the client's id, secret, audience and scope",
             failure)
         : Optional.of(
             BrokerException.outage(
                 doing
                     + ": the identity provider in "
                     + key
-                    + " gave no valid response; check issuerUrl, and that its certificate is trusted (trustCertsFilePath)",
+                    + " gave no valid response; check issuerUrl, and that the provider's certificate is trusted (trustCertsFilePath)",
                 failure));
   }
 

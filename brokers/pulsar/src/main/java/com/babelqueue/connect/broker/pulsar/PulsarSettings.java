@@ -63,7 +63,7 @@ public final class PulsarSettings {
       Setting.secret("pulsar.auth.params")
           .medium(
               "Authentication parameters",
-              "The parameters of the authentication plugin, in its own format; hidden in logs.");
+              "The parameters of the authentication plugin, in the plugin's format; hidden in logs.");
 
   static final String PROXY_URL = "pulsar.client.proxyServiceUrl";
 
@@ -309,7 +309,10 @@ public final class PulsarSettings {
       // The client's own text may quote the parameters.
       String cause = Causes.last(e).getClass().getSimpleName();
       throw new ConfigException(
-          AUTH_PLUGIN + ": the class or its parameters are refused (" + cause + ")");
+          AUTH_PLUGIN
+              + ": the class or its parameters are refused by Pulsar's client ("
+              + cause
+              + ")");
     }
   }
 }

@@ -110,7 +110,7 @@ public final class PulsarSurvey implements AutoCloseable {
       survey.unseen(SUBSCRIPTIONS + ")");
     } else {
       survey.attempt(
-          SUBSCRIPTIONS + " and access to it)",
+          SUBSCRIPTIONS + " and access to the admin API)",
           () -> facts.subscriptions = stats.subscriptions(topic).orElse(null));
     }
   }

@@ -174,7 +174,7 @@ public final class SchemaHeader {
     try (InputStream gzip = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
       byte[] definition = gzip.readNBytes(MAX_DEFINITION_BYTES);
       if (gzip.read() >= 0) {
-        throw new IOException("the definition is too long");
+        throw new IOException("the schema definition is too long");
       }
       return definition;
     }

@@ -34,7 +34,7 @@ public final class TopicStats implements AutoCloseable {
       Setting.text("pulsar.admin.url", "", new HttpAddress())
           .low(
               "Admin URL",
-              "The admin API, such as https://pulsar:8443, from which the check command reads subscriptions and consumers. A source also reads QueueDepth for pulsar.topics there. Requests carry the connector's credentials.");
+              "The URL of Pulsar's admin API, such as https://pulsar:8443, from which the check command reads subscriptions and consumers. A source also uses this API for the QueueDepth metric of pulsar.topics. Requests carry the connector's credentials.");
 
   private static final int CONNECT_MS = 5_000;
   private static final int MAX_RESPONSE_BYTES = 8 << 20;
@@ -80,7 +80,10 @@ public final class TopicStats implements AutoCloseable {
     try {
       stats = JSON.readTree(text);
     } catch (IOException e) {
-      throw BrokerException.misconfigured(ADMIN_URL.key(), "the response is not valid JSON", e);
+      throw BrokerException.misconfigured(
+          ADMIN_URL.key(),
+          "the response is not valid JSON; check that the URL is Pulsar's admin API",
+          e);
     }
     Map<String, Subscription> found = new TreeMap<>();
     // Sums the partitions here, since Pulsar's aggregate lacks the type and lists a consumer once
@@ -146,7 +149,8 @@ public final class TopicStats implements AutoCloseable {
             .forEach(header -> call.setRequestProperty(header.getKey(), header.getValue()));
       }
     } catch (Exception e) {
-      throw new IOException("The credentials cannot be read", e);
+      throw new IOException(
+          "The credentials cannot be read from Pulsar's authentication plugin", e);
     }
     return call;
   }

@@ -76,7 +76,9 @@ final class AmqpUri {
               && ("&" + uri.getRawQuery()).contains("&" + parameter + "=")) {
             problems.accept(
                 setting,
-                "is overridden by the URI's parameter " + parameter + "; remove one of them");
+                "is overridden by the URI's parameter "
+                    + parameter
+                    + "; remove the setting or the parameter");
           }
         });
   }
@@ -109,7 +111,8 @@ final class AmqpUri {
       case "cacertfile", "certfile", "keyfile", "verify", "ssl", "server_name_indication" ->
           "use amqps:// and the settings under rabbitmq.ssl.";
       default ->
-          "remove it; the client reads " + String.join(", ", new TreeSet<>(PARAMETERS.keySet()));
+          "remove the parameter; the client reads only "
+              + String.join(", ", new TreeSet<>(PARAMETERS.keySet()));
     };
   }
 

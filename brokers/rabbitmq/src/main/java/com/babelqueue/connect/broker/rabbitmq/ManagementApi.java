@@ -155,7 +155,7 @@ public final class ManagementApi {
       }
       case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
           throw BrokerException.misconfigured(
-              settings.usernameKey(), "may not use the address in " + setting, null);
+              settings.usernameKey(), "the user may not use the address in " + setting, null);
       case HttpURLConnection.HTTP_NOT_FOUND ->
           throw BrokerException.misconfigured(
               setting, "the management plugin or the virtual host was not found (HTTP 404)", null);

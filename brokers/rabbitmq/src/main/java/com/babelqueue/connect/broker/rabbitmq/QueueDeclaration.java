@@ -35,26 +35,25 @@ public final class QueueDeclaration {
       Setting.oneOf("rabbitmq.queue.declare", Mode.PASSIVE)
           .medium(
               "Queue declaration",
-              "How queues are declared at startup: passive (they must exist), active (created if missing, with the other rabbitmq.queue.* settings) or none (for users without the permission to "
-                  + "check).");
+              "How queues are declared at startup: passive (they must exist), active (created if missing, with the other rabbitmq.queue.* settings) or none (for users without the permission to check queues).");
 
   private static final Setting<QueueType> TYPE =
       Setting.oneOf("rabbitmq.queue.type", QueueType.DEFAULT)
           .low(
               "Queue type",
-              "The type of actively declared queues; default uses the virtual host's default queue type.");
+              "The type of the queues that the connector declares; default uses the virtual host's default queue type.");
 
   static final Setting<Boolean> DURABLE =
       Setting.flag("rabbitmq.queue.durable", true)
           .low(
               "Durable queues",
-              "Whether actively declared queues survive a restart of the broker.");
+              "Whether the queues that the connector declares survive a restart of the broker.");
 
   private static final Setting<List<String>> BINDINGS =
       Setting.list("rabbitmq.queue.bindings", List.of())
           .medium(
               "Bindings",
-              "The existing exchanges that actively declared queues are bound to, each with an "
+              "The existing exchanges to which the connector binds the queues it declares, each with an "
                   + "optional routing key: events=orders.#,broadcasts. Removing a binding here does not "
                   + "remove it from the broker.");
 

@@ -57,7 +57,7 @@ public final class RabbitMqFailures {
       return BrokerException.misconfigured(
           settings.virtualHostKey(),
           refusal.orElseThrow().text()
-              + "; correct the virtual host, or create it and give the user permissions in it",
+              + "; correct the virtual host, or create it and give the user permissions in that virtual host",
           failure);
     }
     Optional<BrokerException> tls = unproven ? settings.tls().judge(failure) : Optional.empty();

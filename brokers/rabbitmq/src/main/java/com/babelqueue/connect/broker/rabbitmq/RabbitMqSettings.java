@@ -45,7 +45,7 @@ public final class RabbitMqSettings {
           .low(
               "With rabbitmq.queue.declare=active, the arguments of declared queues, such as "
                   + "rabbitmq.queue.arguments.x-dead-letter-exchange. Whole numbers, true and false "
-                  + "are sent with their types.");
+                  + "are sent as numbers and booleans.");
 
   static final Setting<Password> URI =
       Setting.secret("rabbitmq.uri", null, AmqpUri.VALIDATOR)
@@ -85,8 +85,7 @@ public final class RabbitMqSettings {
       Setting.integer("rabbitmq.heartbeat.seconds", 30, Range.between(0, 65_535))
           .low(
               "Heartbeat",
-              "The heartbeat timeout in seconds, which detects half-open connections; 0 disables "
-                  + "it.");
+              "The heartbeat timeout in seconds, which detects half-open connections; 0 disables heartbeats.");
 
   static final Setting<Integer> CONNECTION_TIMEOUT =
       Setting.integer("rabbitmq.connection.timeout.ms", 4_000, Range.between(100, 600_000))

@@ -14,7 +14,7 @@ public enum ListEnd {
       Setting.oneOf("redis.list.push", RIGHT)
           .medium(
               "Push end",
-              "The end of a list that new messages are pushed to; consumers take from the other."
+              "The end of a list that new messages are pushed to; consumers pop from the opposite end."
                   + " right is RPUSH with LPOP (BabelQueue, Laravel), left is LPUSH with RPOP"
                   + " (Celery, Sidekiq). With the wrong end, a backlog is consumed newest first.");
 

@@ -81,7 +81,8 @@ public final class MasterWatch implements AutoCloseable {
     try {
       reported = sentinels.poll(open);
     } catch (JedisException | BrokerException e) {
-      LOG.debug("No sentinel names the master now; assuming that the master is unchanged", e);
+      LOG.debug(
+          "No sentinel reports the master's address now; assuming that the master is unchanged", e);
     }
     if (closed) {
       close();

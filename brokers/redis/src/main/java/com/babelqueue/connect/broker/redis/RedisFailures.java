@@ -98,7 +98,7 @@ public final class RedisFailures {
     if (code(refusal.get()).equals("WRONGTYPE")) {
       return BrokerException.unusable(
           keySetting,
-          "%s: the key holds something other than a %s; check its name and %s"
+          "%s: the key holds something other than a %s; check the key's name and %s"
               .formatted(
                   doing, EnumSetting.text(settings.queueType()), RedisQueueType.SETTING.key()),
           failure);

@@ -22,7 +22,7 @@ public enum RedisQueueType {
           .medium(
               "Body field",
               "The field of a stream entry that holds the body; all other fields are headers. With"
-                  + " message.format raw or auto, an entry without this field corresponds to a JSON object of its fields.");
+                  + " message.format raw or auto, an entry without this field maps to a message whose body is a JSON object of the entry's fields.");
 
   /** The condition for {@link ConfigSection#addWith} of keys that apply only to lists. */
   public static final Map<String, String> LISTS = Map.of(SETTING.key(), "list");

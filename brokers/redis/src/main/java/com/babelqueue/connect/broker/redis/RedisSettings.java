@@ -327,7 +327,7 @@ public final class RedisSettings {
                   "Server URI",
                   "The server's URI; hidden in logs. Set this or "
                       + prefix
-                      + "redis.host.and.ports; the user, password and database settings override it.");
+                      + "redis.host.and.ports; the user, password and database settings override the URI.");
       hostAndPorts =
           Setting.list(prefix + "redis.host.and.ports", List.of(), new RedisAddresses())
               .high(
@@ -339,7 +339,7 @@ public final class RedisSettings {
           Setting.oneOf(prefix + "redis.mode", RedisMode.STANDALONE)
               .medium(
                   "Mode",
-                  "The deployment: standalone, sentinel (the sentinels name the master) or cluster "
+                  "The deployment: standalone, sentinel (Redis Sentinel locates the master) or cluster "
                       + "(keys are found by hash slot).");
       username =
           Setting.optionalText(prefix + "redis.username")
@@ -360,7 +360,7 @@ public final class RedisSettings {
           Setting.text(prefix + "redis.token.file", "")
               .medium(
                   "Token file",
-                  "A file on each worker that holds only the token. It is reread every second.");
+                  "A file on each worker that holds only the authentication token. The file is reread every second.");
       oauth2 = new OAuth2Settings(prefix + "redis.");
       database =
           Setting.integer(prefix + "redis.database", URI_DECIDES, Range.atLeast(URI_DECIDES))
@@ -387,8 +387,7 @@ public final class RedisSettings {
                   ValueCheck.ofText(CLIENT_NAME, Keys::checkName))
               .low(
                   "Client name",
-                  "The connections' name in CLIENT LIST; by default made of connector and task. Empty "
-                      + "sets none, for users without permission for CLIENT SETNAME.");
+                  "The connections' name in CLIENT LIST; by default the connector name and task id. Empty sets no name, for users without permission for CLIENT SETNAME.");
       connectTimeout =
           Setting.integer(prefix + "redis.connect.timeout.ms", 2_000, Range.between(100, 60_000))
               .low(
@@ -398,7 +397,7 @@ public final class RedisSettings {
               .low(
                   "Socket timeout",
                   "How long in ms to wait for a response before the connection counts as lost."
-                      + " A request gets one more second for each 250 KB, up to a minute.");
+                      + " The timeout grows by one second for each 250 KB of a request, up to a minute.");
     }
 
     void addTo(ConfigDef def) {

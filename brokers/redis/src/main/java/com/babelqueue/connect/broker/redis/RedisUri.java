@@ -68,7 +68,7 @@ final class RedisUri {
       case "user", "username" -> "use " + prefix + "username";
       case "password", "auth" -> "use " + prefix + "password";
       case "timeout", "socket_timeout" -> "use " + prefix + "socket.timeout.ms";
-      default -> "remove it";
+      default -> "remove the parameter";
     };
   }
 
@@ -85,7 +85,10 @@ final class RedisUri {
       // Refused below without this exception's message, which quotes the input.
     }
     throw new ConfigException(
-        setting + " must be an address of the form " + FORM + "; the database is a number from 0");
+        setting
+            + " must be an address of the form "
+            + FORM
+            + "; the database is a number, 0 or higher");
   }
 
   /** Percent-decodes text, keeping a plus sign; null for empty text. */

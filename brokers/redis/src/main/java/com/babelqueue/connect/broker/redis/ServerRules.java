@@ -69,7 +69,7 @@ public final class ServerRules {
                     config,
                     Finding.warning(
                         BrokerFacts.REDIS.queueKey(ConnectorSettings.of(config).isSource()),
-                        "The Redis of connector %s has the eviction policy %s, so it deletes whole queues when it is full"
+                        "The Redis server of connector %s has the eviction policy %s, so it deletes whole queues when it is full"
                             .formatted(config.connectorName(), policy),
                         "Set maxmemory-policy to noeviction")));
   }
@@ -80,8 +80,8 @@ public final class ServerRules {
         .ifPresent(
             policy ->
                 LOG.warn(
-                    "The Redis of idempotency.store has the eviction policy {}, so it forgets ids when"
-                        + " it is full, and duplicates pass. Set maxmemory-policy to noeviction",
+                    "The Redis server of idempotency.store has the eviction policy {}, so it forgets ids when"
+                        + " it is full, and duplicates are not detected. Set maxmemory-policy to noeviction",
                     policy));
   }
 

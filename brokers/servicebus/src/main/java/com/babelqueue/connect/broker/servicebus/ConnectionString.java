@@ -74,7 +74,7 @@ final class ConnectionString {
   static ConnectionString parse(String setting, Password password) {
     String whole = password.value().replace("\uFEFF", "").strip();
     if (whole.startsWith("\"") || whole.startsWith("'")) {
-      throw malformed(setting, "it is in quotation marks; remove them");
+      throw malformed(setting, "the value is in quotation marks; remove them");
     }
     Map<String, String> parts = new HashMap<>();
     StringJoiner text = new StringJoiner(";");
@@ -114,10 +114,10 @@ final class ConnectionString {
       new URI(endpoint).parseServerAuthority();
     } catch (URISyntaxException e) {
       throw malformed(
-          setting, BrokerUri.underscoreInHost(endpoint).orElse("its Endpoint is not a valid URL"));
+          setting, BrokerUri.underscoreInHost(endpoint).orElse("the Endpoint is not a valid URL"));
     }
     if (URI.create(endpoint).getHost() == null) {
-      throw malformed(setting, "its Endpoint has no host");
+      throw malformed(setting, "the Endpoint has no host");
     }
   }
 
@@ -128,10 +128,11 @@ final class ConnectionString {
         throw malformed(setting, "SharedAccessKeyName or SharedAccessKey is missing");
       }
     } else if (parts.containsKey(KEY_NAME) || parts.containsKey(KEY)) {
-      throw malformed(setting, "it has both a key and a SharedAccessSignature; remove one");
+      throw malformed(setting, "the value has both a key and a SharedAccessSignature; remove one");
     } else if (!signature.toLowerCase(Locale.ROOT).startsWith(SIGNATURE + " ")) {
       throw malformed(
-          setting, "the token must be whole: SharedAccessSignature=SharedAccessSignature sr=...");
+          setting,
+          "the token must be whole, including its prefix: SharedAccessSignature=SharedAccessSignature sr=...");
     }
   }
 

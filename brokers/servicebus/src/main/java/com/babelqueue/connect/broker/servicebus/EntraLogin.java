@@ -39,19 +39,21 @@ final class EntraLogin {
 
   static final Setting<Password> SECRET =
       Setting.secret("servicebus.client.secret")
-          .medium("Application secret", "The application's secret.");
+          .medium(
+              "Application secret",
+              "The client secret of the Microsoft Entra application in servicebus.client.id.");
 
   static final Setting<String> CERTIFICATE =
       Setting.text("servicebus.client.certificate.location")
           .low(
               "Application certificate",
-              "A PEM file with the application's certificate and its key.");
+              "A PEM file with the certificate and private key of the application in servicebus.client.id.");
 
   static final Setting<String> MANAGED_IDENTITY =
       Setting.text("servicebus.managed.identity.client.id")
           .low(
               "Managed identity",
-              "The client id of a user-assigned managed identity, where the machine has more than one.");
+              "The client id of a user-assigned managed identity, needed if the worker's machine has several identities.");
 
   static final Setting<String> AUTHORITY =
       Setting.text("servicebus.authority.host", null, new HttpAddress())
@@ -129,7 +131,7 @@ final class EntraLogin {
     if (text(MANAGED_IDENTITY).isPresent() && (secret || certificate)) {
       problems.accept(
           MANAGED_IDENTITY.key(),
-          "has no effect with an application's secret or certificate; remove one of them");
+          "has no effect with an application's secret or certificate; remove either this setting or the application's credentials");
     }
     if (secret || certificate || text(CLIENT).isPresent() || text(TENANT).isPresent()) {
       for (Setting<String> setting : List.of(TENANT, CLIENT)) {

@@ -65,7 +65,8 @@ record HandshakeCheck(
       if (fault != null && fault.kind() == TlsFault.Kind.UNTRUSTED) {
         throw BrokerException.misconfigured(
             setting,
-            fault.describe() + "; add its issuer to the worker's javax.net.ssl.trustStore",
+            fault.describe()
+                + "; add the certificate's issuer to the worker's javax.net.ssl.trustStore",
             e);
       } else if (fault != null && fault.kind() == TlsFault.Kind.OTHER_HOST) {
         throw BrokerException.misconfigured(
@@ -87,7 +88,7 @@ record HandshakeCheck(
       throw HttpProxy.refusedLogin("", null);
     } else if (status >= HttpURLConnection.HTTP_BAD_REQUEST) {
       throw BrokerException.outage(
-          "the proxy in %s opened no tunnel to the namespace (HTTP %d); check its rules, and %s"
+          "the proxy in %s opened no tunnel to the namespace (HTTP %d); check the proxy's rules, and %s"
               .formatted(HttpProxy.ADDRESS, status, setting),
           null);
     }

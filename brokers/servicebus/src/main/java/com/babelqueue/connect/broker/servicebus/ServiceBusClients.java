@@ -115,7 +115,7 @@ public final class ServiceBusClients {
       // The exception's message may quote the connection string.
       throw BrokerException.misconfigured(
           settings.addressKey(),
-          "the SDK cannot read this setting's value (" + e.getClass().getSimpleName() + ")",
+          "the Azure SDK cannot read this setting's value (" + e.getClass().getSimpleName() + ")",
           null);
     }
   }

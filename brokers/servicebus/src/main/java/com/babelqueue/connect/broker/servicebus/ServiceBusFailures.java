@@ -179,7 +179,7 @@ public final class ServiceBusFailures {
       return BrokerException.unusable(
           entitySetting,
           attempted
-              + " failed: the entity could not be found. A source needs a queue or TOPIC/subscriptions/NAME, and a sink a queue or topic",
+              + " failed: the entity could not be found. A source needs a queue or TOPIC/subscriptions/NAME, and a sink needs a queue or topic",
           failure);
     }
     // Throttling, quotas, disabled entities and timeouts end without a change of settings.

@@ -39,7 +39,7 @@ public final class ServiceBusSettings {
               ValueCheck.ofSecret("a Service Bus connection string", ConnectionString::parse))
           .high(
               "Connection string",
-              "The connection string as the Azure portal shows it. TransportType=AmqpWebSockets in it selects web sockets. Set either this or servicebus.namespace.");
+              "The connection string as the Azure portal shows it. Adding TransportType=AmqpWebSockets selects web sockets. Set either this or servicebus.namespace.");
 
   static final Setting<String> NAMESPACE =
       Setting.text(
@@ -60,7 +60,7 @@ public final class ServiceBusSettings {
       Setting.text("servicebus.management.url", null, new HttpAddress())
           .low(
               "Management",
-              "The URL of the management API if it is not the namespace's own, such as"
+              "The URL of the Service Bus management API, if not the namespace's address, such as"
                   + " http://localhost:5300 for Microsoft's emulator.");
 
   /**
@@ -133,7 +133,9 @@ public final class ServiceBusSettings {
         && transport() != configuredTransport()) {
       problems.accept(
           TRANSPORT.key(),
-          "contradicts TransportType in " + CONNECTION_STRING + "; remove one of them");
+          "contradicts TransportType in "
+              + CONNECTION_STRING
+              + "; remove either TransportType or this setting");
     }
     String only = onlyEntity().orElse(null);
     if (only != null && !entities.stream().allMatch(entity -> entity.name().equals(only))) {
@@ -141,7 +143,7 @@ public final class ServiceBusSettings {
           entitySetting,
           "the connection string has EntityPath="
               + only
-              + "; name that entity, or use a connection string of the namespace");
+              + "; name that entity, or use a connection string of the namespace, without EntityPath");
     }
   }
 

@@ -117,7 +117,7 @@ final class TokenRequests implements HttpClient {
     return new ClientAuthenticationException(
         last.getStatusCode() == HttpURLConnection.HTTP_PROXY_AUTH
             ? "the proxy requires authentication (HTTP 407)"
-            : "the managed identity is not assigned to this machine (HTTP 400); assign it, or name an assigned one in "
+            : "the managed identity is not assigned to this machine (HTTP 400); assign it, or name an assigned identity in "
                 + EntraLogin.MANAGED_IDENTITY,
         last,
         failure);

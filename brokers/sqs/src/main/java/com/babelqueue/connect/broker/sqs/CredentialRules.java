@@ -39,7 +39,7 @@ final class CredentialRules {
       if (!SESSION_NAME.matcher(settings.roleSessionName()).matches()) {
         problems.accept(
             SqsSettings.ROLE_SESSION_NAME.key(),
-            "STS refuses this name; use 2 to 64 letters, digits and _+=,.@- without spaces");
+            "STS refuses this session name; use 2 to 64 letters, digits and _+=,.@- without spaces");
       }
       return;
     }

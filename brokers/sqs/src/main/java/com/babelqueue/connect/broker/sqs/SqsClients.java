@@ -224,7 +224,8 @@ public final class SqsClients implements AutoCloseable {
                 } else if (isSurelyMissing(queue)) {
                   facts.state = State.MISSING;
                 } else {
-                  survey.unseen("whether a queue is missing or forbidden, which SQS reports alike");
+                  survey.unseen(
+                      "whether a queue is missing or forbidden, since SQS gives the same error for both");
                 }
                 facts.waiting = count(counts, VISIBLE);
                 facts.inFlight = count(counts, IN_FLIGHT);
@@ -393,7 +394,7 @@ public final class SqsClients implements AutoCloseable {
       throw BrokerException.outage(
           "no credentials: "
               + SqsSettings.ACCESS_KEY_ID
-              + " is not set, and the AWS SDK's default chain finds none now",
+              + " is not set, and the AWS SDK's default chain finds no credentials now",
           e);
     }
   }
@@ -420,7 +421,7 @@ public final class SqsClients implements AutoCloseable {
       throw BrokerException.outage(
           "no region: neither "
               + SqsSettings.REGION
-              + " nor a queue's URL or ARN gives one, and the AWS SDK's default chain finds none; set sqs.region",
+              + " nor a queue's URL or ARN gives a region, and the AWS SDK's default chain finds none; set sqs.region",
           e);
     }
   }

@@ -239,7 +239,7 @@ public final class SqsFailures {
           queueSetting,
           message
               + detail(response)
-              + "; check the queue's name and region, and that the credentials have permission to use it",
+              + "; check the queue's name and region, and that the credentials have permission to use the queue",
           response);
     }
     String setting = settingAtFault(code, response);

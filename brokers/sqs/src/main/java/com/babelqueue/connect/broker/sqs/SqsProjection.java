@@ -231,7 +231,9 @@ public record SqsProjection(
       if (value instanceof String text && !SqsText.isLegal(text)) {
         return "holds a character that SQS refuses";
       }
-      return attributes.size() < capacity ? null : "is beyond the ten attributes of SQS";
+      return attributes.size() < capacity
+          ? null
+          : "is beyond the ten attributes that SQS allows per message";
     }
   }
 }

@@ -72,7 +72,7 @@ public record SqsQueue(
       throw new ConfigException(
           setting
               + ": a queue name has at most 80 letters, digits, hyphens and underscores, and may"
-              + " end with .fifo; other queues are given by URL or ARN");
+              + " end with .fifo; a queue can also be given by URL or ARN");
     }
     return new SqsQueue(reference, null, null, null);
   }

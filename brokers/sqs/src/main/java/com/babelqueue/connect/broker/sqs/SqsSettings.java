@@ -34,7 +34,7 @@ public final class SqsSettings {
       Setting.text("sqs.region", null, RegionCode.VALIDATOR)
           .high(
               "Region",
-              "The AWS region of the queues, such as eu-west-1. Without it the region is taken from queue URLs or ARNs, "
+              "The AWS region of the queues, such as eu-west-1. If unset, the region is taken from queue URLs or ARNs, "
                   + "from sqs.endpoint, or from the AWS SDK's default chain (AWS_REGION, profile, instance metadata).");
 
   public static final Setting<String> ENDPOINT =
@@ -48,7 +48,7 @@ public final class SqsSettings {
       Setting.text("sqs.access.key.id")
           .medium(
               "Access key id",
-              "The id of a static access key. Without it the AWS SDK's default chain looks for credentials (environment, "
+              "The id of a static access key. If unset, the AWS SDK's default chain looks for credentials (environment, "
                   + "web identity, profile, container, instance).");
 
   static final Setting<Password> SECRET_ACCESS_KEY =
@@ -63,7 +63,7 @@ public final class SqsSettings {
       Setting.text("sqs.role.arn")
           .medium(
               "Role",
-              "The ARN of a role to assume through STS, starting from the static access key or the default chain.");
+              "The ARN of a role to assume through STS, using the credentials of the static access key or the default chain.");
 
   static final Setting<String> ROLE_EXTERNAL_ID =
       Setting.text("sqs.role.external.id")
@@ -91,14 +91,12 @@ public final class SqsSettings {
       Setting.integer("sqs.request.timeout.ms", 5_000, Range.atLeast(100))
           .low(
               "Request timeout",
-              "The timeout of one call in ms, including retries but not a long poll's wait. Since a timeout can duplicate messages, receives and deletes get up to four times as long, and sends up to eight times, within three quarters of send.timeout.ms.");
+              "The timeout of one call in ms, including retries but not a long poll's wait. Since a timeout can duplicate messages, receives and deletes get up to four times as long, and sends up to eight times as long, but at most three quarters of send.timeout.ms.");
 
   private static final Setting<Integer> MAX_CONNECTIONS =
       Setting.integer(
               "sqs.max.connections", UNLIMITED_CONNECTIONS, Range.atLeast(UNLIMITED_CONNECTIONS))
-          .low(
-              "Connections",
-              "The most connections that one task uses at once; 0 allows as many as it needs.");
+          .low("Connections", "The most connections that one task uses at once; 0 means no limit.");
 
   /** The longest timeout of any call, as a multiple of {@link #REQUEST_TIMEOUT}. */
   public static final int MAX_TIMEOUT_MULTIPLE = 8;

@@ -49,7 +49,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
           .low(
               "Message group",
               "The message group (JMSXGroupID), usually ${key}: one consumer at a time gets all messages"
-                  + " of a group, in order. If a variable has no value, the message keeps its own group.");
+                  + " of a group, in order. If a variable has no value, the message keeps its original group.");
 
   private static final Setting<Integer> PRIORITY =
       Setting.integer("artemis.priority", Message.DEFAULT_PRIORITY, Range.between(0, 9))
@@ -65,15 +65,15 @@ public final class ArtemisSinkConfig extends SinkConfig {
               "Time to live",
               "The time to live in ms, counted from the send or the end of a delivery delay; 0 for no expiry. The broker moves an expired message to"
                   + " the expiry-address, or drops it if there is none. If set, it overrides the message's own"
-                  + " time to live. Leaving it out is not the same as 0: each message then keeps its own, if any.");
+                  + " time to live. Leaving it out is not the same as 0: each message then keeps its own time to live, if any.");
 
   static final Setting<Boolean> CORE_IDS =
       Setting.flag("artemis.core.message.ids", true)
           .low(
               "Ids for Core consumers",
-              "Whether the message id of a Core producer is sent as an AMQP uuid, which Core consumers"
+              "Whether a message id that came from an Artemis Core producer is sent as an AMQP uuid, which Core consumers"
                   + " need to see the same JMSMessageID. Set false if the consumers of such messages use"
-                  + " AMQP: they see the same id only when it is sent as text.");
+                  + " AMQP: AMQP consumers see the same id only as text.");
 
   /** The maximum time to live. The client adds it to the current time, which must not overflow. */
   private static final long MAX_TIME_TO_LIVE = Long.MAX_VALUE / 2;

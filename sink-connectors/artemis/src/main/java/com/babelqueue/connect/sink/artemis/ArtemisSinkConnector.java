@@ -73,7 +73,10 @@ public final class ArtemisSinkConnector extends BridgeSinkConnector {
         throw e;
       }
       findings.accept(
-          Finding.warning(ArtemisSinkConfig.QUEUE.key(), "The sink waits: " + e.getMessage(), ""));
+          Finding.warning(
+              ArtemisSinkConfig.QUEUE.key(),
+              "The sink waits until the queue is available: " + e.getMessage(),
+              ""));
     } finally {
       trial.close();
     }

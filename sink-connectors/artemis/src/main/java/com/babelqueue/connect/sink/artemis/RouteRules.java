@@ -102,7 +102,7 @@ final class RouteRules {
     }
     if (named != null) {
       throw refusal(
-          "%s is a subscription of the topic %s; write %s for that subscription alone, or topic://%2$s for all"
+          "%s is a subscription of the topic %s; write %s for that subscription alone, or topic://%2$s for all subscriptions"
               .formatted(named.name(), named.address(), named.qualifiedName()));
     }
     if (!lookup.queuesOf(name.address()).isEmpty()
@@ -145,7 +145,7 @@ final class RouteRules {
               SETTING,
               cause,
               "Unless a wildcard subscription, a divert or another node takes its messages,"
-                  + " subscribe before the sink starts, or they are lost."));
+                  + " subscribe before the sink starts, or the messages are lost."));
     } else {
       String remedy =
           named != null && !named.address().equals(name.address())

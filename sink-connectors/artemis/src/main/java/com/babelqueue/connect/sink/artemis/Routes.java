@@ -173,10 +173,9 @@ final class Routes {
     findings.accept(
         Finding.warning(
             SETTING,
-            "The sink cannot check that its queue gets what the broker confirms, since "
+            "The sink cannot check that its queue gets the messages that the broker confirms, since "
                 + ManagementClient.explain(failure),
-            "If a permission is missing, grant it. Or write a queue whose address has another name"
-                + " as address::queue, and set artemis.routing.type to the queue's routing type."));
+            "If a permission is missing, grant it. Otherwise write address::queue if the queue and its address have different names, and set artemis.routing.type to the queue's routing type."));
   }
 
   /**
@@ -192,9 +191,9 @@ final class Routes {
     findings.accept(
         Finding.warning(
             SETTING,
-            "Unless the acceptor defines that prefix, the broker takes all of "
+            "Artemis treats the prefix in "
                 + written
-                + " for the name",
+                + " as part of the name, unless the acceptor defines that prefix",
             "If you mean " + name.name() + ", leave out the prefix."));
     return new Route(written, type, true, false);
   }

@@ -222,7 +222,7 @@ final class SendingConnection {
       return false;
     }
     if (message.delay() != null && message.delay().compareTo(MAX_DELAY) > 0) {
-      send.rejected("delay", "longer than " + MAX_DELAY.toDays() + " days");
+      send.rejected("delay", "the delay is longer than " + MAX_DELAY.toDays() + " days");
       return false;
     }
     if (message.isRaw() && !message.headers().stream().allMatch(SendingConnection::isWellFormed)) {

@@ -174,7 +174,10 @@ class NamedQueueTest {
     send("queue://@orders");
 
     assertThat(broker.ready(named("queue://@orders"))).isOne();
-    assertThat(validate("queue://@orders")).singleElement().asString().contains("in its name");
+    assertThat(validate("queue://@orders"))
+        .singleElement()
+        .asString()
+        .contains("(prefix included)");
   }
 
   @Test

@@ -19,7 +19,7 @@ import org.apache.pulsar.client.api.TypedMessageBuilder;
 /** Maps messages to Pulsar messages (PRJ-5) and passes them to the client. Stateless. */
 final class PulsarMessages {
   static final String MALFORMED =
-      "a property holds half a surrogate pair, which UTF-8 cannot encode";
+      "a message property holds half a surrogate pair, which UTF-8 cannot encode";
 
   private PulsarMessages() {}
 

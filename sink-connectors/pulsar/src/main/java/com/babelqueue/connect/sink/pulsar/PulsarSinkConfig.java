@@ -42,7 +42,7 @@ public final class PulsarSinkConfig extends SinkConfig {
           .high(
               "Topic",
               "The topic to write to: orders, tenant/namespace/orders, persistent://tenant/namespace/orders,"
-                  + " or a template such as ${topic}. A record without a value for one of the variables is"
+                  + " or a template such as ${topic}. A record that lacks a value for a template variable is"
                   + " dead-lettered.");
 
   static final Setting<Boolean> TOPIC_CREATE =
@@ -61,8 +61,7 @@ public final class PulsarSinkConfig extends SinkConfig {
       Setting.flag("pulsar.schema.validation", false)
           .medium(
               "Write under the topic's schema",
-              "Whether a record without the header pulsar.schema is sent under its topic's latest schema, byte for byte, "
-                  + "and every body is checked against the schema that it is sent under. "
+              "Whether each body is validated against its Pulsar schema, and sent unchanged under that schema: the one in the header pulsar.schema, or else the Pulsar topic's latest. "
                   + "Needed where the namespace enforces schema validation. A record that does not match is dead-lettered.");
 
   static final Setting<BatchingMode> BATCHING =
@@ -162,7 +161,7 @@ public final class PulsarSinkConfig extends SinkConfig {
           ownRouter
               ? "cannot be set with "
                   + DELIVERY
-                  + "=exactly-once, which sends each Kafka partition to one Pulsar partition; remove it"
+                  + "=exactly-once, which sends each Kafka partition to one Pulsar partition; remove this setting"
               : "CustomPartition needs a router class, which cannot be configured; use RoundRobinPartition or SinglePartition");
     }
   }

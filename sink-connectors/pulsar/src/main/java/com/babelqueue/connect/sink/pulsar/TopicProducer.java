@@ -349,7 +349,9 @@ final class TopicProducer {
   private void overQuota(Send send) {
     if (key.isNamed() && producer == null) {
       send.retry(
-          "topic " + topic + " is full, or the partition's previous task is still connected");
+          "topic "
+              + topic
+              + " is full, or the partition's previous task is still connected with the same producer name");
       return;
     }
     send.refused(

@@ -83,7 +83,7 @@ final class TopicSchemas {
         && !message.isRaw()
         && message.properties().get(MessageProperty.GROUP) == null) {
       return Choice.refused(
-          "its KeyValue schema needs the message's key; set message.format=raw on source and sink");
+          "the message's KeyValue schema needs the message's key; set message.format=raw on source and sink");
     }
     if (message.properties().bodyKind() == BodyKind.NULL
         || choice.check().accepts(message.body())) {
@@ -141,8 +141,7 @@ final class TopicSchemas {
       }
       return Choice.refused(
           refused
-              + "it is invalid or incompatible, or automatic schema updates are disabled; upload it"
-              + " to the topic or change the compatibility strategy");
+              + "it is invalid or incompatible, or automatic schema updates are disabled; upload the schema to the topic or change the compatibility strategy");
     }
     Map<String, String> properties =
         stored

@@ -42,8 +42,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.text("rabbitmq.exchange", null, DESTINATION_VALIDATOR)
           .high(
               "Exchange",
-              "The exchange to publish to. It must exist: a missing one fails the task, or, "
-                  + "with dynamic routing, makes the record a dead letter.");
+              "The exchange to publish to. It must exist: a missing exchange fails the task or, with dynamic routing, dead-letters the record.");
 
   private static final Setting<String> ROUTING_KEY =
       Setting.text("rabbitmq.routing.key", null, new NameTemplate.Validator(VARIABLES))
@@ -61,7 +60,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.oneOf("rabbitmq.unroutable", Unroutable.RETRY)
           .medium(
               "Messages without a subscriber",
-              "What happens to a message that rabbitmq.exchange routes to no queue: retry resends it (see refused.timeout.ms); drop discards it, as in publish-subscribe, and counts it as Unrouted.");
+              "What happens to a message that rabbitmq.exchange routes to no queue: retry resends it (see refused.timeout.ms); drop discards it, as in publish-subscribe, and increments the metric Unrouted.");
 
   static final Setting<List<String>> ROUTING_KEY_ALLOWED =
       Setting.list(ROUTING_KEY + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
@@ -79,7 +78,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.text("rabbitmq.delay.exchange", null, new ConfigDef.NonEmptyString())
           .medium(
               "Delayed-message exchange",
-              "The exchange of type x-delayed-message for delayed messages, which keep their usual routing key. The sink binds rabbitmq.queue to it; with rabbitmq.exchange, bind the queues yourself. A message that no binding matches is silently lost.");
+              "The exchange of type x-delayed-message for delayed messages, which keep their usual routing key. The sink binds rabbitmq.queue to this exchange; with rabbitmq.exchange, bind the queues yourself. A message that no binding matches is silently lost.");
 
   static final Setting<Integer> DELAY_QUEUES_MAX =
       Setting.integer("rabbitmq.delay.queues.max", 100, Range.between(1, 10_000))
@@ -99,7 +98,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
               Range.between(1, RabbitMqSettings.LARGEST_MESSAGE_BYTES))
           .low(
               "Largest message",
-              "The largest body in bytes to send; a larger one is rejected with too_large. The "
+              "The largest body in bytes to send; a larger body is rejected with the reason too_large. The "
                   + "broker's own max_message_size cannot be queried: if it is smaller, the first "
                   + "larger message causes a reconnect, from which the sink learns the limit.");
 
@@ -210,7 +209,8 @@ public final class RabbitMqSinkConfig extends SinkConfig {
               + " only; with an exchange, declare and bind the queues yourself");
     }
     if (destination.isFixed() && RabbitMqProjection.isTooLong(getString(destinationSetting()))) {
-      problems.add(destinationSetting(), "A name has at most 255 bytes");
+      problems.add(
+          destinationSetting(), "A name has at most 255 bytes; shorten the queue or exchange name");
     }
     checkDelay(problems);
   }
@@ -242,7 +242,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     if (delayMode == DelayMode.EXCHANGE && DELAY_EXCHANGE.of(this) == null) {
       problems.add(
           DELAY_EXCHANGE.key(),
-          DELAY_EXCHANGE + " must name the exchange that delays, with " + DELAY);
+          DELAY_EXCHANGE + " must name the delayed-message exchange for this value of " + DELAY);
     }
     if (delayMode != DelayMode.EXCHANGE && DELAY_EXCHANGE.of(this) != null) {
       problems.add(
@@ -252,7 +252,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     if (delayMode.usesQueues() && propertySettings.has(PropertySettings.EXPIRATION)) {
       problems.add(
           PropertySettings.PREFIX + PropertySettings.EXPIRATION,
-          "would end a delay early, since a message waits in a queue with "
+          "would end a delay early, since a message waits in a delay queue with "
               + DELAY
               + "="
               + text(delayMode));

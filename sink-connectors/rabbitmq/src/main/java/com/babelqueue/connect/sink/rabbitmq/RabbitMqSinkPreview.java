@@ -36,6 +36,6 @@ public final class RabbitMqSinkPreview extends SinkPreview {
 
   @Override
   protected String unknown() {
-    return "Only RabbitMQ knows its bindings and its limits, so the preview assumes that each message has a route and fits.";
+    return "Only RabbitMQ knows its bindings and its limits, so the preview assumes that each message has a route and fits the broker's size limits.";
   }
 }

@@ -88,7 +88,7 @@ final class Routing {
           NOT_ALLOWED,
           "the record chooses a routing key that "
               + RabbitMqSinkConfig.ROUTING_KEY_ALLOWED
-              + " does not name");
+              + " does not allow");
     }
     return name("the routing key", rendered);
   }
@@ -102,7 +102,8 @@ final class Routing {
     long ms = delay.toMillis();
     if (ms > MAX_DELAY_MS) {
       throw new UnfitMessageException(
-          DELAY, "a delay of " + ms + " ms is longer than the broker's " + MAX_DELAY_MS + " ms");
+          DELAY,
+          "a delay of " + ms + " ms is longer than the broker's limit of " + MAX_DELAY_MS + " ms");
     }
     if (config.delayMode() == DelayMode.EXCHANGE) {
       if (!config.toExchange() && topology != null) {

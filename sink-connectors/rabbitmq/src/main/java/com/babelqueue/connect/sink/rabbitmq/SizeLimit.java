@@ -44,7 +44,10 @@ final class SizeLimit {
     }
     if (frameMax > 0 && HeaderFrame.size(properties) > frameMax) {
       throw new UnfitMessageException(
-          TOO_LARGE, "the headers are larger than the " + frameMax + " bytes of a frame");
+          TOO_LARGE,
+          "the headers are larger than the "
+              + frameMax
+              + " bytes of a frame (RabbitMQ's frame_max)");
     }
   }
 }

@@ -233,7 +233,7 @@ final class Topology {
               queue, RabbitMqSinkConfig.QUEUE.key(), RabbitMqSinkConfig.DELAY_EXCHANGE.key(), e);
       if (failures.forbidden(e).isPresent()) {
         LOG.warn(
-            "Delayed messages for queue {} are lost unless the queue is bound to exchange {}, and the user has no permission to bind it; add the binding: {}",
+            "Delayed messages for queue {} are lost unless the queue is bound to exchange {}, and the user has no permission to bind the queue; add the binding: {}",
             queue,
             config.delayExchange(),
             failure.getMessage());

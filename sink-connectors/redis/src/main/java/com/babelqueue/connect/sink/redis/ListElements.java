@@ -37,7 +37,7 @@ final class ListElements {
     if (!warned && !message.headers().isEmpty()) {
       warned = true;
       LOG.warn(
-          "Headers and properties are not written to list {}, whose elements are bare bodies. To keep them, use a stream or set {}=true; false turns this warning off",
+          "Headers and properties are not written to list {}, whose elements are bare bodies. To keep headers and properties, use a stream or set {}=true; false turns this warning off",
           message.destination(),
           RedisSinkConfig.FRAME_ENABLED.key());
     }

@@ -88,7 +88,7 @@ class ListPush {
       return Optional.of(this);
     }
     for (ListPush behind = next; behind != null; behind = behind.next) {
-      behind.sends.forEach(send -> send.retry("earlier messages for its queue were refused"));
+      behind.sends.forEach(send -> send.retry("earlier messages for the same queue were refused"));
     }
     return Optional.empty();
   }

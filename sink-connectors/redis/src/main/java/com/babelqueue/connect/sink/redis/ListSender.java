@@ -243,7 +243,7 @@ final class ListSender implements Sender {
           "too_many_headers",
           "the message has more than "
               + StreamPush.MAX_HEADERS
-              + " headers or fields; exclude some with headers.exclude");
+              + " headers or fields; exclude some headers with headers.exclude");
     } else if (element.length > maxElementBytes) {
       send.rejected(
           "too_large",

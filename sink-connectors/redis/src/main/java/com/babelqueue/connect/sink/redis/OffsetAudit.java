@@ -77,7 +77,8 @@ final class OffsetAudit implements LossDetection {
     try {
       readCheckpoints();
     } catch (BrokerException e) {
-      LOG.debug("The committed offsets are read again before anything is sent", e);
+      LOG.debug(
+          "Reading the committed offsets failed; the read is retried before anything is sent", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -114,8 +115,7 @@ final class OffsetAudit implements LossDetection {
       if (!warnedOfPermission) {
         warnedOfPermission = true;
         LOG.warn(
-            "Kafka does not let the user of kafka.client.* read the offsets of group {}, so what"
-                + " Redis loses in a failover during a restart of this task is not sent again."
+            "Kafka does not let the user of kafka.client.* read the offsets of group {}, so messages that Redis loses in a failover during a restart of this task are not sent again."
                 + " Grant Describe on the group",
             config.group());
       }
@@ -130,8 +130,7 @@ final class OffsetAudit implements LossDetection {
           : ConfirmedOffsets.read(committed.metadata(), committed.offset(), config::mayWriteTo);
     } catch (IllegalArgumentException e) {
       LOG.warn(
-          "The metadata of the committed offset of {} cannot be read ({}), so what Redis lost before"
-              + " this task started is not sent again",
+          "The metadata of the committed offset of {} cannot be read ({}), so any message that Redis lost before this task started is not sent again",
           name,
           e.getMessage());
       return new ConfirmedOffsets();

@@ -30,13 +30,13 @@ public final class RedisSinkConfig extends SinkConfig {
           .high(
               "Queue",
               "The key of the list or stream to write to, or a template such as queues:${topic}. A record"
-                  + " without a value for one of the variables is dead-lettered.");
+                  + " that lacks a value for a template variable is dead-lettered.");
 
   static final Setting<Boolean> FRAME_ENABLED =
       Setting.flag("redis.frame.enabled", true)
           .medium(
               "Write frames",
-              "Whether a message with headers is pushed inside a __bq_frame, the only way a list can carry headers; otherwise the headers are dropped. A message without headers is"
+              "Whether a message with headers is wrapped in a __bq_frame object, the only way a list can carry headers; otherwise the headers are dropped. A message without headers is"
                   + " never framed. Leaving it out is not the same as true: envelopes are then"
                   + " framed, and ordinary messages (message.format raw or auto) are not.");
 
@@ -45,7 +45,7 @@ public final class RedisSinkConfig extends SinkConfig {
       Setting.integer("redis.max.element.bytes", 512 * 1024 * 1024, Range.atLeast(1024))
           .low(
               "Largest element",
-              "The largest element in bytes; set it to the server's proto-max-bulk-len. A larger element is"
+              "The largest list element or stream body in bytes; set it to the server's proto-max-bulk-len. A larger element is"
                   + " dead-lettered as too_large, since the server would close the connection.");
 
   static final Setting<Long> STREAM_MAX_LENGTH =

@@ -56,7 +56,7 @@ public final class RedisSinkConnector extends BridgeSinkConnector {
     if (config.isLaravel() && config.delivery() == Delivery.EXACTLY_ONCE) {
       problems.add(
           LaravelQueue.SETTING,
-          "cannot be combined with delivery.guarantee=exactly-once; set one of them back to its default");
+          "cannot be combined with delivery.guarantee=exactly-once; set one of the two settings back to its default");
     }
     if (config.isLaravel() && config.redis().mode() == RedisMode.CLUSTER) {
       LaravelQueue.problemOnCluster(RedisSinkConfig.QUEUE.of(config))
@@ -74,7 +74,8 @@ public final class RedisSinkConnector extends BridgeSinkConnector {
               + "=true on a list that is not Laravel's");
     }
     if (config.isLaravel() && ListEnd.PUSH.of(config) == ListEnd.LEFT) {
-      problems.add(ListEnd.PUSH.key(), "must be right for Laravel, whose workers take with LPOP");
+      problems.add(
+          ListEnd.PUSH.key(), "must be right for Laravel, whose workers take jobs with LPOP");
     }
     if (MessageDelay.isRequested(config) && !config.isLaravel()) {
       problems.add(

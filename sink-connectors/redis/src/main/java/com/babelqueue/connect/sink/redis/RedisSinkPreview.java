@@ -28,6 +28,6 @@ public final class RedisSinkPreview extends SinkPreview {
 
   @Override
   protected String unknown() {
-    return "The preview assumes that the key is unused, or has the type that the sink writes.";
+    return "The preview assumes that the Redis key is unused, or has the type that the sink writes.";
   }
 }

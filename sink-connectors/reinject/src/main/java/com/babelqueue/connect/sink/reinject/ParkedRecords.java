@@ -202,7 +202,11 @@ final class ParkedRecords {
         && partitions.get(parked.partition().at()) == parked.partition()) {
       fault =
           ConnectErrors.fatal(
-              "The record at " + parked + " cannot be returned: " + cause.getMessage(), cause);
+              "The record at "
+                  + parked
+                  + " cannot be re-injected into its topic: "
+                  + cause.getMessage(),
+              cause);
     }
   }
 

@@ -202,7 +202,7 @@ final class RedriveEngine implements TaskEngine {
       text.append(". It continued an earlier run of this connector and left ")
           .append(newer)
           .append(
-              " newer records; to redrive them, use another connector name or reset its offsets");
+              " newer records; to redrive them, use another connector name or reset this connector's offsets");
     }
     return text.toString();
   }
@@ -214,7 +214,7 @@ final class RedriveEngine implements TaskEngine {
           " (set "
               + ReinjectConfig.REDRIVE_TOPIC
               + " to a topic that a sink returns to the queue; see docs/avro.md)";
-      case NO_TARGET -> " (add that topic to " + ReinjectConfig.WORK_TOPICS + ")";
+      case NO_TARGET -> " (add the original topic to " + ReinjectConfig.WORK_TOPICS + ")";
       case NO_SINK ->
           " (start that sink and restart this connector, or set "
               + ReinjectConfig.REDRIVE_SINK
@@ -249,7 +249,7 @@ final class RedriveEngine implements TaskEngine {
     try {
       redrive.settle(WRITE_WAIT);
     } catch (BrokerException e) {
-      LOG.debug("A write failed; the next put retries it", e);
+      LOG.debug("A write failed; the task retries the write", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

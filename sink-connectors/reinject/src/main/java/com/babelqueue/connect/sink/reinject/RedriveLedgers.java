@@ -184,7 +184,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       LOG.warn(
           "Kafka denies access to topic {}, so this redrive copies skipped dead letters to the end of {},"
               + " and another redrive returns the same dead letters again. Grant Create, Read and"
-              + " Write on that topic to the user of {}*",
+              + " Write on the denied topic to the user of {}*",
           TopicLedger.topicOf(range.topic()),
           range.topic(),
           KafkaSettings.CLIENT_PREFIX);
@@ -224,7 +224,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
     try {
       TopicRules.ofKeylessRedrive(targets, kafka).forEach(warning -> LOG.warn("{}", warning));
     } catch (BrokerException e) {
-      LOG.debug("The targets were not checked", e);
+      LOG.debug("The target topics were not checked for accepting records without a key", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

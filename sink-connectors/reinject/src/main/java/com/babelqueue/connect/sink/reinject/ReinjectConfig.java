@@ -41,14 +41,14 @@ final class ReinjectConfig extends RotatableConfig {
               "retry returns the records of retry topics, <topic>.retry.<n>, to their work"
                   + " topic after their delay. redrive returns each dead letter of <topic>.dlq once,"
                   + " and stops where the topic ended when the redrive began, also after a restart."
-                  + " topics or topics.regex names the topics to read.");
+                  + " Set topics or topics.regex to the topics to read.");
 
   static final Setting<List<String>> WORK_TOPICS =
       Setting.list("work.topics", List.of())
           .low(
               "Work topics",
               "Further topics that a record may return to if the record names that topic as its origin."
-                  + " Without this, a record returns only to the topic that its retry or dead-letter"
+                  + " If empty, a record returns only to the topic that its retry or dead-letter"
                   + " topic is named after.");
 
   static final Setting<List<String>> TIERS =
@@ -74,7 +74,7 @@ final class ReinjectConfig extends RotatableConfig {
           .medium(
               "Reasons",
               "Redrives only dead letters with one of these reasons: a code such as"
-                  + " missing_urn, or one of the broader failed, unknown_urn and poison. Empty for"
+                  + " missing_urn, or a category: failed, unknown_urn or poison. Empty for"
                   + " all. Other dead letters stay in the topic for a later redrive.");
 
   private static final Setting<List<String>> REDRIVE_URNS =
@@ -93,8 +93,7 @@ final class ReinjectConfig extends RotatableConfig {
           .form()
           .high(
               "Message format",
-              "What a redrive returns. babelqueue: only envelopes, with their attempts reset and only"
-                  + " the contract's headers. auto: envelopes with their other headers too, and all"
+              "What a redrive returns. babelqueue: only envelopes, with their attempts reset and only BabelQueue's headers. auto: envelopes with their other headers too, and all"
                   + " other messages unchanged. raw: all messages unchanged.");
 
   private static final ValueCheck<String> TIME =
@@ -129,22 +128,20 @@ final class ReinjectConfig extends RotatableConfig {
       Setting.flag("redrive.bypass", false)
           .low(
               "Bypass duplicate checks",
-              "Whether the header bq-replay-bypass asks consumers to handle a message whose id they"
-                  + " have seen.");
+              "Whether redriven records get the header bq-replay-bypass, which asks consumers to skip their duplicate check.");
 
   static final Setting<String> REDRIVE_TOPIC =
       Setting.text("redrive.topic", "")
           .medium(
               "Target topic",
-              "The topic for all redriven records. If empty, each record returns to its original topic, provided that work.topics lists that topic or the dead-letter topic is"
-                  + " named after it.");
+              "The topic for all redriven records. If empty, each record returns to its original topic, provided that work.topics lists that topic or the dead-letter topic is named after that topic.");
 
   static final Setting<String> REDRIVE_SINK =
       Setting.text("redrive.sink", "")
           .medium(
               "Target sink",
               "The name or consumer group of the sink that gets all redriven records, or * for every sink."
-                  + " If empty, a sink's dead letter returns to that sink alone.");
+                  + " If empty, a dead letter returns only to the sink that wrote it.");
 
   private static final Setting<RecordTime> REDRIVE_TIMESTAMP =
       Setting.oneOf("redrive.timestamp", RecordTime.CREATED_AT)
@@ -152,7 +149,7 @@ final class ReinjectConfig extends RotatableConfig {
               "Timestamp",
               "The timestamp of a redriven envelope: created-at is when the message was"
                   + " produced; now keeps the topic's retention from deleting old messages at once."
-                  + " Other messages always get the current time.");
+                  + " Messages that are not envelopes get the current time.");
 
   static final ConfigDef CONFIG_DEF = define();
 

@@ -47,7 +47,8 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
       if (RetryTopic.isParked(work)) {
         problems.add(
             ReinjectConfig.WORK_TOPICS.key(),
-            work + " is a retry or dead-letter topic, so records would loop; remove it");
+            work
+                + " is a retry or dead-letter topic, so records would loop; remove it from this list");
       }
     }
     if (parsed.mode() == ReinjectConfig.Mode.RETRY) {
@@ -106,7 +107,9 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
     if (parsed.topics().contains(target)) {
       problems.add(
           ReinjectConfig.REDRIVE_TOPIC.key(),
-          "is one of " + Keys.TOPICS + ": nothing would move; choose another topic");
+          "is one of "
+              + Keys.TOPICS
+              + ": nothing would move out of the dead-letter topic; choose another topic");
     }
     for (String topic : parsed.topics()) {
       if (target.isEmpty()

@@ -58,7 +58,10 @@ final class RetryTopicSetup {
       if (config.createsTopics()) {
         create(missing, topics);
       } else if (!missing.isEmpty()) {
-        LOG.warn("Connector {} has no topic {} to read", config.connectorName(), missing);
+        LOG.warn(
+            "Connector {} has no topic {} to read; create it, or set retry.topics.create=true",
+            config.connectorName(),
+            missing);
       }
       wanted.removeAll(missing);
       check(config, wanted, topics);
@@ -105,7 +108,7 @@ final class RetryTopicSetup {
       ReinjectConfig config, List<String> withCreateTime, Set<String> missingWork) {
     if (!missingWork.isEmpty()) {
       LOG.warn(
-          "Connector {}: Kafka has no topic {}; records for it are kept until it is created",
+          "Connector {}: Kafka has no topic {}; records for it are kept until the topic is created",
           config.connectorName(),
           missingWork);
     }

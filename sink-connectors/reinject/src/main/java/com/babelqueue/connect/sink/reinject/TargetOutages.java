@@ -53,7 +53,7 @@ final class TargetOutages {
       return cause;
     }
     if (known == null) {
-      LOG.warn("{} keeps its records and tries again: {}", task, cause.getMessage());
+      LOG.warn("{} keeps its records and tries again to write them: {}", task, cause.getMessage());
       outages.put(topic, outage);
     }
     if (outage.retryAt <= now) {

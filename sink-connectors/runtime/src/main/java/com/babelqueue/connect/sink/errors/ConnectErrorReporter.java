@@ -34,7 +34,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
 
   private static final String UNWRITTEN =
       "Connect did not confirm its dead letter in the topic of errors.deadletterqueue.topic.name; the worker's log has the cause."
-          + " Check that the topic exists and that Connect's producer has permission to write it. If the record is too large,"
+          + " Check that the topic exists and that Connect's producer has permission to write to that topic. If the record is too large,"
           + " raise producer.override.max.request.size and the topic's max.message.bytes";
 
   private final String task;
@@ -111,7 +111,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     if (age.compareTo(DeadLetterAge.critical(DeadLetterAge.DEFAULT_RETENTION)) >= 0) {
       warnedOfAge = true;
       LOG.warn(
-          "Task {}: dead letters can be lost. The record at {} is {} days old, and Connect gives its dead letter the same time,"
+          "Task {}: dead letters can be lost. The record at {} is {} days old, and Connect gives its dead letter the same timestamp,"
               + " so Kafka soon deletes the dead letter if its topic has the default settings. This is logged once. {}",
           task,
           errant.origin(),

@@ -82,7 +82,10 @@ final class TopicWrites {
       return;
     }
     if (outage.failed(failure, now)) {
-      LOG.warn("Task {} keeps its offsets and tries again: {}", task, failure.getMessage());
+      LOG.warn(
+          "Task {} keeps its offsets and tries again to write to Kafka: {}",
+          task,
+          failure.getMessage());
     }
     held = true;
     heldUntil = now + backoff.next().toNanos();

@@ -32,7 +32,7 @@ public final class HeaderTypes {
               "Types of headers",
               "Headers to send as numbers or booleans, such as total:double,express:boolean. A "
                   + "record is dead-lettered if a header does not match its type. Not needed for headers that "
-                  + "came through a source with message.format raw or auto, whose types are restored.");
+                  + "came through a source with message.format raw or auto: their types are restored.");
 
   private static final Pattern DECIMAL =
       Pattern.compile("[+-]?\\d{1,400}(\\.\\d{1,400})?([eE][+-]?\\d{1,3})?");

@@ -58,6 +58,6 @@ final class MissingGroups {
     }
     return inBody
         ? "Check that every value has this field, and that value.converter decodes it"
-        : "Check the name, or use a variable that every record has";
+        : "Check the variable's name, or use a variable that every record has";
   }
 }

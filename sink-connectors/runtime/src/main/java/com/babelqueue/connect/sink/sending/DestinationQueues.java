@@ -183,7 +183,7 @@ final class DestinationQueues {
     queue.refusalLogged |=
         warnings.warn(
             error.reason(),
-            "Task {}: destination {} does not take messages now, which are sent again: {}",
+            "Task {}: destination {} does not take messages now; the messages are sent again: {}",
             task,
             queue.name,
             error);

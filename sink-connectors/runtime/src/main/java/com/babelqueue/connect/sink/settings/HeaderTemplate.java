@@ -24,8 +24,7 @@ public record HeaderTemplate(String name, String text, NameTemplate template) {
           .low(
               "Headers to set",
               "Headers to set on every message, as name=template separated by commas, such as"
-                  + " tenant=${key.tenant},origin=${topic}. Overrides the record's header if all"
-                  + " variables have values; an empty template removes the header. See docs/headers.md.");
+                  + " tenant=${key.tenant},origin=${topic}. Overrides the record's header if all template variables have values; an empty template removes the header. See docs/headers.md.");
 
   /** The entries of the setting, in their order. */
   public static List<HeaderTemplate> allOf(AbstractConfig config) {

@@ -13,6 +13,5 @@ public enum JsonStyle {
               "JSON style",
               "How Connect data, such as from Avro, is written as JSON in values and keys. connect"
                   + " gives timestamps, dates and times as numbers, and a union as an object of its"
-                  + " branches. plain gives ISO 8601 and the union's value, and restores the JSON that"
-                  + " ParseJson read. See docs/messages.md.");
+                  + " branches. plain gives ISO 8601 text and the union's value, and restores the JSON that the transform ParseJson read. See docs/messages.md.");
 }

@@ -21,7 +21,7 @@ public final class MessageDelay {
           .low(
               "Message delay",
               "How long in ms the broker delays each message, counted from the send, such as 30000 or ${header.wait}."
-                  + " Overrides the record's bq-delay if all variables have values; 0 or empty sends at once. See docs/messages.md.");
+                  + " Overrides the header bq-delay if all template variables have values; 0 or empty sends at once. See docs/messages.md.");
 
   /** The longest text that surely fits a long. */
   private static final int MAX_DIGITS = 18;

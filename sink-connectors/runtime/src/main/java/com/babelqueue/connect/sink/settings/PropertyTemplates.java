@@ -43,9 +43,9 @@ public final class PropertyTemplates {
               .low(
                   "Message " + property.key().replace('.', ' '),
                   describe(property)
-                      + " Overrides the record's "
+                      + " Overrides the record header "
                       + property.header()
-                      + " if all variables have values; empty omits the property."));
+                      + " if all template variables have values; empty omits the property."));
     }
     section.add(MessageDelay.SETTING);
   }
@@ -59,7 +59,7 @@ public final class PropertyTemplates {
       case REPLY_TO -> "The queue or address for replies.";
       case TYPE -> "The type or subject, such as ${body.event}.";
       case TIMESTAMP -> "The timestamp; ${timestamp} is the record's timestamp.";
-      case PRIORITY -> "The priority.";
+      case PRIORITY -> "The message priority.";
       case TTL_MS -> "The time to live in ms, counted from the send or the end of a delay.";
       case APP_ID -> "The application id.";
       case PERSISTENT -> "Whether the broker stores the message on disk, as it does by default.";
@@ -68,7 +68,7 @@ public final class PropertyTemplates {
       case TO -> "The To address; it does not choose the destination.";
       case PARTITION_KEY -> "The partition key on Service Bus, the ordering key on Pulsar.";
       case BODY_KIND, BODY_TYPES ->
-          "Whether the body is sent as text or as bytes, where the broker has both.";
+          "Whether the body is sent as text or as bytes, on brokers that distinguish the two.";
     };
   }
 

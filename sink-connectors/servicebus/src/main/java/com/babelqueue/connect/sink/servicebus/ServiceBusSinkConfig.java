@@ -55,7 +55,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
           .low(
               "Partition key",
               "The partition key of each message. A partitioned entity keeps the order within a"
-                  + " key only, and with duplicate detection it needs a key to accept batches. A"
+                  + " key only, and with duplicate detection the entity needs a key to accept batches. A"
                   + " session id is a partition key too, so where both are set they must be equal.");
 
   static final Setting<String> TIME_TO_LIVE =
@@ -63,7 +63,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
           .low(
               "Time to live",
               "The time in ms until an unreceived message expires: a number, or a template such as ${header.ttl}. If a"
-                  + " variable has no value, the message keeps its own time to live. The entity's limit applies if shorter. "
+                  + " variable has no value, the message keeps its own time to live. The entity's default time to live applies if shorter. "
                   + "An expired message is lost unless the entity dead-letters on expiration.");
 
   static final Setting<String> TO =
@@ -82,7 +82,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       Setting.integer("servicebus.batch.bytes", 1024 * 1024, Range.between(1024, 1024 * 1024))
           .low(
               "Batch bytes",
-              "The size limit of a batch. The entity's own limit applies where it is lower (256"
+              "The size limit of a batch in bytes. The entity's own limit applies where it is lower (256"
                   + " KB on the Standard tier). A larger message is sent alone.");
 
   /**
@@ -93,8 +93,8 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       Setting.integer("servicebus.send.concurrency", 64, Range.between(1, 1_000))
           .low(
               "Send concurrency",
-              "How many batches are in flight at once: one for each session or partition key,"
-                  + " or for each Kafka partition where there is neither.");
+              "The limit of batches in flight: one for each session or partition key,"
+                  + " or for each Kafka partition if messages have neither.");
 
   /**
    * The default of {@code max.in.flight.messages}. It is high because Connect reads a MiB of each
@@ -127,7 +127,9 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       EntityPath entity = EntityPath.parse(setting, text);
       if (entity.deadLetters()) {
         throw new ConfigException(
-            setting, text, "is for dead letters, and only Service Bus writes there");
+            setting,
+            text,
+            "is for dead letters, and only Service Bus writes there; name a queue or topic");
       }
       if (entity.subscription() != null) {
         throw new ConfigException(

@@ -126,7 +126,7 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
               SinkConfig.DELIVERY.key(),
               "Cannot check whether %s has duplicate detection, which %s needs"
                   .formatted(entity, SinkConfig.DELIVERY.key()),
-              "Check it in the Azure portal, or grant the Manage permission."));
+              "Check the entity in the Azure portal, or grant the Manage permission."));
     } else if (!detects.get()) {
       throw BrokerException.misconfigured(
           SinkConfig.DELIVERY.key(),

@@ -142,7 +142,7 @@ final class BatchCall {
   }
 
   private static void reject(BatchEntry entry, String code) {
-    entry.send().rejected(REASONS.getOrDefault(code, code), "SQS refused it with " + code);
+    entry.send().rejected(REASONS.getOrDefault(code, code), "SQS refused the message with " + code);
   }
 
   /**
@@ -162,7 +162,7 @@ final class BatchCall {
                     + entry.queue().name()
                     + " ("
                     + reason
-                    + "); enable the key and grant kms:GenerateDataKey and kms:Decrypt on it");
+                    + "); enable the key and grant kms:GenerateDataKey and kms:Decrypt on the key");
       } else {
         entry.send().retry(reason);
       }

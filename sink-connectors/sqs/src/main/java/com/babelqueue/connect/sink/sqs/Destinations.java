@@ -68,7 +68,9 @@ final class Destinations implements AutoCloseable {
     if (SqsSinkConfig.CONTENT_DEDUPLICATION.of(config) && !queue.contentDeduplication()) {
       throw BrokerException.misconfigured(
           SqsSinkConfig.CONTENT_DEDUPLICATION.key(),
-          "queue " + queue.name() + " has no content-based deduplication",
+          "queue "
+              + queue.name()
+              + " has no content-based deduplication; enable it on the queue, or set this setting to false",
           null);
     }
     cache.put(SqsSinkConfig.QUEUE.of(config), new LookUp(queue, false, Long.MAX_VALUE));
@@ -133,7 +135,7 @@ final class Destinations implements AutoCloseable {
       send.unroutable(
           MISSING,
           names
-              + ", or that the credentials have no permission for; create it or grant access to it");
+              + ", or that the credentials have no permission for; create it or grant access to the queue");
     }
   }
 

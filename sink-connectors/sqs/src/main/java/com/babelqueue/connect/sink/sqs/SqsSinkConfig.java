@@ -63,14 +63,14 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.flag("sqs.content.based.deduplication", false)
           .low(
               "Content-based deduplication",
-              "On FIFO queues, whether SQS derives the deduplication id from the body, and so drops an equal body"
-                  + " within five minutes. The queue must have content-based deduplication enabled. Otherwise sqs.message.deduplication.id applies.");
+              "On FIFO queues, whether SQS derives the deduplication id from the body, and so drops a message that repeats a body"
+                  + " within five minutes. The queue must have content-based deduplication enabled. If false, sqs.message.deduplication.id applies.");
 
   static final Setting<Boolean> PACK =
       Setting.flag("sqs.pack", false)
           .low(
               "Pack what does not fit",
-              "Whether to carry what SQS refuses: more than ten attributes, empty values, illegal names and characters, and "
+              "Whether to encode data that SQS would refuse: more than ten attributes, empty values, illegal names and characters, and "
                   + "binary bodies, which are sent as Base64. The attribute bq-packed describes the packed data, which this project's SQS source restores; other consumers do not. With false, such headers are dropped and such bodies become "
                   + "dead letters. Leaving it out is not the same as false: ordinary messages"
                   + " (message.format raw or auto) are then packed where needed, and envelopes are not.");

@@ -93,7 +93,10 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
     String key = SqsSinkConfig.DEDUPLICATION_ID.key();
     if (SqsSinkConfig.CONTENT_DEDUPLICATION.of(config)) {
       problems.add(
-          key, "cannot be combined with " + SqsSinkConfig.CONTENT_DEDUPLICATION + "; remove one");
+          key,
+          "cannot be combined with "
+              + SqsSinkConfig.CONTENT_DEDUPLICATION
+              + "; remove one of the two settings");
     } else if (config.fixedQueue().filter(queue -> !queue.fifo()).isPresent()) {
       problems.add(key, "has no effect on a standard queue; remove it");
     }

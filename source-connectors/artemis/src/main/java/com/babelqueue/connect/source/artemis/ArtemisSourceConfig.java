@@ -20,7 +20,7 @@ public final class ArtemisSourceConfig extends SourceConfig {
       Setting.list("artemis.queues", NO_DEFAULT_VALUE, new QueueNames())
           .high(
               "Queues",
-              "The anycast queues to read, or fully qualified ones as address::queue, assigned to "
+              "The anycast queues to read, or fully qualified queues as address::queue. The queues are assigned to "
                   + "at most tasks.max tasks. A wildcard such as orders-* also matches queues created "
                   + "later, but by default not the broker's dead-letter or expiry queues. With auto-create-queues, the broker's "
                   + "default, a mistyped name creates a queue. A redelivery-delay on the address also delays messages that a paused or stopped connector releases, so later messages overtake them.");
@@ -31,15 +31,14 @@ public final class ArtemisSourceConfig extends SourceConfig {
               "Subscription",
               "Reads topics (multicast addresses), named in artemis.queues, through this shared "
                   + "durable subscription; its queue is named like to-kafka.prices:global. Other consumers of "
-                  + "the subscription share its messages. The subscription is created at the first start and outlives the connector: delete its queue with the connector, or the queue keeps growing.");
+                  + "the subscription share its messages. The subscription is created at the first start and outlives the connector: delete its queue when you delete the connector, or the queue keeps growing.");
 
   static final Setting<String> SELECTOR =
       Setting.text("artemis.selector", null, new NonEmptyString())
           .low(
               "Selector",
-              "A JMS selector on properties and headers, such as region = 'eu'. Other messages "
-                  + "stay on their queue; a subscription never keeps them. Changing a subscription's "
-                  + "selector makes Artemis recreate it and drop its messages.");
+              "A JMS selector on properties and headers, such as region = 'eu'. Messages that do not match stay on their queue; a subscription discards them. Changing a subscription's "
+                  + "selector makes Artemis recreate the subscription and drop its messages.");
 
   /** All settings, for validation and for the generated reference. */
   public static final ConfigDef CONFIG_DEF = define();

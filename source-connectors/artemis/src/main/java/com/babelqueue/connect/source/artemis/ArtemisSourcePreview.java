@@ -63,6 +63,6 @@ public final class ArtemisSourcePreview extends SourcePreview {
 
   @Override
   protected String unknown() {
-    return "The broker applies artemis.selector, so every sample is taken to match it. A JMS client also adds an id and a timestamp, which a sample has only as properties.";
+    return "The broker applies artemis.selector, so every sample is assumed to match the selector. A JMS client also adds an id and a timestamp, which a sample has only if its properties set them.";
   }
 }

@@ -32,7 +32,9 @@ final class BrokerManagement implements AutoCloseable {
     JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.IGNORED_LOSS);
     try {
       ArtemisConnections.needArtemis(
-          connection, ArtemisSourceConfig.QUEUES.key(), "lists no queues: name them one by one");
+          connection,
+          ArtemisSourceConfig.QUEUES.key(),
+          "lists no queues: name the queues one by one");
       try (BrokerManagement management = new BrokerManagement(connection)) {
         return query.ask(management);
       }

@@ -45,7 +45,7 @@ final class DeadLetterAddresses {
               SourceConfig.POISON_POLICY.key(),
               "queue "
                   + queues.get(i)
-                  + " has no dead-letter address with a queue; Artemis would drop rejected messages",
+                  + " has no dead-letter address with a queue; Artemis would drop rejected messages. Set a dead-letter-address that has a queue",
               null);
         }
       }

@@ -49,8 +49,7 @@ final class DeliveryLimits {
     } catch (BrokerException e) {
       queues.forEach(queue -> limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false, true)));
       LOG.info(
-          "Cannot look up max-delivery-attempts of {} through {}, so {} is assumed. Every lost"
-              + " connection counts as an attempt; make sure that these queues have a dead-letter-address"
+          "Cannot look up max-delivery-attempts of {} through {}, so {} is assumed. Every lost connection counts as a delivery attempt; make sure that these queues have a dead-letter-address"
               + " with a queue, or Artemis drops a message after the last attempt",
           named(queues),
           ManagementClient.ADDRESS,

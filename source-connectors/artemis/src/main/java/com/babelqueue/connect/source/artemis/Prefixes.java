@@ -68,7 +68,10 @@ final class Prefixes {
             && config.queues().contains(entry.getValue())) {
           throw BrokerException.unusable(
               SETTING,
-              entry.getKey() + " and " + entry.getValue() + " are the same; remove one",
+              entry.getKey()
+                  + " and "
+                  + entry.getValue()
+                  + " are the same; remove one of the two entries",
               null);
         }
       }
@@ -84,7 +87,7 @@ final class Prefixes {
               SETTING,
               "The prefixes of %s are sent unchanged, since %s. The broker treats a prefix as part of the name unless the acceptor defines that prefix"
                   .formatted(prefixed, ManagementClient.explain(e)),
-              "In that case leave the prefixes out, and set "
+              "If the acceptor does not define them, leave the prefixes out, and set "
                   + ArtemisSourceConfig.SUBSCRIPTION
                   + " for topics."));
       return attachment;

@@ -75,7 +75,9 @@ final class TrialConsumerCheck {
    */
   private List<String> harmless(List<String> names) throws BrokerException, JMSException {
     if (ArtemisConnections.isClassic(connection)) {
-      note("ActiveMQ Classic lists no queues", "this check has created any that were missing");
+      note(
+          "ActiveMQ Classic lists no queues",
+          "this check has created any queues that were missing");
       return names;
     }
     try (ManagementLookup lookup = ManagementLookup.open(connection)) {

@@ -179,7 +179,7 @@ final class ChunkAssembler {
     Long since = stalled.get(key);
     if (since == null) {
       LOG.warn(
-          "Chunked message {} of topic {} is incomplete, and its chunks are read again. If the message stays incomplete, its chunks are handled according to poison.policy after {}",
+          "Chunked message {} of topic {} is incomplete, and its chunks are read again. If the message stays incomplete, its chunks are handled according to poison.policy after the time in {}",
           key.uuid(),
           key.topic(),
           PulsarSourceConfig.CHUNK_EXPIRY);

@@ -21,7 +21,7 @@ final class DeadLetterNames {
               "pulsar.dead.letter.topic", "${queue}.dlq", new NameTemplate.Validator(VARIABLES))
           .low(
               "Topic of rejected messages",
-              "The topic that rejected messages are copied to, in their original namespace. Pulsar's clients name their dead-letter topics "
+              "The topic that rejected messages are copied to, in the source topic's namespace. Pulsar's clients name their dead-letter topics "
                   + "${queue}-${subscription}-DLQ.");
 
   static final Setting<String> SUBSCRIPTION =
@@ -44,7 +44,9 @@ final class DeadLetterNames {
   /** Reports an invalid name, or one that equals a source topic and would loop its messages. */
   void check(List<String> queues, BiConsumer<String, String> problems) {
     if (!localName("any").matches("[^/\\s]+")) {
-      problems.accept(TOPIC.key(), "must give the last part of a topic's name, such as orders.dlq");
+      problems.accept(
+          TOPIC.key(),
+          "must give the last part of a topic's name, without tenant or namespace, such as orders.dlq");
     } else if (queues.stream().anyMatch(queue -> localName(queue).equals(queue))) {
       problems.accept(TOPIC.key(), "must not be the topic that messages are rejected from");
     }

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) {
 
-  private static final String UNDECODABLE = "it cannot be decompressed or split into messages";
+  private static final String UNDECODABLE =
+      "the payload cannot be decompressed or split into messages";
 
   boolean isTooLarge(long size) {
     return size > largestMessage;
@@ -60,9 +61,10 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
             reading.body(body);
           }
           if (note != null && note.kind() == Kind.CORRUPT) {
-            reading.incomplete("its checksum or metadata is damaged; skip it with pulsar-admin");
+            reading.incomplete(
+                "its checksum or metadata is damaged; skip the message with pulsar-admin");
           } else if (message.getEncryptionCtx().isPresent()) {
-            reading.unreadable("no key of " + EncryptionKeys.PRIVATE + " decrypts it");
+            reading.unreadable("no key of " + EncryptionKeys.PRIVATE + " decrypts the message");
           } else if (note != null) {
             refuse(reading, UNDECODABLE);
           }
@@ -133,7 +135,8 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
         reading -> {
           body.accept(reading.orderedGroup(keyShared ? orderingKey(message) : null));
           if (taken.schemaUnreadable()) {
-            reading.incomplete("the cluster cannot read its schema; see the broker's log");
+            reading.incomplete(
+                "the cluster cannot read the message's schema; see the broker's log");
           }
           List<NativeHeader> headers =
               SchemaHeader.HEADER.addTo(PulsarBinding.headers(message), taken.schema());

@@ -31,7 +31,7 @@ final class ListedTopics {
       Setting.oneOf("pulsar.missing.topics", Missing.FAIL)
           .medium(
               "Missing topics",
-              "What happens when a topic of pulsar.topics does not exist: fail (validation refuses it), await (the other topics are read, and the missing topic once it exists) or create (if the cluster auto-creates topics).");
+              "What happens when a topic of pulsar.topics does not exist: fail (validation fails), await (the other topics are read; the missing topic is read once it exists) or create (if the cluster auto-creates topics).");
 
   static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
@@ -119,7 +119,9 @@ final class ListedTopics {
       return Map.of();
     }
     if (askedAt == null) {
-      LOG.warn("Topics {} do not exist and are awaited", awaited.keySet());
+      LOG.warn(
+          "Topics {} do not exist and are awaited; reading starts once they exist",
+          awaited.keySet());
     }
     askedAt = now;
     Map<String, Integer> found = collectFound(Duration.ZERO, false);

@@ -47,7 +47,7 @@ public final class PulsarSourceConfig extends SourceConfig {
           .high(
               "Topics",
               "The topics to read, partitioned or not, as orders, tenant/namespace/orders or "
-                  + "persistent://tenant/namespace/orders, assigned to at most tasks.max tasks. In "
+                  + "persistent://tenant/namespace/orders. The topics are assigned to at most tasks.max tasks. In "
                   + "templates, ${queue} is the last part of the name. max.in.flight.messages must allow three messages per partition. With ten or more topics per task, each topic may exceed "
                   + "that limit by two messages and each partition by three. Set this or "
                   + "pulsar.topics.pattern.");
@@ -63,7 +63,7 @@ public final class PulsarSourceConfig extends SourceConfig {
               "A regular expression for the topics of one namespace, such as orders-.* or tenant/namespace/orders-.*; "
                   + "topics created later are found too. One task reads them all, unless "
                   + CONSUMERS_PER_QUEUE
-                  + " says otherwise. Each matching topic and each partition may hold three messages beyond "
+                  + " is above 1. Each matching topic and each partition may hold three messages beyond "
                   + MAX_IN_FLIGHT_MESSAGES
                   + ".");
 
@@ -71,7 +71,7 @@ public final class PulsarSourceConfig extends SourceConfig {
 
   private static final Setting<String> SUBSCRIPTION_NAME =
       Setting.text("pulsar.subscription.name", DEFAULT_SUBSCRIPTION, new ConfigDef.NonEmptyString())
-          .high("Subscription", "The subscription's name. It is created if missing.");
+          .high("Subscription", "The subscription's name. The subscription is created if missing.");
 
   private static final Setting<String> SUBSCRIPTION_TYPE =
       Setting.text("pulsar.subscription.type", SubscriptionType.Shared.name(), TYPES)
@@ -94,7 +94,7 @@ public final class PulsarSourceConfig extends SourceConfig {
           .low(
               "Broker's limit of unsettled messages",
               "The cluster's maxUnackedMessagesPerConsumer; 0 is unlimited. "
-                  + "max.in.flight.messages must be lower, or the cluster would stop delivering first. "
+                  + "max.in.flight.messages must be lower, or the cluster would stop delivering before the connector reaches its limit. "
                   + "Prefetched messages count towards both limits; only a producer's last batch, which arrives whole, may exceed the limits.");
 
   /**
@@ -177,7 +177,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     if (CONSUMERS_PER_QUEUE.of(this) > 1 && type == SubscriptionType.Exclusive) {
       problems.accept(
           SUBSCRIPTION_TYPE.key(),
-          "Exclusive allows one consumer, but " + CONSUMERS_PER_QUEUE + " asks for more");
+          "Exclusive allows one consumer, but " + CONSUMERS_PER_QUEUE + " asks for more than one");
     }
     if (isExactlyOnce()) {
       checkExactlyOnce(type, problems);
@@ -185,7 +185,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     if (!keys.isEmpty() && rejects()) {
       problems.accept(
           EncryptionKeys.PRIVATE.key(),
-          "cannot be used if messages are rejected: their copies in Pulsar would not be encrypted");
+          "cannot be used if messages are rejected: their dead-letter copies in Pulsar would not be encrypted");
     }
     deadLetters().check(queueNames(), problems);
     TopicPattern.check(this, problems);
@@ -198,7 +198,7 @@ public final class PulsarSourceConfig extends SourceConfig {
       problems.accept(
           SUBSCRIPTION_TYPE.key(),
           "must be Exclusive or Failover with exactly.once.support=required: another consumer would get"
-              + " messages that are in Kafka and not settled");
+              + " messages that are in Kafka and not settled in Pulsar");
     }
     if (pattern != null) {
       problems.accept(

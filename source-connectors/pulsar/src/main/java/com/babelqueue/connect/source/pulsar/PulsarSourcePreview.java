@@ -49,6 +49,6 @@ public final class PulsarSourcePreview extends SourcePreview {
 
   @Override
   protected String unknown() {
-    return "Pulsar and the producer choose the message id, the publish time, the producer's name and the sequence id. The topic is taken to have no schema.";
+    return "Pulsar and the producer choose the message id, the publish time, the producer's name and the sequence id. The topic is assumed to have no schema.";
   }
 }

@@ -60,7 +60,7 @@ final class QueueChannels {
               + queues.size()
               + " queues, but the broker's channel_max and consumer_max_per_channel allow only "
               + count * limits.consumersPerChannel()
-              + "; raise one of these limits, or tasks.max",
+              + "; raise one of these limits, or raise tasks.max",
           null);
     }
     spareConsumer = maxPerChannel < limits.consumersPerChannel();

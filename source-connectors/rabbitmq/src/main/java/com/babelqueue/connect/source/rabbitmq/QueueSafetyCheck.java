@@ -93,7 +93,7 @@ final class QueueSafetyCheck {
     if (!undescribed.isEmpty()) {
       // Only logged, since the set-up may be right. The check command lists it as not seen.
       String text =
-          "Cannot see whether queues such as %s have a dead-letter exchange, without which RabbitMQ drops what is rejected or exceeds a delivery limit. Grant the configure permission to find out"
+          "Cannot see whether queues such as %s have a dead-letter exchange, without which RabbitMQ drops messages that are rejected or exceed a delivery limit. Grant the configure permission to find out"
               .formatted(undescribed.iterator().next());
       if (drops()) {
         LOG.warn("{}", text);
@@ -159,7 +159,7 @@ final class QueueSafetyCheck {
                   ? ", or a dead-letter exchange, without which RabbitMQ can drop messages"
                   : "")
               + (kinds.contains(Kind.OTHER)
-                  ? ", or is auto-delete, so that a stop deletes it with its messages"
+                  ? ", or is auto-delete, so that stopping the connector deletes the queue with its messages"
                   : "")
               + " (needs RabbitMQ's configure permission)");
     }
@@ -235,8 +235,7 @@ final class QueueSafetyCheck {
               + stream
               + " ends before offset "
               + next
-              + ", up to which it was read; if it was recreated, stop the connector, delete its"
-              + " offsets and resume it";
+              + ", up to which it was read; if the stream was recreated, stop the connector, delete its offsets and resume it";
       throw deliversOthers
           ? BrokerException.unusable(RabbitMqSourceConfig.QUEUES.key(), fault, null)
           : BrokerException.outage(fault, null);
@@ -368,7 +367,7 @@ final class QueueSafetyCheck {
         config.rejectingSetting(),
         "queue "
             + queue
-            + " has no dead-letter exchange, so RabbitMQ would drop rejected messages. Give the queue "
+            + " has no dead-letter exchange, so RabbitMQ would drop rejected messages. Give the queue the argument "
             + DEAD_LETTER_EXCHANGE
             + ", or set "
             + RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY

@@ -34,8 +34,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
           .low(
               "Management plugin",
               "The URL of the management plugin, such as http://localhost:15672, which lists the "
-                  + "queues for wildcards. The plugin is called as the AMQP connection's user; with certificate "
-                  + "authentication, as rabbitmq.username.");
+                  + "queues for wildcards. Requests authenticate as the AMQP connection's user, or as rabbitmq.username if the connection uses a certificate.");
 
   static final Setting<Boolean> VERSION_GATE =
       Setting.flag("rabbitmq.version.gate", false)
@@ -48,7 +47,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.flag("rabbitmq.dead.letters.by.policy", false)
           .low(
               "Dead letters by policy",
-              "Whether a policy, which clients cannot see, gives the queues a dead-letter exchange. Without such an exchange, RabbitMQ drops rejected messages. If false and "
+              "Whether a RabbitMQ policy, which clients cannot see, gives the queues a dead-letter exchange. Without such an exchange, RabbitMQ drops rejected messages. If false and "
                   + POISON_POLICY
                   + ", "
                   + OVERSIZE_POLICY
@@ -60,7 +59,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.text("rabbitmq.delivery.limit.by.policy", "", DeliveryLimit.VALIDATOR)
           .low(
               "Delivery limit by policy",
-              "The delivery-limit that a policy gives the quorum queues, which no client can see; -1 for unlimited. "
+              "The delivery-limit that a RabbitMQ policy gives the quorum queues, since clients cannot see policies; -1 for unlimited. "
                   + "If empty, the queue's x-delivery-limit applies, or RabbitMQ 4's default of 20. "
                   + "A message close to the limit is written to Kafka instead of being requeued.");
 

@@ -131,7 +131,7 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
                   queue.kind = "stream";
 
                   queue.reason =
-                      "without a stored offset it starts at "
+                      "without a stored offset reading starts at "
                           + RabbitMqSourceConfig.STREAM_OFFSET.of(config);
                 }
                 config.declaration().describe(connection, queue, failures, survey);

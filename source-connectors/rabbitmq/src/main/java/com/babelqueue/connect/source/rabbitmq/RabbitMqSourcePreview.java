@@ -28,6 +28,6 @@ public final class RabbitMqSourcePreview extends SourcePreview {
 
   @Override
   protected String unknown() {
-    return "The exchange is taken to be the default one, and the routing key to be the sample's key or else its queue. RabbitMQ chooses the consumer tag, and may add headers such as x-death.";
+    return "The preview assumes the default exchange, and uses the sample's key, or else its queue name, as the routing key. RabbitMQ chooses the consumer tag, and may add headers such as x-death.";
   }
 }

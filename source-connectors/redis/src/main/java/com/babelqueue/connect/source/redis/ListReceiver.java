@@ -247,7 +247,7 @@ final class ListReceiver extends RedisReceiver {
             new Unsettled(
                 delivery,
                 SkippedValue.is(UnacknowledgedElements.element(delivery))
-                    ? "it is too large to be moved without a script and stays in its processing list"
+                    ? "the message is too large to be moved without a script and stays in its processing list; allow the Redis user EVAL"
                     : "the message was not in its processing list any more"));
       }
     }

@@ -47,7 +47,8 @@ final class ListRules {
     if (config.hasSeveralReaders() && !template.contains(ListTemplate.READER)) {
       problems.accept(
           RedisSourceConfig.PROCESSING_LIST.key(),
-          "If several tasks read a queue, the name must contain " + ListTemplate.READER);
+          "If several tasks read a queue, the processing list's name must contain "
+              + ListTemplate.READER);
     }
     for (QueueLists lists : all) {
       if (queues.contains(lists.deadLetter()) || processing.contains(lists.deadLetter())) {
@@ -55,7 +56,7 @@ final class ListRules {
             RedisSourceConfig.DEAD_LETTER_LIST.key(),
             "List "
                 + lists.deadLetter()
-                + " is read by this connector; dead letters would circle; choose another list");
+                + " is read by this connector; dead letters would circle back into the connector; choose another list");
         return;
       }
     }
@@ -64,7 +65,8 @@ final class ListRules {
           LaravelQueue.SETTING, "must be false for streams: Laravel's queues are lists");
     }
     if (config.isLaravel() && ListEnd.PUSH.of(config) == ListEnd.LEFT) {
-      problems.accept(ListEnd.PUSH.key(), "must be right for Laravel, which pushes with RPUSH");
+      problems.accept(
+          ListEnd.PUSH.key(), "must be set to right for Laravel, which pushes with RPUSH");
     }
     if (config.redis().mode() == RedisMode.CLUSTER) {
       checkSlots(all, config, problems);

@@ -99,7 +99,7 @@ final class OpenConnections {
       connection.limit(largest);
       synchronized (members) {
         if (closed) {
-          throw new JedisException("the session is over");
+          throw new JedisException("the task has already closed its Redis connections");
         }
         members.add(member);
       }

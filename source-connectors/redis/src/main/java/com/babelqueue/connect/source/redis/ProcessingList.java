@@ -62,7 +62,7 @@ final class ProcessingList {
       Fence.guarded(
           """
           if tonumber(ARGV[2]) <= tonumber(void) then
-            return redis.error_reply('LATE the task has reconnected since')
+            return redis.error_reply('LATE the task has reconnected since this acknowledgement was sent')
           end
           if ARGV[3] ~= '' and settled ~= unknown and ARGV[3] ~= settled then
             return redis.error_reply('TRYAGAIN the acknowledgements before these were not recorded')

@@ -44,7 +44,7 @@ public final class RedisSourceConfig extends SourceConfig {
               ListTemplate.VALIDATOR)
           .low(
               "Processing list",
-              "The list that holds a queue's messages in flight; ${reader} numbers the queue's readers from 0. Nobody else may use the list: a starting task requeues its messages, and those of former readers' lists. In a cluster the list must be in the queue's hash slot, as "
+              "The list that holds a queue's messages in flight; ${reader} numbers the tasks that read the queue, from 0. Nobody else may use the list: a starting task requeues the messages in this list and in the lists of former readers. In a cluster the list must be in the queue's hash slot, as "
                   + "{${queue}}:processing:${connector}-${reader} is.");
 
   static final Setting<String> DEAD_LETTER_LIST =
@@ -72,7 +72,7 @@ public final class RedisSourceConfig extends SourceConfig {
       Setting.number("redis.stream.claim.idle.ms", 60_000, ConfigDef.Range.atLeast(1_000))
           .low(
               "Take over after (ms)",
-              "The idle time in ms after which another consumer's pending entry is claimed. The connector renews its entries in flight after half that time.");
+              "The idle time in ms after which another consumer's pending entry is claimed. The connector resets the idle time of its own in-flight entries after half that time.");
 
   private static final Setting<Boolean> STREAM_DELETE =
       Setting.flag("redis.stream.delete.acknowledged", false)
@@ -85,13 +85,13 @@ public final class RedisSourceConfig extends SourceConfig {
       Setting.flag("redis.frame.enabled", true)
           .low(
               "Unwrap frames",
-              "Whether a __bq_frame element is unwrapped into body and headers, or read as an ordinary body.");
+              "Whether a list element that is a __bq_frame (a JSON wrapper) is unwrapped into body and headers. If false, the whole element is the body.");
 
   private static final Setting<Boolean> LARAVEL =
       Setting.flag(LaravelQueue.SETTING, false)
           .medium(
               "Laravel",
-              "Whether the queues belong to Laravel's Redis driver. The key of Laravel's queue orders is queues:orders, after the application's prefix. The source reads a delayed job when it is due, and Laravel's workers may read the same queue.");
+              "Whether the queues belong to Laravel's Redis driver. The key of Laravel's queue orders is queues:orders, preceded by the application's key prefix. The source reads a delayed job when it is due, and Laravel's workers may read the same queue.");
 
   /**
    * The default of {@code max.in.flight.messages}. Each message stays in flight for at least two

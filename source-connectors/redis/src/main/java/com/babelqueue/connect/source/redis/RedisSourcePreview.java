@@ -36,6 +36,6 @@ public final class RedisSourcePreview extends SourcePreview {
 
   @Override
   protected String unknown() {
-    return "Redis chooses the id of a stream's entry. On a list, a sample with headers or properties is taken to be in a frame.";
+    return "Redis chooses the id of a stream's entry. On a list, a sample with headers or properties is assumed to be wrapped in a __bq_frame.";
   }
 }

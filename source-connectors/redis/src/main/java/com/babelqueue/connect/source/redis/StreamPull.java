@@ -230,7 +230,9 @@ final class StreamPull {
       if (reached != null) {
         String stream = commands.keys().queue();
         LOG.warn(
-            "The group of stream {} was deleted; the new group begins after {}", stream, reached);
+            "The group of stream {} was deleted; the new group begins after entry {}",
+            stream,
+            reached);
       }
     } catch (JedisDataException e) {
       // An out-of-memory server refuses the command without checking whether a named stream's group

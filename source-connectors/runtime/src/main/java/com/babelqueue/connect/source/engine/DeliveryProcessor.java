@@ -350,7 +350,7 @@ final class DeliveryProcessor {
   private void failAtLimit(InFlightMessage message) {
     handoff.fail(
         ConnectErrors.data(
-            "Task %s stops at %s, which stays on its queue: it has used %d of %d deliveries, and neither its record nor a dead letter can be written. Set errors.log.enable=true to log the cause, and fix it before you restart the task"
+            "Task %s stops at %s, which stays on its queue: it has used %d of %d deliveries, and neither its record nor a dead letter can be written. Set errors.log.enable=true to log the cause, and fix the cause before you restart the task"
                 .formatted(
                     name,
                     message,
@@ -410,7 +410,7 @@ final class DeliveryProcessor {
       metrics.droppedForNow(delay);
       warnings.warn(
           "dropped",
-          "The record of {} was dropped; the message {}. If no transform filters it, errors.log.enable=true logs the cause, such as an unavailable schema registry",
+          "The record of {} was dropped; the message {}. If no transform filters the record, errors.log.enable=true logs the cause, such as an unavailable schema registry",
           message,
           describeRetry(message, delay));
     }
@@ -476,7 +476,7 @@ final class DeliveryProcessor {
     if (message.overtaken) {
       warnings.warn(
           "overtaken",
-          "Task {}: later messages of its group no longer wait for {}, since other groups need the capacity; fix why the message is held, or raise max.in.flight.messages and max.in.flight.bytes",
+          "Task {}: later messages of the same group no longer wait for {}, since other groups need the in-flight capacity; fix why the message is held, or raise max.in.flight.messages and max.in.flight.bytes",
           name,
           message);
     }

@@ -152,7 +152,7 @@ public final class EngineThread implements Runnable {
       if (thread.isAlive()) {
         LOG.warn(
             "{} has not requeued everything within {} s and is interrupted; the broker will"
-                + " redeliver the rest",
+                + " redeliver the remaining messages",
             thread.getName(),
             STOP_WAIT.toSeconds());
         thread.interrupt();

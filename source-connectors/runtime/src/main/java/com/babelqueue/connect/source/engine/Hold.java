@@ -10,7 +10,8 @@ record Hold(Reason reason, long until, long untilIfCrowded) {
   /** The reasons for a hold, each with its text for {@code status}. */
   enum Reason {
     TOO_LARGE("is larger than max.record.bytes"),
-    MAYBE_REDELIVERED("may be in Kafka already; the next delivery will tell"),
+    MAYBE_REDELIVERED(
+        "may be in Kafka already; the next delivery will show whether it is a duplicate"),
     BEFORE_REQUEUE("cannot be written yet and will be requeued"),
     FIRST_OF_GROUP("cannot be written yet and holds up its group"),
     NO_REQUEUE("cannot be written yet, and its delivery limit allows no requeue"),

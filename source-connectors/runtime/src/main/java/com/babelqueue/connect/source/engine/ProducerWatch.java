@@ -42,7 +42,7 @@ final class ProducerWatch {
   static final String BATCH_REMEDY =
       "Set max.record.bytes and "
           + BATCH_SIZE
-          + " (or the worker's producer.batch.size) to the topic's max.message.bytes or less, and with compression a tenth less than that limit";
+          + " (or the worker's producer.batch.size) to the topic's max.message.bytes or less, and with compression to 10% below that limit";
 
   private static final EscapingLogger LOG = EscapingLogger.of(ProducerWatch.class);
 
@@ -99,14 +99,14 @@ final class ProducerWatch {
     ConnectorSettings settings = new ConnectorSettings(posted);
     if (!settings.has(BATCH_SIZE)) {
       advice.add(
-          "Set %s=%s, if the topic's max.message.bytes is at least that."
+          "Set %s=%s, if the topic's max.message.bytes is at least that size."
               .formatted(BATCH_SIZE, ProducerSettings.EXAMPLE_BATCH));
     }
     if (!advice.isEmpty() || !settings.has(ProducerSettings.COMPRESSION)) {
       advice.add(
           "babelqueue-connect status prints the fastest settings for the connector's topics.");
       advice.add(
-          "Where the worker forbids overrides, use the prefix producer. in the worker's configuration.");
+          "Where the worker forbids overrides, set these in the worker's configuration, as producer.* instead of producer.override.*.");
     }
     boolean oldWorker = WorkerVersion.isBefore42(WorkerVersion.current());
     if (!oldWorker) {
@@ -182,7 +182,7 @@ final class ProducerWatch {
     }
     LOG.warn(
         "Task {} gave {} records to Connect, and none was acknowledged for {} s. Check that topic {}"
-            + " exists, that the worker may write to it and that Kafka is available. With"
+            + " exists, that the worker may write to the topic and that Kafka is available. With"
             + " topic.creation.default.* Connect creates missing topics. Before Kafka 4.2 a batch"
             + " above the topic's limit is also resent for ever: {}",
         task,

@@ -113,7 +113,7 @@ final class ReceiverConnection {
       metrics.deletedUnread.add(deleted);
       warnings.warn(
           "deleted",
-          "Task {}: {} messages were deleted on their queue before anybody received them, {} since the task started; {}",
+          "Task {}: {} messages were deleted on their queue before anybody received them, {} in total since the task started; {}",
           task,
           deleted,
           metrics.getDeletedUnread(),

@@ -369,7 +369,9 @@ final class Settlements {
    * Counts and logs the waiting batches as failed when the task stops, since no call will follow.
    */
   void reportWaiting() {
-    waiting.forEach(batch -> report(batch, unsettled(batch, "the task stopped first")));
+    waiting.forEach(
+        batch ->
+            report(batch, unsettled(batch, "the task stopped first, before the request was sent")));
   }
 
   private static List<Unsettled> unsettled(SettlementBatch batch, String reason) {

@@ -234,7 +234,7 @@ public final class SourceEngine {
     } catch (BrokerException e) {
       LOG.warn(
           "Task {} could not requeue everything while stopping; the broker will redeliver"
-              + " the rest: {}",
+              + " the remaining messages: {}",
           name,
           e.getMessage());
     } finally {

@@ -103,8 +103,8 @@ public final class TaskStalls {
           "is waiting for Kafka to acknowledge a record of topic "
               + PrintableText.of(topic)
               + (task.batchesRefused
-                  ? ", which refuses its batches as too large. " + ProducerWatch.BATCH_REMEDY
-                  : "; check that the topic exists, and that the worker can reach and write it"));
+                  ? ", which refuses the task's batches as too large. " + ProducerWatch.BATCH_REMEDY
+                  : "; check that the topic exists, and that the worker can reach Kafka and write to the topic"));
     }
     Map<String, String> unreadable = task.unreadable();
     if (!unreadable.isEmpty()) {

@@ -139,7 +139,7 @@ public final class ByteBudget {
       usual.assume(largestRequeued);
       LOG.info(
           "The prefetched messages exceeded the task's limit of {} bytes. {} messages were"
-              + " requeued, and for a while the task prefetches {} at a time",
+              + " requeued, and for a while the task prefetches {} messages at a time",
           limit,
           messages,
           safeCredit());

@@ -67,7 +67,9 @@ public final class KeySource {
           MessageProperty.withKey(text.substring(PROPERTY_PREFIX.length()).strip());
       if (property == null) {
         throw new ConfigException(
-            setting, text, "names no property; use one of " + MessageProperty.keys());
+            setting,
+            text,
+            "names no property that a message can have; use one of " + MessageProperty.keys());
       }
       return new KeySource(false, message -> message.property(property));
     }

@@ -173,14 +173,21 @@ public final class RecordMapper implements RecordOrigin {
     if (format != MessageFormat.RAW
         && binding.gated()
         && !VersionGate.passes(delivery.versionField())) {
-      return poison(delivery, new Poison(Poison.GATE, "The native schema version is not 1"));
+      return poison(
+          delivery,
+          new Poison(
+              Poison.GATE,
+              "The native schema version is not 1, the only version that this connector supports"));
     }
     if (exceedsMaxDeliveries(deliveries)) {
       return poison(
           delivery,
           new Poison(
               Poison.MAX_DELIVERIES,
-              "Delivered " + deliveries + " times, more than " + maxDeliveries));
+              "Delivered "
+                  + deliveries
+                  + " times, more than the max.deliveries of "
+                  + maxDeliveries));
     }
     Envelope envelope = format.envelopeOf(delivery.body(), scanner);
     if (envelope == null) {
@@ -205,7 +212,7 @@ public final class RecordMapper implements RecordOrigin {
 
   private RecordMappingResult notLoaded(Delivery delivery) {
     String detail =
-        "Its body of "
+        "The message's body of "
             + delivery.refusedBytes()
             + " bytes exceeds "
             + SourceConfig.MAX_RECEIVE_BYTES
@@ -315,7 +322,10 @@ public final class RecordMapper implements RecordOrigin {
       return poison(
           delivery,
           new Poison(
-              Poison.TIMESTAMP, "meta.created_at is further ahead than " + maxAheadMillis + " ms"));
+              Poison.TIMESTAMP,
+              "meta.created_at is further ahead than the kafka.timestamp.max.ahead.ms of "
+                  + maxAheadMillis
+                  + " ms"));
     }
     int attempts = binding.attemptsRule().reconcile(envelope.attempts(), delivery.attemptsField());
     byte[] value =
@@ -450,7 +460,7 @@ public final class RecordMapper implements RecordOrigin {
                 + SourceConfig.MAX_RECORD_BYTES
                 + "="
                 + maxRecordBytes
-                + "; to deliver it, raise that setting, producer.override.max.request.size and the topic's max.message.bytes");
+                + "; to deliver the message, raise that setting, producer.override.max.request.size and the topic's max.message.bytes");
     return switch (oversizePolicy) {
       case HOLD -> new RecordMappingResult.Hold(tooLarge);
       case REJECT -> new RecordMappingResult.Reject(tooLarge);

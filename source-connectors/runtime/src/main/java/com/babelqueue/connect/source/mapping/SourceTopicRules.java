@@ -78,7 +78,7 @@ public final class SourceTopicRules {
           SourceConfig.TOPIC.key(),
           "cannot be written with "
               + acks
-              + "=0: a message would leave its queue before Kafka has it");
+              + "=0: a message would leave its queue before Kafka has its record");
     }
     String largest = ProducerSettings.PREFIX + "max.request.size";
     // Connect itself reports a value that is not a number.
@@ -179,7 +179,7 @@ public final class SourceTopicRules {
               setting.getKey(),
               "lets messages choose a topic that differs from the existing "
                   + blocking.get()
-                  + " in . and _ only, which Kafka refuses to create; allow only names that cannot collide with that topic",
+                  + " in . and _ only, and Kafka refuses to create such a topic; allow only names that cannot collide with that topic",
               null);
         }
       }

@@ -53,7 +53,7 @@ public final class StartFindings {
     if (!topics.isEmpty() && !new SourceTopics(settings).areCreated()) {
       LOG.info(
           "Task {} of {} writes dead letters to {}. If Kafka lacks that topic and does not create it,"
-              + " the first dead letter holds up all messages. To find out, run babelqueue-connect check or set kafka.bootstrap.servers",
+              + " the first dead letter holds up all messages. To check the topic, run babelqueue-connect check or set kafka.bootstrap.servers",
           config.taskId(),
           config.connectorName(),
           String.join(", ", topics));

@@ -135,7 +135,7 @@ final class TopicChoice {
               : SourceConfig.TOPIC
                   + " gives no legal topic name for this message; see "
                   + SourceConfig.TOPIC_SANITIZE
-                  + ". It gives %.250s".formatted(topic));
+                  + ". The illegal name is %.250s".formatted(topic));
     }
     if (!template.isFixed() && !allowed.allow(topic)) {
       return new Poison(
@@ -144,7 +144,7 @@ final class TopicChoice {
               + topic
               + " is not in "
               + SourceConfig.TOPIC_ALLOWED
-              + ", or is reserved");
+              + ", or is reserved (see kafka.topic.denied)");
     }
     lastAllowed = topic;
     return null;
@@ -166,7 +166,7 @@ final class TopicChoice {
           Poison.KEY_MISSING,
           "The topic is compacted, and "
               + SourceConfig.KEY
-              + " gives this message no key, without which Kafka refuses it");
+              + " gives this message no key, without which Kafka refuses the record");
     }
     if (template.isFixed()) {
       return null;

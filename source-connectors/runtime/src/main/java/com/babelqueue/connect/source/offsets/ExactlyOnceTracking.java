@@ -166,8 +166,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
     if (!hasId && !asked) {
       asked = true;
       LOG.warn(
-          "Connector {} reads messages without an id from {}, so after a crash a new message can be taken for an equal message in Kafka, and lost. Does every message have an id of its own, if only in its"
-              + " body? Then set identical.messages=may-lose, otherwise may-duplicate",
+          "Connector {} reads messages without an id from {}, so after a crash a new message can be taken for an equal message in Kafka, and lost. If every message has a unique id, even if only in its body, set identical.messages=may-lose, otherwise may-duplicate",
           connector,
           delivery.queue());
     }

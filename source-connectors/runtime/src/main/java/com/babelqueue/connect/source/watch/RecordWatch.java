@@ -163,7 +163,7 @@ public final class RecordWatch {
     if (metadata != null && own.progress().isHidden()) {
       stop(
           own,
-          "a transform fails on its dead letter. Let dead letters bypass that transform, with the predicate HasHeaderKey for bq-error-reason");
+          "a transform fails on the message's dead letter. Let dead letters bypass that transform, with the predicate HasHeaderKey for bq-error-reason");
       return false;
     }
     if (metadata != null) {
@@ -186,8 +186,8 @@ public final class RecordWatch {
     if (record.progress().mayBeGarbled(size)) {
       stop(
           record,
-          "value.converter seems to write the Java toString() of its value, such as [B@7b4ceb or {a=1}. Use"
-              + " ByteArrayConverter or JsonConverter. If the values in the topic are right, end the"
+          "value.converter seems to write the Java toString() of the record's value, such as [B@7b4ceb or {a=1}. Use"
+              + " ByteArrayConverter or JsonConverter. If the values in the topic are correct, end the"
               + " transforms with Cast$Value and spec=string");
       return false;
     }
@@ -250,7 +250,7 @@ public final class RecordWatch {
       stop(
           record,
           "a transform, a converter or Kafka refused its record, and no dead letter could take its"
-              + " place. errors.log.enable=true logs the cause; fix that and restart the task");
+              + " place. errors.log.enable=true logs the cause; fix the cause and restart the task");
     }
   }
 

@@ -227,7 +227,7 @@ final class EntityLinks implements PushReceiver.Session {
       sources.forEach(EntitySource::close);
       settlementClients.close();
     } catch (RuntimeException e) {
-      LOG.debug("A client did not close cleanly", e);
+      LOG.debug("A Service Bus client did not close cleanly", e);
     }
   }
 }

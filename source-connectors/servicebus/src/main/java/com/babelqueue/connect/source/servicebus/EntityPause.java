@@ -89,7 +89,7 @@ final class EntityPause {
     }
     if (reading > PAUSE.toNanos() && !unreadable.contains(entity.toString())) {
       refused = false;
-      LOG.info("{} is read again", entity);
+      LOG.info("{} is read again after its pause", entity);
     }
   }
 }

@@ -35,7 +35,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .low(
               "Prefetch",
               "How many messages the SDK prefetches for each queue or session, on top of"
-                  + " max.in.flight.messages. Their locks are not renewed; a message whose lock expires is redelivered.");
+                  + " max.in.flight.messages. The locks of prefetched messages are not renewed; a message whose lock expires is redelivered.");
 
   /** The lock duration, at most Service Bus's longest lock. */
   static final Setting<Duration> LOCK_DURATION =
@@ -43,7 +43,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .as(Duration::ofMillis)
           .low(
               "Lock duration",
-              "The entity's lock duration in ms. 0 reads the duration from the messages, which needs a"
+              "The lock duration in ms of the queues and subscriptions. 0 reads the duration from the messages, which needs a"
                   + " roughly correct clock on the worker. Locks are renewed until the message is"
                   + " settled.");
 
@@ -66,14 +66,14 @@ public final class ServiceBusSourceConfig extends SourceConfig {
       Setting.integer("servicebus.sessions.max.concurrent", 8, Range.between(1, 1_000))
           .medium(
               "Concurrent sessions",
-              "How many sessions of one queue or subscription a task reads at once; further sessions take turns. Values above 250 count as 250, since Service Bus allows 256 links per entity and connection; raise consumers.per.queue for more.");
+              "How many sessions of one queue or subscription a task reads at once; further sessions take turns. Values above 250 count as 250, since Service Bus allows 256 links per entity and connection; raise consumers.per.queue for more sessions.");
 
   static final Setting<Duration> SESSION_IDLE =
       Setting.number("servicebus.session.idle.timeout.ms", 5_000, Range.between(100, 3_600_000))
           .as(Duration::ofMillis)
           .low(
               "Session idle timeout",
-              "How long in ms an idle session without unsettled messages stays locked. Keep it below the lock duration. Leaving it out is not the same as 5000: a session is then released after 100 ms if another session waits.");
+              "How long in ms an idle session without unsettled messages stays locked. Keep it below the lock duration. Leaving it out is not the same as 5000: if unset, an idle session is released after only 100 ms when another session waits.");
 
   public static final ConfigDef CONFIG_DEF = define();
 

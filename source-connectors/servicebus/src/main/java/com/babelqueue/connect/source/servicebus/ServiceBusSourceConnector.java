@@ -48,7 +48,7 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
     if (config.rejects() && config.entities().stream().anyMatch(EntityPath::deadLetters)) {
       problems.add(
           ServiceBusSourceConfig.QUEUES.key(),
-          "names a dead-letter queue, whose messages cannot be dead-lettered again; choose a policy other than reject");
+          "names a dead-letter queue, whose messages cannot be dead-lettered again; choose a poison.policy other than reject");
     }
     if (config.largestShare() > ServiceBusSourceConfig.MAX_ENTITIES) {
       problems.add(
@@ -101,7 +101,9 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
       throw BrokerException.unusable(
           ServiceBusSourceConfig.SESSIONS_ENABLED.key(),
           wrong.get()
-              + (enabled ? " has no sessions; set it to false" : " has sessions; set it to true"),
+              + (enabled
+                  ? " has no sessions; set this setting to false"
+                  : " has sessions; set this setting to true"),
           null);
     }
   }

@@ -390,7 +390,7 @@ final class ReceiveCalls implements AutoCloseable {
     private void warnOfUnreadResponse() {
       if (isNews(Slowdown.NO_CAPACITY)) {
         LOG.warn(
-            "Queue {} has sent more than {} allows. The unread messages are delivered again after the visibility timeout, which counts as one receive. Raise the setting if the heap allows",
+            "Queue {} has sent more than {} allows. The unread messages are delivered again after the visibility timeout, which counts as one receive. Raise that setting if the worker's heap allows",
             queue.name(),
             SqsSourceConfig.MAX_IN_FLIGHT_BYTES);
       }

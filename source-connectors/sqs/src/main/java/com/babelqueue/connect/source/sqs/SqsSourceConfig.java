@@ -45,13 +45,13 @@ public final class SqsSourceConfig extends SourceConfig {
           .as(Duration::ofSeconds)
           .low(
               "Visibility timeout",
-              "How long a received message stays invisible to others, in seconds; 0 uses the queue's attribute. The timeout is renewed until the message is settled, so it need only cover a lost renewal. After a crash, messages are redelivered when it expires.");
+              "How long a received message stays invisible to other consumers, in seconds; 0 uses the queue's visibility timeout. The timeout is renewed until the message is settled, so it need only outlast one failed renewal. After a crash, messages are redelivered when the timeout expires.");
 
   static final Setting<Boolean> UNWRAP_SNS =
       Setting.flag("sqs.unwrap.sns", true)
           .low(
               "Unwrap SNS",
-              "Whether to extract the original body and attributes from the notifications of an SNS subscription without raw delivery.");
+              "Whether to extract the original body and attributes from the notifications of an SNS subscription that has raw message delivery turned off.");
 
   /**
    * The settlement concurrency. At about 20 ms a call, the default suffices for 30,000 messages a
@@ -162,7 +162,7 @@ public final class SqsSourceConfig extends SourceConfig {
           VISIBILITY_TIMEOUT.key(),
           "queue "
               + queue.name()
-              + " has a visibility timeout of 0, so its messages would be delivered again at once; set a timeout here or on the queue",
+              + " has a visibility timeout of 0, so its messages would be delivered again at once; set a timeout in this setting or on the queue",
           null);
     }
     return queue.withVisibilityTimeout(timeout);

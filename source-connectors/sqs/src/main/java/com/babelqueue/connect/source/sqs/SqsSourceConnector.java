@@ -59,7 +59,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
     if (SqsSourceConfig.VISIBILITY_TIMEOUT.of(config).equals(NO_TIME_TO_RENEW)) {
       problems.add(
           SqsSourceConfig.VISIBILITY_TIMEOUT.key(),
-          "one second is too short to renew the timeout; use 0 (the queue's own) or at least 2");
+          "one second is too short to renew the timeout; use 0 (the queue's visibility timeout) or at least 2");
     }
     config.settings().checkConnections(config.connectionsFor(config.largestShare()), problems::add);
   }
@@ -82,7 +82,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
           SourceConfig.POISON_POLICY.key(),
           "queue "
               + queue.name()
-              + " has no redrive policy, so rejected messages would be redelivered for ever; add one, or use another policy",
+              + " has no redrive policy, so rejected messages would be redelivered for ever; add a redrive policy, or use another poison.policy",
           null);
     }
     try {

@@ -63,6 +63,6 @@ public final class SqsSourcePreview extends SourcePreview {
 
   @Override
   protected String unknown() {
-    return "SQS chooses the message id and the times. It also adds a sender id, and on a FIFO queue a sequence number and a deduplication id, which are left out.";
+    return "SQS chooses the message id and the times. It also adds a sender id, and on a FIFO queue a sequence number and a deduplication id, which this preview leaves out.";
   }
 }

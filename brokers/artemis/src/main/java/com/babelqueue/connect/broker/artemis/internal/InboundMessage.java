@@ -37,7 +37,7 @@ public final class InboundMessage extends JmsMessage {
       tag = (byte) in.read();
       in.readNBytes(content, 0, content.length);
     } catch (JMSException | IOException e) {
-      throw new IllegalStateException("the client does not give out the body", e);
+      throw new IllegalStateException("Qpid JMS failed to read the message's body", e);
     }
     tagged.clearBody();
   }

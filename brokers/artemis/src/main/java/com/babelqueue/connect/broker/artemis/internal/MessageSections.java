@@ -161,7 +161,7 @@ public final class MessageSections {
       getter.setAccessible(true);
       return getter;
     } catch (NoSuchMethodException e) {
-      throw new IllegalStateException("This version of Qpid JMS has no " + name, e);
+      throw new IllegalStateException("This version of Qpid JMS has no method " + name, e);
     }
   }
 }

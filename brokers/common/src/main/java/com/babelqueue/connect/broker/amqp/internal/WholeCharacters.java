@@ -54,7 +54,9 @@ public final class WholeCharacters {
       field.setAccessible(true);
       return (Object[]) field.get(decoder);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("This version of Proton-J has no table of encodings", e);
+      throw new IllegalStateException(
+          "This version of Proton-J has no table of encodings (DecoderImpl._constructors); use the version that the plugin jar bundles",
+          e);
     }
   }
 }

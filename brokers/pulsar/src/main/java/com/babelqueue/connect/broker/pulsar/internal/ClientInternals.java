@@ -58,7 +58,8 @@ public final class ClientInternals {
 
   private static IllegalStateException unsupported(ReflectiveOperationException cause) {
     return new IllegalStateException(
-        "this version of Pulsar's client is not supported; use the one in the plugin jar", cause);
+        "this version of Pulsar's client is not supported; use the client in the plugin jar",
+        cause);
   }
 
   /**

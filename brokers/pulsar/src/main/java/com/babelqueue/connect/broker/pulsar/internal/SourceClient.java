@@ -99,7 +99,7 @@ public final class SourceClient extends PulsarClientImpl {
       end(eventLoopGroup());
       getCnxPool().close();
     } catch (Exception e) {
-      LOG.debug("A client's connections did not close cleanly", e);
+      LOG.debug("A Pulsar client's connections did not close cleanly", e);
     } finally {
       super.shutdown();
     }

@@ -112,7 +112,7 @@ final class LedgerState {
     if (entry.path("version").asInt() != VERSION) {
       throw BrokerException.misconfigured(
           "the ledger of topic " + range.topic(),
-          "offset %d has the unknown version %s; redrive with the release that wrote it"
+          "offset %d has the unknown version %s; redrive with the release that wrote that entry"
               .formatted(offset, entry.path("version").asText()),
           null);
     }
