@@ -153,7 +153,7 @@ public final class Main {
         .usageMessage()
         .description("Print a completion script for bash and zsh.")
         .footer("", "Example:", "  source <(babelqueue-connect completion)");
-    // The command's own --help would clash with the inherited one.
+    // The completion command's own --help would clash with the inherited --help.
     CommandSpec spec = completion.getCommandSpec();
     List.copyOf(spec.options()).forEach(spec::remove);
     return completion;

@@ -101,8 +101,8 @@ public final class AllowedNames {
   }
 
   /**
-   * Whether a name matches without any star covering a separator. So a star cannot reach another
-   * Pulsar namespace, SQS account, or queue of an Artemis address.
+   * Whether a name matches without any {@code *} covering {@code /} or {@code ::}. So a wildcard
+   * cannot reach another Pulsar namespace, SQS account, or queue of an Artemis address.
    */
   private static boolean matchesWithinSegments(WildcardPattern pattern, String name) {
     return pattern.matches(name) && separators(pattern.toString()) == separators(name);

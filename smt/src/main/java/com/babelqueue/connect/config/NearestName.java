@@ -31,8 +31,8 @@ public final class NearestName {
 
   /** Whether a name is so close to a known one that it must be a typo of it. */
   public static boolean isTypoOf(String name, String known) {
-    // Swapped letters count as two edits. Any other two edits can turn a short name into another
-    // word.
+    // Two edits count as a typo only in a long name or as swapped letters, since they can turn a
+    // short name into another word.
     int distance = distance(name, known);
     return distance <= 1
         || (distance == 2 && (known.length() >= LONG_NAME || letters(name).equals(letters(known))));

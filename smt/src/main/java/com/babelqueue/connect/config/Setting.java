@@ -126,8 +126,8 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
   }
 
   /**
-   * Returns a copy with another default, for a different definition. Both the copy and the original
-   * can read the value.
+   * Returns a copy with another default, for use in a different ConfigDef. The copy and the
+   * original read the same key.
    */
   public Setting<T> withDefault(Object fallback) {
     return new Setting<>(

@@ -81,8 +81,8 @@ public final class TextEncoding {
   }
 
   /**
-   * Whether the bytes begin with two ASCII characters in this charset. JSON, PEM and tokens do, and
-   * their zero bytes reveal the width.
+   * Whether the bytes begin with two ASCII characters in this charset. JSON, PEM and tokens begin
+   * with ASCII, whose zero bytes reveal UTF-16 or UTF-32.
    */
   private static boolean startsWithAscii(byte[] bytes, Charset charset) {
     int length = "{}".getBytes(charset).length;

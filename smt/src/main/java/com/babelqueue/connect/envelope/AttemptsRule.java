@@ -3,16 +3,17 @@ package com.babelqueue.connect.envelope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule that combines a broker's delivery count and the body's counter into the number of
- * earlier attempts. The first delivery counts as 0 (ATT-1), and nothing is written back (ATT-3).
+ * The rule that combines a broker's delivery count and the envelope's {@code attempts} into the
+ * number of earlier attempts. The first delivery counts as 0 (ATT-1), and nothing is written back
+ * (ATT-3).
  *
- * <p>The native count may be any integral number or its decimal text, as String or UTF-8 bytes. It
- * is ignored if it is absent, negative, unreadable or larger than an int. Stateless.
+ * <p>The broker's count may be any integral number or its decimal text, as String or UTF-8 bytes.
+ * It is ignored if it is absent, negative, unreadable or larger than an int. Stateless.
  */
 public enum AttemptsRule {
   /**
-   * {@code bq-attempts} if it is readable, even if it is lower; otherwise the body's counter
-   * (KFK-4).
+   * The header {@code bq-attempts} if readable, even if lower than the envelope's {@code attempts};
+   * otherwise the envelope's {@code attempts} (KFK-4).
    */
   KAFKA("bq-attempts", 0),
   /** The larger of the body's counter and {@code ApproximateReceiveCount} - 1 (SQS-5). */
@@ -27,7 +28,7 @@ public enum AttemptsRule {
   ARTEMIS_JMS("JMSXDeliveryCount", 1),
   /** The larger of the body's counter and {@code x-attempts} (RMQ-4). */
   RABBITMQ("x-attempts", 0),
-  /** Only the body's counter (RED-5). */
+  /** Uses only the envelope's {@code attempts} (RED-5). */
   NONE("", 0);
 
   private final String countHeader;

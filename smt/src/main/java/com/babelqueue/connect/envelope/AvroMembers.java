@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public interface AvroMembers {
 
   /**
-   * The field that a differently named member maps to.
+   * The Avro field for a JSON member whose name differs from the field's.
    *
    * @param rank the priority if several members map to one field; the lowest wins
    */

@@ -44,15 +44,15 @@ public final class ContractHeaders {
   public static final String SINK = "bq-sink";
 
   /**
-   * The header that a redrive sets to 1 to ask consumers to skip their duplicate check (HDR-10);
-   * out of band.
+   * The header that a redrive sets to 1 to ask consumers to skip their duplicate check (HDR-10). It
+   * has no envelope field.
    */
   public static final String REPLAY_BYPASS = "bq-replay-bypass";
 
-  /** W3C trace context, carried unchanged (HDR-8); out of band. */
+  /** The W3C trace context header, carried unchanged (HDR-8). It has no envelope field. */
   public static final String TRACEPARENT = "traceparent";
 
-  /** W3C trace state, carried unchanged (HDR-8); out of band. */
+  /** The W3C trace state header, carried unchanged (HDR-8). It has no envelope field. */
   public static final String TRACESTATE = "tracestate";
 
   /** The six names that {@link #project} may emit, in order. */

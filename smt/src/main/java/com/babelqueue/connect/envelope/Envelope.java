@@ -56,7 +56,10 @@ public final class Envelope {
     return reading.body;
   }
 
-  /** The identity: {@code job}, else {@code urn}, trimmed (ALIAS-1 to ALIAS-4); null when none. */
+  /**
+   * The message's URN: {@code job}, else {@code urn}, trimmed (ALIAS-1 to ALIAS-4); null if both
+   * are missing.
+   */
   public @Nullable String urn() {
     return reading.identity();
   }
@@ -152,13 +155,17 @@ public final class Envelope {
   }
 
   /**
-   * Offset in {@link #body} of the first byte of {@code data}; -1 when it is not acceptable (A4).
+   * Offset in {@link #body} of the first byte of {@code data}; -1 if {@code data} is missing or
+   * invalid (A4).
    */
   public int dataStart() {
     return reading.dataStart;
   }
 
-  /** Offset in {@link #body} after the last byte of {@code data}; -1 when it is not acceptable. */
+  /**
+   * Offset in {@link #body} after the last byte of {@code data}; -1 if {@code data} is missing or
+   * invalid.
+   */
   public int dataEnd() {
     return reading.dataEnd;
   }

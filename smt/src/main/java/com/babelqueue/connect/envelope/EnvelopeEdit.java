@@ -33,7 +33,7 @@ public final class EnvelopeEdit {
   }
 
   /**
-   * Sets the top-level counter; a missing one is written right after {@code meta}.
+   * Sets the top-level {@code attempts}; if missing, the member is added right after {@code meta}.
    *
    * @param value attempts made before the next delivery, not negative
    */
@@ -46,8 +46,8 @@ public final class EnvelopeEdit {
   }
 
   /**
-   * Adds or replaces the {@code dead_letter} block and sets the top-level counter to the block's
-   * (DL-1, DL-2). A missing block is written right after {@code attempts}.
+   * Adds or replaces the {@code dead_letter} block and copies the block's attempts to the top-level
+   * {@code attempts} (DL-1, DL-2). A missing block is written right after {@code attempts}.
    */
   public EnvelopeEdit deadLetter(DeadLetter block) {
     deadLetter = Objects.requireNonNull(block, "block");
@@ -55,7 +55,10 @@ public final class EnvelopeEdit {
     return attempts(block.attempts());
   }
 
-  /** Removes the {@code dead_letter} block, as a redrive does (RDV-2); the counter stays. */
+  /**
+   * Removes the {@code dead_letter} block, as a redrive does (RDV-2); {@code attempts} is
+   * unchanged.
+   */
   public EnvelopeEdit removeDeadLetter() {
     deadLetter = null;
     removeDeadLetter = true;

@@ -57,7 +57,7 @@ final class EnvelopeReading {
     this.emptyListAsData = emptyListAsData;
   }
 
-  /** Creates the reading of a body that does not decode, which has no fields. */
+  /** Creates the scan result for a body that is not a JSON object, and so has no fields. */
   EnvelopeReading(byte[] body, Refusal broken) {
     this(body, false);
     this.broken = broken;
@@ -218,7 +218,10 @@ final class EnvelopeReading {
     return negative ? -value : value;
   }
 
-  /** The identity of the message (ALIAS-1 to ALIAS-4); null when it has none. */
+  /**
+   * The message's URN: {@code job}, else {@code urn} (ALIAS-1 to ALIAS-4); null if both are
+   * missing.
+   */
   @Nullable String identity() {
 
     return job != null ? job : urn;

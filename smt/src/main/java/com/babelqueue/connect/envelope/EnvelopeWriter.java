@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable; one writer serves any number of threads.
  */
 public final class EnvelopeWriter {
-  /** The default language tag (META-3). */
+  /** The default of {@code meta.lang} (META-3). */
   public static final String LANG = "java";
 
-  /** The only tags that a producer may write (META-1). */
+  /** The only {@code meta.lang} values that a producer may write (META-1). */
   public static final Set<String> LANGS =
       Collections.unmodifiableSet(
           new LinkedHashSet<>(List.of("php", "go", "python", LANG, "dotnet", "node")));

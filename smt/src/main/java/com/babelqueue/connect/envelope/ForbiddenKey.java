@@ -10,7 +10,7 @@ package com.babelqueue.connect.envelope;
 public enum ForbiddenKey {
   /** Top-level {@code timestamp}; the time lives in {@code meta.created_at}. */
   TIMESTAMP("/timestamp", false, "timestamp", 1),
-  /** {@code meta.max_retries}; a consumer's policy, not the message's. */
+  /** {@code meta.max_retries}; the retry limit belongs to the consumer, not to the message. */
   META_MAX_RETRIES("/meta/max_retries", true, "max_retries", 1 << 1),
   /** {@code meta.attempts}; the only counter is the top-level one (FORB-5). */
   META_ATTEMPTS("/meta/attempts", true, "attempts", 1 << 2),

@@ -22,7 +22,10 @@ final class Integers {
         || value instanceof Long;
   }
 
-  /** The counter, or {@link #NONE}: text is trimmed of ASCII white space and must be all digits. */
+  /**
+   * Parses a non-negative integer, or returns {@link #NONE}. Text is trimmed of ASCII white space
+   * and must be all digits.
+   */
   static long nonNegative(@Nullable Object value) {
     if (value instanceof Number number && isIntegral(number)) {
       return Math.max(number.longValue(), NONE);

@@ -52,8 +52,8 @@ public final class JsonHints {
   public static final String AVRO_TYPE = "babelqueue.avro.type";
 
   /**
-   * The Avro converters' parameter for an enum's name. Each symbol has this parameter with a dot
-   * and the symbol appended.
+   * The Avro converters' parameter for an enum's name. Each symbol has its own parameter, named by
+   * appending a dot and the symbol.
    */
   public static final String ENUM = "io.confluent.connect.avro.Enum";
 
@@ -69,8 +69,8 @@ public final class JsonHints {
   private JsonHints() {}
 
   /**
-   * Returns the prefix that restricts a {@link #DEFAULT} or {@link #OMIT_NULL} hint to one
-   * alternative.
+   * Returns the prefix that restricts a {@link #DEFAULT} or {@link #OMIT_NULL} hint to one {@code
+   * oneOf} alternative.
    */
   public static String when(String discriminator) {
     return "babelqueue.when." + discriminator + ".";

@@ -28,7 +28,7 @@ final class JsonNumbers {
       return null;
     }
     try {
-      // longValueExact looks at the exponent first, so a huge one costs nothing.
+      // longValueExact checks the exponent first, so a huge exponent is cheap.
       return new BigDecimal(lexeme).longValueExact();
     } catch (ArithmeticException | NumberFormatException e) {
       return null;
@@ -111,7 +111,8 @@ final class JsonNumbers {
 
   /**
    * Returns the double whose shortest form has the lexeme's value, since JavaScript and Go write
-   * 1e20 with all its zeros. Returns null for any other lexeme, which is more likely an id.
+   * 1e20 with all its zeros. Returns null for any other lexeme, which is more likely an id than a
+   * double.
    */
   static @Nullable Double shortestDouble(String lexeme) {
     Double printed = printedDouble(lexeme);

@@ -21,7 +21,7 @@ final class JsonOutline {
   /**
    * Finds the members' positions.
    *
-   * @param body a body that was scanned with that depth and found to be an object
+   * @param body a body that was scanned with the same {@code maxDepth} and found to be an object
    */
   static JsonOutline of(byte[] body, int maxDepth) {
     JsonOutline outline = new JsonOutline();

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * need. Not thread-safe.
  */
 final class ObjectEdit {
-  /** One member: its name as text and as the source's own key, and its schema in a Struct. */
+  /**
+   * One member: its name as text, its original map key, its value, and its schema if it belongs to
+   * a Struct.
+   */
   private record Member(String name, Object key, @Nullable Schema schema, @Nullable Object value) {}
 
   private final Object source;

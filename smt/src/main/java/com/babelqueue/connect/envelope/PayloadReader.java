@@ -100,12 +100,18 @@ public final class PayloadReader {
             new StructReader(scalars, dropsUnknown, needsUtf8, maxAbsentFields, names, dropped);
   }
 
-  /** A member's name if it is a {@link #PLAIN_NAME}, and otherwise a star. */
+  /**
+   * Returns a member's name for errors and logs: the name if it matches {@link #PLAIN_NAME},
+   * otherwise {@code *}.
+   */
   static String shown(String name) {
     return PLAIN_NAME.matcher(name).matches() ? name : "*";
   }
 
-  /** A copy of the bytes of {@code data}; an empty object where there is none (ACC-4). */
+  /**
+   * A copy of the bytes of {@code data}; an empty JSON object if the envelope has no valid {@code
+   * data} (ACC-4).
+   */
   public static byte[] bytes(Envelope envelope) {
     return envelope.dataStart() < 0
         ? new byte[] {'{', '}'}
@@ -266,7 +272,7 @@ public final class PayloadReader {
   /**
    * Reads a JSON object as a Struct whose schema may come from Avro.
    *
-   * @param names null for any other schema
+   * @param names the Avro schema's aliases and unions; null if the schema is not from Avro
    */
   public Struct struct(byte[] json, Schema schema, @Nullable AvroMembers names) {
     return struct(json, schema, names, false, new DroppedMembers(true));

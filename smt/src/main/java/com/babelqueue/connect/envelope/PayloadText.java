@@ -29,7 +29,7 @@ public final class PayloadText {
       return json[0] == '{' || json[0] == '[';
     }
 
-    /** The bytes, not to be changed. */
+    /** The JSON bytes, which the caller must not change. */
     public byte[] json() {
       return json;
     }

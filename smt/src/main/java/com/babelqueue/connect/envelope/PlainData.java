@@ -50,7 +50,7 @@ public final class PlainData {
       // The limit is doubled, since a union counts as a nesting level here but not in JSON.
       throw new IllegalArgumentException("the value is nested too deeply");
     }
-    // Most values end here, before the slower tests for interfaces.
+    // Checks the common scalar classes first, since instanceof is slower for interfaces.
     if (value instanceof String || value instanceof Number || value instanceof Boolean) {
       return schema == null || (schema.name() == null && schema.parameters() == null)
           ? value

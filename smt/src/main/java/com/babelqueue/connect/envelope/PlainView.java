@@ -43,12 +43,12 @@ public final class PlainView {
     return PlainData.variableScaleDecimal(struct) != null;
   }
 
-  /** Whether the plain form is a map. */
+  /** Whether the value converts to a JSON object. */
   public boolean isObject() {
     return value instanceof Struct struct ? !isDecimal(struct) : value instanceof Map;
   }
 
-  /** Whether the plain form is a list. */
+  /** Whether the value converts to a JSON array. */
   public boolean isArray() {
     return value instanceof Collection;
   }
@@ -58,7 +58,7 @@ public final class PlainView {
     return value;
   }
 
-  /** The plain form, which for an object or array is a copy. */
+  /** Converts the value with {@code PlainData}, which copies an object or array. */
   public @Nullable Object plain() {
     return PlainData.of(schema, value);
   }

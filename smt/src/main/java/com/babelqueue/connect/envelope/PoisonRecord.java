@@ -55,8 +55,8 @@ public final class PoisonRecord {
   }
 
   /**
-   * Returns the value for {@link DeadLetterHeaders#ENCODING}, which is needed because an object's
-   * own members may look like a wrapper.
+   * Returns the value for {@link DeadLetterHeaders#ENCODING}: spliced or wrapped. The header is
+   * needed because a body's own members may look like the {@code raw} wrapper.
    */
   public String encoding() {
     return encoding;

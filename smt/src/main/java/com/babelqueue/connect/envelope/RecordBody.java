@@ -129,7 +129,7 @@ public final class RecordBody {
   }
 
   /**
-   * A changed body as a value of the same representation.
+   * Converts a changed body to the Java type of the record's value.
    *
    * @return the value itself when {@code changed} is the array of {@link #bytes()}
    * @throws DataException when the value is a Map or Struct, which cannot take bytes

@@ -21,7 +21,10 @@ public enum Refusal {
   TOO_DEEP("the body is nested deeper than the limit"),
   /** The body is JSON, but not an object (DEC-1). */
   NOT_AN_OBJECT("the body is not a JSON object"),
-  /** A key occurs twice. Releases before 1.2.0 refused such an envelope (DEC-3). */
+  /**
+   * A key occurs twice. No longer reported: only releases before 1.2.0 refused such an envelope
+   * (DEC-3).
+   */
   DUPLICATE_KEY("a contract key occurs more than once"),
   /** Neither {@code job} nor {@code urn} names the message (A1, ALIAS-3, DEC-4). */
   MISSING_URN("neither job nor urn identifies the message"),

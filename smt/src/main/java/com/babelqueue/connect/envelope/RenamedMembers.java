@@ -28,7 +28,10 @@ final class RenamedMembers {
     return members.getOrDefault(field.index(), Map.of()).size();
   }
 
-  /** Adds the names of the field's members whose JSON is not among the kept values. */
+  /**
+   * Adds to {@code lost} the names of the members that match the field but whose values are not in
+   * {@code kept}.
+   */
   void addLost(Field field, List<String> kept, List<String> lost) {
     members
         .getOrDefault(field.index(), Map.of())

@@ -148,8 +148,8 @@ final class StructReader {
   }
 
   /**
-   * Fills the fields that members matched by alias or sanitized name. If a better name matches the
-   * same field, the other member counts as unknown.
+   * Fills the fields that members matched by alias or sanitized name. If several members match one
+   * field, those with a lower-priority name count as unknown.
    */
   private void putRenamed(
       RenamedMembers renamed, Struct struct, boolean[] present, Pointer at, List<String> unknown)
@@ -208,7 +208,8 @@ final class StructReader {
   private @Nullable Object value(JsonReader reader, Schema schema, Pointer at) throws BrokenJson {
     JsonType type = reader.type();
     if (type == JsonType.NULL) {
-      // Converters would replace the null with the default.
+      // A field with a default refuses null too, since converters would replace the null with the
+      // default.
       if (!schema.isOptional() || schema.defaultValue() != null) {
         throw misfit(at, "must not be null; add null to its type in the schema to allow that");
       }

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class AvroAliases implements AvroMembers {
 
-  /** The names of fields, by the full name of their record and their alias. */
+  /** The field names, keyed by the record's full name and then by alias. */
   private final Map<String, Map<String, String>> fields = new HashMap<>();
 
   private record Union(List<Schema> branches, Map<String, Schema> byWrapper) {}
 
   /**
-   * The unions by schema identity, since the schema of a union with one branch equals that of the
-   * branch.
+   * The unions, keyed by schema identity, since a union with one branch has a schema equal to that
+   * branch's.
    */
   private final IdentityHashMap<Schema, Union> unions = new IdentityHashMap<>();
 

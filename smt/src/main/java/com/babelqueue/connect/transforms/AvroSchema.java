@@ -33,7 +33,9 @@ final class AvroSchema {
   private static final Set<String> NAMED = Set.of("record", "error", "enum", "fixed");
   private static final Pattern NAME = Pattern.compile("[\\p{L}_][\\p{L}\\d_]*");
 
-  /** A named type, and how many types a converter visits for each use of it. */
+  /**
+   * A named Avro type, with the number of schema nodes that each use adds towards the size limit.
+   */
   private record Definition(Schema schema, int nodes, List<String> aliases) {}
 
   private final String unionName;

@@ -100,12 +100,15 @@ final class BodySchema {
     return closed;
   }
 
-  /** Returns the schema with the field names that the body uses. */
+  /** Returns the schema whose field names are the JSON member names, unsanitized. */
   Schema asWritten() {
     return asWritten;
   }
 
-  /** Copies a Struct of {@link #asWritten} into the schema with the names for converters. */
+  /**
+   * Copies a Struct of {@link #asWritten} into the schema whose names are valid for Avro and
+   * Protobuf.
+   */
   Struct renamed(Struct struct) {
     return (Struct) Objects.requireNonNull(copy(struct, renamed));
   }

@@ -71,7 +71,7 @@ final class ChangedRecord {
     type.set(headers, DeadLetterHeaders.DETAIL, PrintableText.of(detail));
     return record.newRecord(
         topic,
-        // A source may have chosen a partition that the other topic does not have.
+        // Clears a source record's partition, which the dead-letter topic may not have.
         record instanceof SourceRecord ? null : record.kafkaPartition(),
         record.keySchema(),
         record.key(),

@@ -185,7 +185,7 @@ final class ContentVariable {
         }
       }
       if (value instanceof Map<?, ?> map) {
-        // Keys need not be text.
+        // Compares the keys as text, since map keys may have any type.
         for (Map.Entry<?, ?> entry : map.entrySet()) {
           if (step.equals(String.valueOf(entry.getKey()))) {
             return inData(elementOf(schema), entry.getValue(), choice.rest());

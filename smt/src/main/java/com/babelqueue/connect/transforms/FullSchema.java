@@ -171,7 +171,7 @@ final class FullSchema {
         && object.path("additionalProperties").asBoolean(true);
   }
 
-  /** The schemas of the members that the objects describe without naming them. */
+  /** The schemas of the objects' unnamed members: patternProperties and additionalProperties. */
   private static List<JsonNode> additional(List<ObjectNode> objects) {
     List<JsonNode> schemas = new ArrayList<>();
     for (ObjectNode object : objects) {
@@ -277,7 +277,8 @@ final class FullSchema {
     if (value == null) {
       fallback = null;
     }
-    // Converters replace null with the default, and Avro has no default for an optional record.
+    // The Connect schema holds the default only for a non-nullable field that is not a record:
+    // converters replace null with the default, and Avro has no default for an optional record.
     boolean held = fallback != null && !nullable && holdsDefault(type, fallback);
     if (!required || nullable || (fallback != null && !held)) {
       type.optional();

@@ -310,7 +310,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private @Nullable R parse(R record, byte[] body, Headers headers) {
     byte[] json = body;
     try {
-      // No other encoding begins an object with these two bytes.
+      // Skips encoding detection if the body begins with a brace and a quote in UTF-8.
       boolean utf8 = json.length > 1 && json[0] == '{' && json[1] == '"';
       if (!utf8 && TextEncoding.explain(json).isPresent()) {
         json = TextEncoding.decode(json).getBytes(UTF_8);

@@ -15,7 +15,8 @@ import org.apache.kafka.connect.data.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Connect types of the strings, numbers and booleans among {@link SchemaChoices}. Stateless.
+ * Maps the string, number and boolean alternatives of a JSON Schema ({@link SchemaChoices}) to
+ * Connect types. Stateless.
  */
 final class ScalarSchemas {
 

@@ -100,8 +100,8 @@ final class SchemaChoices {
   }
 
   /**
-   * Maps each text that {@code const} or {@code enum} allows for a member to its object. The map is
-   * empty unless that member distinguishes all the objects.
+   * Maps each discriminator value (a member's {@code const} or {@code enum} text) to the object
+   * schema that allows it. The map is empty unless the member distinguishes all the objects.
    */
   Map<String, ObjectNode> byDiscriminator(List<ObjectNode> objects, String member) {
     Map<String, ObjectNode> alternatives = new LinkedHashMap<>();

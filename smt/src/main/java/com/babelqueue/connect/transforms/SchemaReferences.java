@@ -127,7 +127,10 @@ final class SchemaReferences {
     }
   }
 
-  /** Notes the address and the anchor that an id gives, and returns the scope within the schema. */
+  /**
+   * Registers the address and anchor that an {@code $id} defines, and returns the scope for the
+   * schema's own references.
+   */
   private Resource identify(JsonNode schema, String id, Resource outer, boolean bundled) {
     String[] parts = id.split("#", 2);
     Resource scope = outer;

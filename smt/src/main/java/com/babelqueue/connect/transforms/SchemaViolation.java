@@ -17,7 +17,7 @@ record SchemaViolation(@Nullable String location, String keyword, @Nullable Stri
     return new SchemaViolation(null, fault, null);
   }
 
-  /** Returns a violation by the checked value itself. */
+  /** Returns a violation located at the checked value itself, not at a member. */
   static SchemaViolation of(String keyword) {
     return new SchemaViolation("", keyword, null);
   }

@@ -38,7 +38,7 @@ final class WrapSettings {
     /**
      * Whether the new value is text.
      *
-     * @param value the value before
+     * @param value the record's original value
      */
     boolean isText(Object value) {
       return this == STRING || (this == AUTO && value instanceof String);

@@ -5,10 +5,11 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Parses and checks a setting that lists servers as {@code host:port}. A subclass splits one entry,
- * since clients differ in whether they need the port, and brackets around IPv6. Stateless.
+ * Parses and checks a setting that lists servers as {@code host:port}. A subclass splits each
+ * entry, since clients differ in whether they need a port, or brackets around an IPv6 address.
+ * Stateless.
  *
- * @param <A> the client's type of an address
+ * @param <A> the client's address type
  */
 public abstract class AddressList<A> implements ConfigDef.Validator {
   private static final int MAX_PORT = 65_535;

@@ -11,8 +11,8 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Parses a broker's URI and says what is wrong with it. A URI may hold a password, so no message
- * quotes one. Stateless.
+ * Parses a broker's URI and says what is wrong with it. A URI may hold a password, so no error
+ * message quotes the URI. Stateless.
  */
 public final class BrokerUri {
 

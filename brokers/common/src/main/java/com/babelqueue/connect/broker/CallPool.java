@@ -81,7 +81,7 @@ public final class CallPool {
     /** The calls that wait for a thread. Guarded by itself. */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
-    /** How many threads take calls; guarded by {@link #waiting}. */
+    /** The number of threads that are running calls; guarded by {@link #waiting}. */
     private int working;
 
     GrowingPool(int maxThreads, ThreadFactory threads) {

@@ -30,14 +30,14 @@ public enum CheckKey {
   QUEUES(false),
 
   /**
-   * Reports the consumers of a source's queues. Never requested: it is returned for {@link
-   * #WARNINGS} alone.
+   * Reports the consumers of a source's queues. Never requested directly: a request for {@link
+   * #WARNINGS} returns it.
    */
   CONSUMERS(false),
 
   /**
-   * Reports that a sink's destination has sessions. Never requested: it is returned for {@link
-   * #WARNINGS} alone.
+   * Reports that a sink's destination has sessions. Never requested directly: a request for {@link
+   * #WARNINGS} returns it.
    */
   SESSIONS(false),
 
@@ -61,7 +61,9 @@ public enum CheckKey {
 
   private static final String PREFIX = "cli.check.";
 
-  /** Whether the response's lines are the entry's errors; otherwise they are its value. */
+  /**
+   * Whether the response travels in the validation entry's error messages, instead of in its value.
+   */
   private final boolean asErrors;
 
   CheckKey(boolean asErrors) {

@@ -46,8 +46,8 @@ public final class ConfigSection {
    * Adds settings that user interfaces may hide while they have no effect. A setting that is set is
    * always shown, since it may have an error.
    *
-   * @param others the settings or keys that these depend on, each with a regular expression; these
-   *     take effect if any expression is found in its setting's value
+   * @param others the controlling settings or keys, each with a regular expression; the added
+   *     settings take effect if any expression is found in its controlling setting's value
    */
   public ConfigSection addWith(Map<?, String> others, Setting<?>... settings) {
     return embed(others, Setting.define(new ConfigDef(), settings));

@@ -87,8 +87,8 @@ final class CredentialRotation {
   }
 
   /**
-   * Reads the credentials again and returns their version. A failure keeps the old ones, and is not
-   * thrown.
+   * Rereads the credentials and returns their version. A failure keeps the old credentials, and is
+   * not thrown.
    */
   synchronized int reread() {
     if (ticker.getAsLong() - lastReadNanos < MIN_READ_INTERVAL_NANOS) {

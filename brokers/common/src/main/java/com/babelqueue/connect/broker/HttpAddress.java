@@ -7,8 +7,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts the http or https address of a server, without path or query. Its messages never repeat
- * an address, since one may hold a password. Stateless.
+ * Accepts the http or https address of a server, without path or query. Error messages never quote
+ * the address, which may hold a password. Stateless.
  */
 public final class HttpAddress implements ConfigDef.Validator {
   @Override

@@ -54,7 +54,7 @@ public final class OAuth2Login {
   private long receivedNanos;
   private long lifetimeNanos;
 
-  /** Whether id and secret were form-encoded when the provider last accepted them. */
+  /** Whether the client id and secret were form-encoded when the provider last accepted them. */
   private boolean formEncoded;
 
   /**
@@ -202,7 +202,10 @@ public final class OAuth2Login {
         null);
   }
 
-  /** Checks whether the endpoint speaks another protocol, unless it has ever issued a token. */
+  /**
+   * Returns the failure, or a clearer outage if the endpoint speaks another protocol. Skips the
+   * check once a token has been issued.
+   */
   private BrokerException explained(BrokerException failure) {
     return token.isEmpty()
         ? ProtocolCheck.ofUrl(keys.endpoint.key(), text(keys.endpoint)).explain(failure)

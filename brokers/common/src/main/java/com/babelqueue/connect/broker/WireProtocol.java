@@ -54,7 +54,7 @@ public enum WireProtocol {
         .findFirst();
   }
 
-  /** Whether more bytes could turn these into the response of a known protocol. */
+  /** Whether more bytes could turn {@code head} into the response of a known protocol. */
   static boolean isIncomplete(CharSequence head) {
     return Stream.of(values())
         .map(protocol -> protocol.response.matcher(head))

@@ -232,7 +232,8 @@ final class Acls {
     String prefix = name.replaceFirst("(\\*|\\$\\{).*", "");
     String resource = kind.equals(GROUP) ? "group" : "topic";
     if (prefix.isEmpty() || PLACEHOLDER.matcher(name).find()) {
-      // Such a grant would cover all topics, or all environments' topics, so the user must decide.
+      // Such a grant would cover all topics, or all environments' topics, so the decision is left
+      // to the user.
       notes.add(
           "Also grant %s to %s on the %ss that %s stands for."
               .formatted(

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds what an update of a connector drops, or leaves behind in the broker. For one thread. */
 final class ChangeRules {
-  /** The settings that select queues which only the broker can name. */
+  /** The settings whose queues are known only to the broker: a topic pattern and a routing key. */
   private static final Set<String> BROKER_RESOLVED_KEYS =
       Set.of(BrokerFacts.PULSAR.get(PATTERN_KEY), BrokerFacts.RABBITMQ.get(ROUTING_KEY));
 
@@ -128,7 +128,10 @@ final class ChangeRules {
         .stream();
   }
 
-  /** Whether {@link #inBroker} can have a result. A config provider's value cannot be compared. */
+  /**
+   * Whether {@link #inBroker} may find any effect of the update. False if a config provider
+   * supplies the values to compare.
+   */
   private boolean mayAffectBroker() {
     return before.isOurSource()
         && after.isOurs()

@@ -34,8 +34,8 @@ final class CheckReport {
   private final boolean alone;
 
   /**
-   * The findings by connector name. Sets remove findings that both the command and the worker
-   * report.
+   * The findings by connector name, as sets, since the command and the worker may report the same
+   * finding.
    */
   private final Map<String, Set<Finding>> findings = new LinkedHashMap<>();
 
@@ -55,8 +55,8 @@ final class CheckReport {
   }
 
   /**
-   * Adds findings, except those that an earlier problem covers. A worker repeats a rule's finding
-   * as one message.
+   * Adds findings, except those that an earlier problem covers, since the worker's validation may
+   * report the same mistake again.
    */
   void add(String connector, List<Finding> found) {
     Set<Finding> known = findings.computeIfAbsent(connector, name -> new LinkedHashSet<>());
@@ -117,7 +117,7 @@ final class CheckReport {
             ofKind(found, kind).forEach(finding -> action.accept(connector, finding)));
   }
 
-  /** Prints what each connector reads and writes; in one line each if there are several. */
+  /** Prints what each connector reads and writes; one line per connector if there are several. */
   void printDescriptions() {
     if (!alone && descriptions.isEmpty()) {
       printVerdict();

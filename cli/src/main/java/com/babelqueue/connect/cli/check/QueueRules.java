@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The warnings that follow from the description of a connector's queues. For one thread. */
+/** The rules that derive warnings from the description of a connector's queues. For one thread. */
 final class QueueRules {
   /** The limit on warnings of one kind; the description shows the other queues. */
   private static final int MAX_PER_KIND = 5;

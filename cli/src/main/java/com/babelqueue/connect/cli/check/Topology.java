@@ -131,7 +131,7 @@ final class Topology {
     return warnings;
   }
 
-  /** The deployed sources that may be connected to a source's queue now. */
+  /** Returns the deployed sources that may be consuming the given queue now. */
   List<ConnectorState> consuming(ConnectorState source, String queue) {
     return deployed.stream()
         .filter(old -> old.isSource() && !old.isStopped() && mayRead(old, source, queue))
@@ -184,7 +184,8 @@ final class Topology {
    */
   boolean isStillRead(ConnectorState old, String queue) {
     SourceQueue was = new SourceQueue(old, "", QueueAddress.of(old, queue));
-    // The update may write the broker's address in another way.
+    // Ignores the broker's address for the updated source, since the update may spell that address
+    // differently.
     return neededQueues.stream()
         .anyMatch(
             next ->

@@ -67,8 +67,8 @@ final class BacklogRules {
   }
 
   /**
-   * Returns the warnings about the consumer group's members and offsets; none if this user may not
-   * see them.
+   * Returns the warnings about the consumer group's members and offsets; none if the Kafka user may
+   * not read the group.
    *
    * @param running the connector of this name, if the worker has one that is not stopped
    * @param fed whether a source on the same workers writes all the topics
@@ -233,7 +233,7 @@ final class BacklogRules {
     try {
       sample = GroupRules.Sample.of(offsets.sample(kafka, topics));
     } catch (BrokerException e) {
-      // check does not require the Read permission on a sink's topics.
+      // The check command does not require Read permission on a sink's topics.
       sample = GroupRules.Sample.of(List.of());
     }
     return fed && sample.size() == 0

@@ -100,7 +100,7 @@ public final class ClusterTopicRules {
         .forEach(topic -> toBeCreated.add(topic.replace(ANY, "*")));
   }
 
-  /** Reports named topics that are missing or look misspelt. It sends Kafka no request. */
+  /** Reports named topics that are missing or look misspelt, without a request to Kafka. */
   public List<Finding> missing(ConnectorState connector)
       throws BrokerException, InterruptedException {
     Set<String> named = connector.namedTopics().keySet();
@@ -126,8 +126,8 @@ public final class ClusterTopicRules {
   }
 
   /**
-   * Reports missing topics, what the topics' settings would refuse, and what would happen to their
-   * records.
+   * Reports missing topics, conflicts with the topics' settings, and what would happen to the
+   * topics' records.
    *
    * @param deployed the worker's connectors; null if they could not be listed
    */

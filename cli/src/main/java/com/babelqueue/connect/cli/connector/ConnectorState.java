@@ -172,7 +172,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   /**
-   * Returns the value of one of the broker's keys; empty if it is not set, or the broker lacks it.
+   * Returns the value of a broker-specific setting; empty if it is not set, or the broker has no
+   * such setting.
    */
   public String setting(BrokerFact key) {
     return view.text(broker().get(key));
@@ -238,7 +239,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   /**
-   * Returns the topics that Connect's own clients certainly use, each with the key that names it.
+   * Returns the topics that Connect's own clients certainly use, each with the setting that names
+   * the topic.
    */
   public Map<String, String> namedTopics() {
     Map<String, String> topics = new TreeMap<>();

@@ -98,7 +98,7 @@ final class KubernetesYaml {
     Set<String> written = new HashSet<>();
     for (NodeTuple entry : mapping.getValue()) {
       if (!(entry.getKeyNode() instanceof ScalarNode key)) {
-        // The key is no scalar, as in a template's {{ name }}.
+        // The key is not a scalar, as in a template's {{ name }}.
         throw new MarkedYAMLException(null, null, "", entry.getKeyNode().getStartMark()) {};
       }
       JsonNode value = convert(entry.getValueNode());

@@ -127,7 +127,7 @@ public final class StartRules {
     boolean writes = settings.has(Keys.ERRORS_TOPIC);
     checkClients(writes, true, writes);
     checkName(Keys.TOPICS, settings.list(Keys.TOPICS), " For a pattern, use topics.regex.");
-    // SettingRules has this rule for our connectors.
+    // For our connectors, SettingRules checks the dead-letter topic's name.
     if (!settings.isOurs()) {
       checkName(Keys.ERRORS_TOPIC, List.of(settings.text(Keys.ERRORS_TOPIC)), "");
     }
@@ -202,8 +202,8 @@ public final class StartRules {
   }
 
   /**
-   * Whether a class lacks its package or is not among Kafka's. Only a worker knows the classes of
-   * other projects, and it may have a newer Kafka.
+   * Whether a class name lacks its package, or names a Kafka class that does not exist. Only a
+   * worker knows the classes of other projects, and the worker may have a newer Kafka.
    */
   private static boolean isMissingClass(String type) {
     return type.startsWith("org.apache.kafka.")

@@ -41,7 +41,8 @@ public final class ValidationFindings {
       for (String error : errors) {
         // Our messages begin with their setting, which the finding already names.
         String message = error.replaceFirst("^" + Pattern.quote(key + ": "), "");
-        // Connect validates null in place of a value that it could not parse.
+        // Skips the second error that arises when Connect validates null in place of an unparsable
+        // value.
         if (!message.startsWith("Invalid value null") || errors.size() == 1) {
           found.add(
               Finding.problem(

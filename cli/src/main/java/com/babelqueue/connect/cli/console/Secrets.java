@@ -37,8 +37,8 @@ public final class Secrets {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*:[^}]*}");
 
   /**
-   * Matches settings whose values the output shows. Masking such a value would reveal that a
-   * password equals it.
+   * Matches settings whose values appear in the output as names. Masking such a value would reveal
+   * that a password equals it.
    */
   private static final Pattern NAMING =
       Pattern.compile("(.*\\.)?(name|topics?|queues?|exchange|entity|group|host|user|username)");

@@ -94,8 +94,8 @@ public final class Terminal {
   }
 
   /**
-   * Whether standard output is a terminal. Java 17 cannot tell, so this asks the launcher, else
-   * Linux, else the console.
+   * Whether standard output is a terminal. Java 17 cannot tell, so this checks the launcher's
+   * system property, then Linux's /proc, then the console.
    */
   @SuppressWarnings("SystemConsoleNull")
   private static boolean outputIsTerminal() {
@@ -282,7 +282,7 @@ public final class Terminal {
     note(List.of("error: " + safe(text)));
   }
 
-  /** Flushes the output; returns false once nobody reads it. */
+  /** Flushes the output; returns false after a write error, such as a closed pipe. */
   public boolean flush() {
     endTransientLine();
     return !out.checkError();

@@ -338,7 +338,7 @@ public final class InitCommand implements Callable<Integer> {
     return direction == Direction.source ? EXAMPLE : EXAMPLE_DESTINATION;
   }
 
-  /** Names the queue, topic and broker that the user has not chosen. */
+  /** Prints the default queue, topic and broker address that the file uses. */
   private void noteDefaults(Map<String, String> config, String topicName) throws IOException {
     boolean source = direction == Direction.source;
     List<String> taken = new ArrayList<>();
@@ -372,8 +372,8 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   /**
-   * Warns of a loop if only one of queue and topic is given: a source created likewise has the same
-   * queue and topic.
+   * Warns of a loop if only one of queue and topic is given: a source created with the same options
+   * would read that queue into that topic.
    */
   private void warnOfLoop(Map<String, String> config, String queueName, String topicName) {
     boolean writesIt =

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options with which {@code init} fits Connect's producer or consumer to the topics. */
+/** The options with which {@code init} tunes Connect's producer or consumer for the topics. */
 final class ProducerOptions {
 
   private static final String OVERRIDE = "override.";

@@ -171,7 +171,7 @@ final class StrimziResource {
     }
   }
 
-  /** Returns a node's end, without a block scalar's line break. */
+  /** Returns a node's end offset, without a block scalar's line break. */
   private int end(Node node) {
     return text.substring(0, offset(node.getEndMark())).stripTrailing().length();
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeadLetterBacklog(
     String topic, long count, boolean exact, @Nullable Long oldest, @Nullable Long newest) {
-  /** The most offsets to read from a partition, since status has to be quick. */
+  /** The most offsets to read from a partition, since the status command must be quick. */
   private static final long MAX_READ = 20_000;
 
   /** The offsets to read at either end of a longer partition, for their timestamps. */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OffsetSnapshot {
 
-  /** The largest lag whose records are read, since status has to be quick. */
+  /** The largest lag whose records are read, since the status command must be quick. */
   private static final long MAX_READ = 20_000;
 
   /** The most partitions to read for all groups together, since each takes a fetch. */
@@ -71,7 +71,7 @@ public final class OffsetSnapshot {
   public static OffsetSnapshot take(KafkaSession kafka, Set<String> topics, Set<String> groups)
       throws BrokerException, InterruptedException {
     OffsetSnapshot snapshot = new OffsetSnapshot();
-    // Groups first, so that no committed offset is beyond the end of its partition.
+    // Reads the groups first, so that no committed offset is beyond the end of its partition.
     snapshot.readGroups(kafka, groups);
     Set<TopicPartition> partitions = snapshot.describe(kafka, topics);
     var first = kafka.admin().offsets(partitions, OffsetSpec.earliest(), READ_COMMITTED);
@@ -161,7 +161,7 @@ public final class OffsetSnapshot {
           });
       return found.get();
     } catch (BrokerException e) {
-      // The Read permission on a sink's topics is optional for status.
+      // The status command does not require Read permission on a sink's topics.
       return true;
     }
   }

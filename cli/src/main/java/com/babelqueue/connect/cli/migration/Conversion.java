@@ -68,7 +68,7 @@ final class Conversion {
     return broker() == Broker.SQS;
   }
 
-  /** Our setting that names the queues. */
+  /** Returns the new connector's setting that names the queues. */
   String queueSetting() {
     return facts().queueKey(source);
   }

@@ -58,7 +58,7 @@ enum Converter {
     return of(conversion, VALUE);
   }
 
-  /** Classifies a setting's converter, and asks for it if the file does not name it. */
+  /** Classifies a setting's converter, and asks the user for the class if the file names none. */
   static Converter of(Conversion conversion, String setting) {
     String type = conversion.get(setting);
     if (type.isEmpty()) {
@@ -86,8 +86,8 @@ enum Converter {
   }
 
   /**
-   * Sets the remaining converters, which affect no key or value, since our connectors need key,
-   * value and header converters.
+   * Sets the converters that are still unset, since our connectors need key, value and header
+   * converters. The choice changes no key or value.
    */
   static void setRemaining(Conversion conversion) {
     if (!conversion.source && decodesTextNeedlessly(conversion)) {

@@ -6,8 +6,9 @@ package com.babelqueue.connect.cli.migration;
  * @param content a plain value's type, a plain key's {@code kafka.key}, or a Struct's fields as
  *     ToStruct takes them
  * @param schemaName of a Struct; empty if it is unknown
- * @param published whether the vendor says which of its fields are optional
- * @param gap how our Struct differs with every converter; empty if it does not
+ * @param published whether the vendor documents which fields are optional
+ * @param gap how our Struct differs from the old Struct, whatever the converter; empty for no
+ *     difference
  */
 record Shape(Kind kind, String content, String schemaName, boolean published, String gap) {
   static final Shape TEXT = plain("string");

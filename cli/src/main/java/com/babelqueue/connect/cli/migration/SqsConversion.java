@@ -53,7 +53,10 @@ final class SqsConversion {
     }
   }
 
-  /** Whether a sink's queue is a FIFO queue. Asks if the file does not show it. */
+  /**
+   * Whether a sink's queue is a FIFO queue. Asks the user if a config provider hides the queue's
+   * name.
+   */
   static boolean isFifo(Conversion conversion, String group) {
     String queue = conversion.queues();
     if (!queue.endsWith("}")) {

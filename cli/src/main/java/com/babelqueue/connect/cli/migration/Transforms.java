@@ -100,7 +100,7 @@ final class Transforms {
   /**
    * Inserts routers that rename topics by a map.
    *
-   * @param prefix begins each topic that is not renamed yet, so that none is renamed twice
+   * @param prefix marks topics not yet renamed, so that no topic is renamed twice
    * @param fallback for all other topics; empty for none
    */
   void route(int position, String prefix, Map<String, String> names, String fallback) {

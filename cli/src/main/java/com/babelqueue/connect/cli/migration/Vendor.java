@@ -8,7 +8,9 @@ interface Vendor {
   /** Takes the old settings that this vendor knows, and describes the old records. */
   void convert(Conversion conversion);
 
-  /** Whether its connectors run in the vendor's service, so that no worker's defaults apply. */
+  /**
+   * Whether the vendor's connectors run in its managed service, so that no worker's defaults apply.
+   */
   default boolean isManaged() {
     return false;
   }

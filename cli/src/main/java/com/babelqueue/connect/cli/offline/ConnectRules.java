@@ -23,8 +23,8 @@ public final class ConnectRules {
   private ConnectRules() {}
 
   /**
-   * Returns the problems that a worker finds only at the connector's start, as far as that needs no
-   * plugin.
+   * Returns the problems that a worker finds only at the connector's start, except those whose
+   * check needs a plugin.
    */
   public static List<Finding> beyondValidation(ConnectorSettings posted) {
     StandIns standIns = new StandIns(posted);

@@ -40,7 +40,7 @@ final class StandIns {
 
   private final Map<String, String> posted;
 
-  /** The index of the current value of each setting with a placeholder. */
+  /** For each setting with a placeholder, the index of the made-up value being tried. */
   private final Map<String, Integer> tried = new TreeMap<>();
 
   private final Map<String, Finding> firstRefusals = new TreeMap<>();

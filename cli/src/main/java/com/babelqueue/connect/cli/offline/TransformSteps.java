@@ -88,8 +88,8 @@ public final class TransformSteps {
   }
 
   /**
-   * Reports a predicate that is empty or not listed. A worker accepts it, and then cannot start the
-   * task.
+   * Reports a predicate that is empty or not listed. A worker accepts the setting, and then cannot
+   * start the task.
    */
   public static Optional<Finding> unlistedPredicate(ConnectorSettings settings, String transform) {
     String key = Keys.TRANSFORMS + "." + transform + ".predicate";

@@ -1,5 +1,5 @@
 /**
- * Does a worker's work without one, for {@code check --offline} and {@code preview}: loads plugins,
+ * Does a worker's work locally, for {@code check --offline} and {@code preview}: loads plugins,
  * validates a connector and runs its transforms. Start with {@link
  * com.babelqueue.connect.cli.offline.OfflineConnector}.
  */

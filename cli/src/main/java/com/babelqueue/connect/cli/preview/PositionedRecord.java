@@ -24,7 +24,7 @@ final class PositionedRecord extends SourceRecord {
     this.offsetRead = offsetRead;
   }
 
-  /** The plugin's record, unless a transform has built one of its own. */
+  /** Returns the plugin's record, unless a transform has replaced it with a new record. */
   static SourceRecord unwrap(SourceRecord transformed) {
     return transformed instanceof PositionedRecord own ? own.record : transformed;
   }

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads samples from a file or from standard input. No error quotes them. Stateless. */
+/** Reads samples from a file or from standard input. No error quotes a sample. Stateless. */
 final class SampleFile {
   static final String STANDARD_INPUT = "-";
 
@@ -83,7 +83,7 @@ final class SampleFile {
   /**
    * Reads a JSON object for each sample.
    *
-   * @param defaults has what a sample leaves out
+   * @param defaults the values for fields that a sample omits
    */
   static List<Sample> read(String file, Sample defaults) {
     String text;

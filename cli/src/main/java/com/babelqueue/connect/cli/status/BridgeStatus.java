@@ -279,7 +279,7 @@ public final class BridgeStatus {
    */
   void judgeProducer(ConnectorState source, @Nullable KafkaSession kafka)
       throws InterruptedException {
-    // An unknown backlog counts too, since not every broker reports one.
+    // An unknown backlog counts as a backlog, since not every broker reports its queue depth.
     if (responses(source).reports().stream()
             .anyMatch(report -> report.text().equals(TaskReport.LIMITED))
         && source.isActive()

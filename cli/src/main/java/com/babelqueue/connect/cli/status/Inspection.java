@@ -21,7 +21,7 @@ public final class Inspection implements AutoCloseable {
   /**
    * Takes over the connections.
    *
-   * @param kafka closed with this object; null if Kafka is not to be asked
+   * @param kafka closed with this object; null to skip Kafka
    * @param reuse how long the result of a validation is reused
    */
   Inspection(

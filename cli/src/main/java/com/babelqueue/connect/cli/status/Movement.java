@@ -20,7 +20,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Derives a running connector's flow from two snapshots of Kafka, taken a moment apart. */
 record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
-  /** The time within which a task that still stalls renews its report. */
+  /** The time within which a task that is still stalled renews its stall report. */
   private static final Duration MAX_REPORT_AGE =
       StallReport.INTERVAL.multipliedBy(2).plusSeconds(5);
 

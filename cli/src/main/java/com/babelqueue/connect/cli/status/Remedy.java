@@ -36,7 +36,7 @@ final class Remedy {
    */
   static String after(String cause, String setting) {
     String message = cause.replaceFirst("\\.$", "");
-    // Our messages have their own remedy after a semicolon, except those of an outage.
+    // Our error messages already have a remedy after a semicolon, except outage messages.
     if (message.contains("; ")) {
       return message + ".";
     }

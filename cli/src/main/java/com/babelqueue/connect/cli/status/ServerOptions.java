@@ -26,7 +26,7 @@ public final class ServerOptions {
   public Inspection open(Context context, Duration reuse) throws InterruptedException {
     Worker client = worker.client(context, common.timeout());
     String cluster = client.fetchClusterId();
-    // Kafka's default address, on this machine, is assumed only with the default worker.
+    // Kafka defaults to localhost only if the worker's address is the default too.
     boolean asksKafka = kafka.isGiven(context) || worker.isDefault(context);
     return new Inspection(
         context,

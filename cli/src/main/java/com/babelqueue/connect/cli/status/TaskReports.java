@@ -41,9 +41,9 @@ final class TaskReports implements AutoCloseable {
   /**
    * The responses of a connector's tasks.
    *
-   * @param details of all tasks together, also of failed ones
+   * @param details summed over all tasks, including failed tasks
    * @param silent the workers of running tasks that could not be asked
-   * @param late whether time ran out before all were asked
+   * @param late whether time ran out before all workers were asked
    * @param progress one for each running task; empty with a plugin before 1.7.0
    */
   record Responses(
@@ -160,7 +160,7 @@ final class TaskReports implements AutoCloseable {
     }
     Map<Integer, TaskDetails> own = TaskDetails.parse(lines);
     // A worker may still know a failed task that now runs elsewhere; the running task's details
-    // replace these.
+    // then replace the failed task's.
     own.forEach(details::putIfAbsent);
     for (String line : lines) {
       TaskProgress.parse(line).ifPresent(progress::add);

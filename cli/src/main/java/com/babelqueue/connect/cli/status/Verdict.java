@@ -17,9 +17,9 @@ final class Verdict {
    * Returns a connector's flow.
    *
    * @param validation the result of the worker's validation
-   * @param waiting whether messages are known to wait
+   * @param waiting whether a backlog is known to exist
    * @param movement the flow by Kafka's offsets alone
-   * @param topics the faults of its topics or their cluster
+   * @param topics the findings on the connector's topics or their cluster
    */
   static Flow of(
       ConnectorState connector,

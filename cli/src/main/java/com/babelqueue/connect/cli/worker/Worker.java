@@ -99,7 +99,7 @@ public final class Worker {
     return "/connectors/" + segment(name);
   }
 
-  /** Makes sure that a worker is there, and returns the id of its Kafka cluster. */
+  /** Checks that the address is a Connect worker, and returns the id of its Kafka cluster. */
   public String fetchClusterId() throws InterruptedException {
     Response response = find("/");
     if (!response.isOk() || !response.body().has("version")) {

@@ -27,8 +27,8 @@ final class ClusterGuard {
   }
 
   /**
-   * Compares the cluster ids once, before the first send. Fails the task only if both are known and
-   * differ.
+   * Compares the ids of the consumed cluster and of {@code kafka.bootstrap.servers}, once, before
+   * the first send. Fails the task only if both ids are known and differ.
    *
    * @throws BrokerException if Kafka is unavailable or authentication fails; no topic id could be
    *     read either

@@ -49,10 +49,10 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
    */
   private final Set<OutboundMessage> returned = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  /** Adds all sends of one call of {@link Sender#send}, each behind those of its group. */
+  /** Appends the sends of one {@link Sender#send} call to their groups. */
   public synchronized void add(List<M> entries) {
-    // A fence may be lifted during the call, but a group that the fence has stopped must stay
-    // stopped.
+    // A fence may be lifted during the call, but a group that had a message returned must return
+    // its later messages too.
     Set<Fence> stopped = new HashSet<>();
     for (M entry : entries) {
       if (isFenced(entry, stopped)) {
@@ -126,10 +126,10 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   }
 
   /**
-   * Returns a failed message to the engine, and with it all that waits in its group. Other groups
-   * continue. Call it before the group is released.
+   * Returns a failed message to the engine, together with the waiting messages of its group. Other
+   * groups continue. Call this before the group is released.
    *
-   * @param report reports the message's own outcome
+   * @param report reports the failed message's outcome
    */
   public synchronized void failGroup(M failed, Runnable report) {
     fences.add(new Fence(failed.destination(), failed.group()));
@@ -143,11 +143,11 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   }
 
   /**
-   * Returns failed messages to the engine, and with them all that waits for their destination. Call
-   * it before their group is released.
+   * Returns failed messages to the engine, together with the waiting messages of their destination.
+   * Call this before their group is released.
    *
    * @param report reports the outcome of each failed message
-   * @param reason why the waiting ones are retried
+   * @param reason why the waiting messages are retried
    */
   public synchronized void failDestination(
       String destination, List<M> failed, Consumer<Send> report, String reason) {
@@ -202,7 +202,10 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
     Object group();
   }
 
-  /** The waiting messages of one group, oldest first. Only its claimant may change it. */
+  /**
+   * The waiting messages of one group, oldest first. Only the thread that claimed the group may
+   * change it.
+   */
   public final class Group {
     private final Destination destination;
     private final Object key;

@@ -25,7 +25,7 @@ public final class OffsetTracker {
   private final Map<TopicPartition, Partition> partitions = new HashMap<>();
   private final SinkMetrics metrics;
 
-  /** The number of accepted records, which numbers them across partitions. */
+  /** The number of accepted records, used as a sequence number across partitions. */
   private long taken;
 
   OffsetTracker(SinkMetrics metrics) {
@@ -44,7 +44,7 @@ public final class OffsetTracker {
           "{} comes after offset {}: the consumer has rewound, so the task sends the records from there on",
           origin,
           partition.highest);
-      // Records before this offset stay open.
+      // Unfinished records before this offset stay tracked.
       partition.open.removeIf(entry -> entry.offset >= origin.offset());
     }
     partition.highest = origin.offset();
@@ -120,7 +120,7 @@ public final class OffsetTracker {
     partitions.values().forEach(partition -> partition.watched = -1);
   }
 
-  /** How many records the next commit would pass. */
+  /** How many done records the next commit would cover. */
   long uncommitted() {
     long sum = 0;
     for (Partition partition : partitions.values()) {
@@ -145,9 +145,9 @@ public final class OffsetTracker {
   }
 
   /**
-   * Returns the partitions whose first open record has not changed for at least this long, with the
-   * duration. Records are sent oldest first, so a queued one is not stalled while older ones
-   * complete.
+   * Returns the partitions whose first unfinished record has not changed for at least this long,
+   * with the duration. Records are sent oldest first, so a queued record is not stalled while older
+   * records complete.
    */
   Map<TopicPartition, Duration> stalled(Duration atLeast) {
     Map<TopicPartition, Duration> stalled = new HashMap<>();
@@ -182,13 +182,13 @@ public final class OffsetTracker {
     /** The tracked records in offset order. The first one is never done. */
     private final ArrayDeque<Entry> open = new ArrayDeque<>();
 
-    /** How many records the next commit would pass. */
+    /** How many done records the next commit would cover. */
     private long uncommitted;
 
     /** How many records are not done. */
     private long buffered;
 
-    /** The lowest number of the records done since {@link #stalled} last checked. */
+    /** The lowest sequence number of the records done since {@link #stalled} last checked. */
     private long oldestDone = Long.MAX_VALUE;
 
     /** The highest offset accepted; -1 before the first. */
@@ -200,10 +200,10 @@ public final class OffsetTracker {
     /** The first open offset when {@link #stalled} last checked; -1 for none. */
     private long watched = -1;
 
-    /** The ticker's value when the partition last made progress. */
+    /** The monotonic time in ns when the partition last made progress. */
     private long watchedSince;
 
-    /** How many done records have left {@link #open} early. */
+    /** How many done records compaction has removed from {@link #open}. */
     private long compacted;
 
     /** The size at which {@link #open} is next compacted. */
@@ -244,7 +244,7 @@ public final class OffsetTracker {
       this.takenAt = takenAt;
     }
 
-    /** Returns the ticker's value when the record arrived. */
+    /** Returns the monotonic time in ns when the record arrived. */
     public long takenAt() {
       return takenAt;
     }

@@ -98,7 +98,10 @@ public final class OutboundMessage {
     return envelope;
   }
 
-  /** Returns the reconciled attempts counter (KFK-4), as in {@link #body()}; 0 for a raw body. */
+  /**
+   * Returns the attempts count, reconciled between header and body (KFK-4), as in {@link #body()};
+   * 0 for a raw body.
+   */
   public int attempts() {
     return attempts;
   }
@@ -119,8 +122,8 @@ public final class OutboundMessage {
 
   /**
    * Whether this is an ordinary message of {@code message.format} raw or auto, which gets no
-   * content type or other default. False for what {@code poison.policy=forward} sends in the format
-   * babelqueue.
+   * content type or other default. False for a record that {@code poison.policy=forward} sends with
+   * {@code message.format=babelqueue}.
    */
   public boolean isRaw() {
     return raw;
@@ -258,7 +261,7 @@ public final class OutboundMessage {
       return this;
     }
 
-    /** Sets the scanned envelope and its reconciled counter. */
+    /** Sets the scanned envelope and its reconciled attempts count. */
     public Builder envelope(Envelope scanned, int reconciled) {
       this.envelope = scanned;
       this.attempts = reconciled;

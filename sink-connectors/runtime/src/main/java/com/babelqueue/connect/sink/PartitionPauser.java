@@ -51,7 +51,7 @@ final class PartitionPauser {
   }
 
   /**
-   * Pauses at the limit, and resumes at half of it.
+   * Pauses all partitions at the backlog limit, and resumes them at half the limit.
    *
    * @param flowing the backlog of working destinations
    * @param blocked the backlog of destinations that currently accept nothing
@@ -113,8 +113,8 @@ final class PartitionPauser {
    * capacity in bytes and messages, so that they take no capacity from working destinations.
    */
   boolean hasCapacityFor(Backlog flowing, Backlog blocked) {
-    // A destination that becomes blocked brings its backlog along, which may exceed the blocked
-    // limit.
+    // When a destination becomes blocked, its existing backlog counts as blocked, and may exceed
+    // the limit for blocked destinations.
     return flowing.messages() < maxMessages
         && flowing.bytes() + Math.max(0, blocked.bytes() - maxBlockedBytes) < maxBytes
         && (severalDestinations ? blocked.messages() < maxBlocked + MAX_BLOCKED : !isFull(blocked));
@@ -132,7 +132,10 @@ final class PartitionPauser {
     }
   }
 
-  /** Restores the state of a partition that was resumed during the connector's pause. */
+  /**
+   * Reapplies the task's pause state to a partition that was resumed while the connector was
+   * paused.
+   */
   void restore(TopicPartition partition) {
     opened(List.of(partition));
   }

@@ -38,7 +38,10 @@ final class RecordProcessor {
   private final ErrantRecords errant;
   private final SinkMetrics metrics;
 
-  /** The topics of {@link MessageMappingResult.Aside} that were already logged. */
+  /**
+   * The topics for which a warning about skipped {@link MessageMappingResult.Aside} records was
+   * already logged.
+   */
   private final Set<String> loggedOwnTopics = new HashSet<>();
 
   /** The accepted records that await {@link #admit}. */
@@ -89,12 +92,12 @@ final class RecordProcessor {
   }
 
   /**
-   * Passes on all accepted records. While the idempotency store is unavailable, the records wait
-   * for the next call.
+   * Passes accepted records to the send pipeline or the error handling. While the idempotency store
+   * is unavailable, the records wait for the next call.
    *
    * @throws BrokerException if that store fails the task
    * @throws ConnectException if a record fails the task; earlier records are passed on, while that
-   *     record and later records stay open
+   *     record and later records stay unfinished
    */
   void admit() throws BrokerException {
     if (duplicates.isEnabled() && !duplicates.lookUp(ids())) {

@@ -12,8 +12,8 @@ public interface Send {
   RecordOrigin origin();
 
   /**
-   * Whether later messages may have been sent before this one, so that their stored offsets do not
-   * prove that it was sent.
+   * Whether later messages may have been sent before this message, so that their stored offsets do
+   * not prove that this message was sent.
    */
   boolean isOvertaken();
 
@@ -35,7 +35,7 @@ public interface Send {
   void retry(String reason);
 
   /**
-   * Reports that the message has not left the sender, and waits for a resume; see {@link
+   * Reports that the message was not sent, and waits until the connector resumes; see {@link
    * Sender#returnUnsent}.
    */
   default void unsent() {

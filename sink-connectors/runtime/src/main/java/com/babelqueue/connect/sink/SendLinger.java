@@ -28,10 +28,10 @@ final class SendLinger {
   private final SendPipeline pipeline;
   private final LongSupplier ticker;
 
-  /** The ticker's value at the last send. */
+  /** The monotonic time of the last send, in ns. */
   private long sentAt;
 
-  /** The ticker's value when the last responses were read. */
+  /** The monotonic time in ns when responses were last read. */
   private long readAt;
 
   private long nanos;

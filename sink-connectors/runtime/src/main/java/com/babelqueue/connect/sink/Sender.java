@@ -76,7 +76,8 @@ public interface Sender extends AutoCloseable {
 
   /**
    * Whether a message may have caused the failure that was just thrown. If not, as when the broker
-   * is no longer the master, no message is isolated, and the order is kept.
+   * is no longer the master, the engine does not search for a faulty message, and the order is
+   * kept.
    */
   default boolean mayHaveFailedByMessage() {
     return true;

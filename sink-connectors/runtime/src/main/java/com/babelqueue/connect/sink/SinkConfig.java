@@ -407,7 +407,7 @@ public abstract class SinkConfig extends BridgeConfig {
     return ReturnAddress.of(work, topics, group);
   }
 
-  /** Whether a record of the consumed topic belongs to another sink. */
+  /** Whether a record of the consumed topic is addressed to another sink. */
   public final boolean leavesTo(ReturnAddress owner, String consumed) {
     // A sink that subscribes to another sink's return topic has taken that topic over, as after a
     // rename.

@@ -84,7 +84,7 @@ final class SinkEngine {
    * @param context Connect's task context
    * @param sender not opened yet
    * @param kafka writes retries and dead letters; null if the connector writes none itself
-   * @param deduplicator a new one, closed with the engine; null to send every message
+   * @param deduplicator closed with the engine; null to send every message
    * @param outcomes a new queue
    * @param clock gives the time of dead-lettering
    * @param ticker a monotonic clock in nanoseconds
@@ -207,8 +207,8 @@ final class SinkEngine {
 
   /**
    * Returns the offsets to commit, after a bounded wait for messages in flight, since this may be
-   * the last call before a rebalance. Never throws, or Connect would rewind to its last commit and
-   * have everything since resent.
+   * the last call before a rebalance. Never throws, since Connect would then rewind to its last
+   * commit and redeliver all later records.
    */
   Map<TopicPartition, OffsetAndMetadata> preCommit(Map<TopicPartition, OffsetAndMetadata> current) {
     if (pause.isPaused()) {
@@ -320,8 +320,8 @@ final class SinkEngine {
   }
 
   /**
-   * Passes accepted records on, and keeps a fatal failure for the next put. Undecided records keep
-   * waiting.
+   * Passes accepted records to the pipeline, and keeps a fatal failure for the next put.
+   * Unprocessed records keep waiting.
    */
   private void admit() {
     try {
@@ -336,9 +336,9 @@ final class SinkEngine {
   /**
    * Sends until nothing may be sent, or the wait times out.
    *
-   * @param more whether Connect may have more records. If so, it waits for outcomes only once the
-   *     backlog is full: brokers confirm in bursts, and the messages that refill the window must be
-   *     ready
+   * @param more whether Connect may have more records. If so, this method waits for outcomes only
+   *     once the backlog is full: brokers confirm in bursts, and the messages that refill the
+   *     window must be ready
    * @return whether the time ran out while sending. Connect can pause only between puts
    */
   private boolean send(boolean more) throws BrokerException {
@@ -396,7 +396,7 @@ final class SinkEngine {
     return !errant.isEmpty() && errant.awaitFirst(left(begin, limit));
   }
 
-  /** Returns the backlog without that of blocked destinations. */
+  /** Returns the backlog, excluding blocked destinations. */
   private Backlog flowing() {
     return pipeline
         .waiting()
@@ -433,7 +433,7 @@ final class SinkEngine {
   }
 
   /**
-   * Schedules the next put, since Connect calls unasked only when it has records.
+   * Schedules the next put, since Connect otherwise calls only when it has records.
    *
    * @param gathering whether this call skipped waiting for confirmations, in case Connect has more
    *     records. The next call then waits, so that a message behind an unconfirmed one is sent

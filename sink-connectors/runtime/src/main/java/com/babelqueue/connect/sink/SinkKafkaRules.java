@@ -68,8 +68,8 @@ final class SinkKafkaRules {
           .equals(TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)) {
         needing.add(SinkConfig.DEAD_LETTER_TOPIC.key());
       }
-      // In these cases kafka.bootstrap.servers is used only for dead letters, or dynamic routing
-      // needs dead letters.
+      // Refuse kafka.bootstrap.servers if it would serve only for dead letters, or if dynamic
+      // routing relies on it for dead letters.
       if (needing.isEmpty()
           && (parsed.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE
               || parsed.chooser() == Chooser.RECORD)
@@ -107,9 +107,10 @@ final class SinkKafkaRules {
   }
 
   /**
-   * Connects to Kafka and checks the topics, if an address is set.
+   * Connects to Kafka and checks the topics, if {@code kafka.bootstrap.servers} is set.
    *
-   * @throws BrokerException naming the setting at fault, which is never the sink broker's
+   * @throws BrokerException naming the setting at fault, which is never a setting of the target
+   *     broker
    * @throws InterruptedException at the timeout
    */
   static void tryConnection(SinkConfig parsed) throws BrokerException, InterruptedException {

@@ -19,7 +19,7 @@ import java.util.function.ObjLongConsumer;
 
 /**
  * The state and the counters of one task, as an operator reads them over JMX. Written by the task's
- * thread, read by any; counters never go back.
+ * thread, read by any; counters never decrease.
  */
 public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public final LongAdder received = new LongAdder();
@@ -46,7 +46,7 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   /** Why a record last had to wait for another attempt. */
   private volatile String obstacle = "";
 
-  /** The ticker's value when the obstacle was recorded. */
+  /** The monotonic time in ns when the obstacle was recorded. */
   private long obstacleAt;
 
   /**

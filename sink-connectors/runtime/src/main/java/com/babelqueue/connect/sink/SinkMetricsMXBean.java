@@ -6,8 +6,8 @@ import java.util.Map;
 /**
  * A sink task's JMX metrics, under {@code
  * babelqueue.connect:type=sink-task,connector=NAME,task=NUMBER}. The counters begin with the start
- * of the task. "Here" and "settled" are from the record's arrival until the broker has confirmed
- * its message.
+ * of the task. In the inherited metrics, a record is "here" from its arrival until the broker
+ * confirms its message, and is then "settled".
  */
 public interface SinkMetricsMXBean extends TaskStateMXBean {
   /** Records received from Kafka. */

@@ -26,7 +26,7 @@ final class StallReports {
 
   private Set<TopicPartition> reported = Set.of();
 
-  /** The ticker's value at the last report; meaningless while nothing is reported. */
+  /** The monotonic time of the last report in ns; meaningless while nothing is reported. */
   private long reportedAt;
 
   StallReports(SinkTaskContext context, OffsetTracker offsets, SinkMetrics metrics, Clock clock) {

@@ -161,8 +161,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   protected void surveyQueues(SourceConfig parsed) throws BrokerException {}
 
   /**
-   * Checks for a running task whether it can read these queues now. By default it calls {@link
-   * #tryConnection}; override it if that method avoids opening a real consumer.
+   * Checks for a running task whether these queues can be read now. By default it calls {@link
+   * #tryConnection}; override this method if the connection test opens no real consumer.
    */
   protected void probeQueues(SourceConfig parsed) throws BrokerException, InterruptedException {
     tryConnection(parsed);
@@ -301,7 +301,10 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     return new Config(new ArrayList<>(values));
   }
 
-  /** Recommends the broker's queues if the only error is in the setting that lists the queues. */
+  /**
+   * Offers the broker's queues as recommended values, if the only error is in the setting that
+   * lists the queues.
+   */
   private void recommendQueues(Config checked, Map<String, String> props) {
     QueueListing listing = listing();
     List<ConfigValue> wrong = ConfigErrors.in(checked);

@@ -40,8 +40,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   private static final EscapingLogger LOG = EscapingLogger.of(BridgeSourceTask.class);
 
   /**
-   * The start time above which a task warns. The worker first reads its offsets topic from the
-   * beginning.
+   * The start-up duration above which a task warns. The worker first reads its offsets topic from
+   * the beginning.
    */
   private static final Duration LONG_START = Duration.ofSeconds(10);
 
@@ -65,7 +65,9 @@ public abstract class BridgeSourceTask extends SourceTask {
   /** The task's JMX metrics. Owned by the task's thread. */
   private SourceMetrics metrics;
 
-  /** The records for Connect. Set by the task's thread before the first poll. */
+  /**
+   * Passes records from the engine to {@code poll}. Set by the task's thread before the first poll.
+   */
   private RecordHandoff handoff;
 
   /** Follows records through the transforms. Set by the task's thread before the first poll. */
@@ -133,7 +135,7 @@ public abstract class BridgeSourceTask extends SourceTask {
     int maxInFlight = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
     exactlyOnce = config.isExactlyOnce();
     if (exactlyOnce) {
-      // // A batch takes at most half of the in-flight limit, so that the other half can be
+      // A batch takes at most half of the in-flight limit, so that the other half can be
       // received during the commit.
       maxBatch = Math.min(maxBatch, (maxInFlight + 1) / 2);
       warnOfLongStart(config);
@@ -208,7 +210,8 @@ public abstract class BridgeSourceTask extends SourceTask {
               + " exactly.once.source.support=enabled");
     }
     try {
-      // Check first, because pollBegins lets the engine settle the records dropped earlier.
+      // Check the watch first, because pollBegins lets the engine settle the records dropped
+      // earlier.
       watch.check();
       current.wake(handoff.pollBegins());
       List<SourceRecord> records =
@@ -228,7 +231,7 @@ public abstract class BridgeSourceTask extends SourceTask {
   public final void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
     EngineThread current = engine;
     if (exactlyOnce && metadata != null && Thread.currentThread() != poller) {
-      // // With transactions, the polling thread would make this call. A standalone worker ignores
+      // With transactions, the polling thread would make this call. A standalone worker ignores
       // exactly.once.support.
       withoutTransactions = true;
       return;
@@ -244,8 +247,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   }
 
   /**
-   * Notes the end of a transaction. A worker with exactly-once calls this after each one, between
-   * two polls and on their thread.
+   * Notes the end of a transaction. A worker with exactly-once calls this after each transaction,
+   * between two polls and on the polling thread.
    */
   @Override
   public final void commit() {

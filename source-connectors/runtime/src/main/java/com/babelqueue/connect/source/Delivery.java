@@ -269,7 +269,9 @@ public final class Delivery {
     return refusedBytes;
   }
 
-  /** Whether the heap ran out while reading this message, which need not be the cause. */
+  /**
+   * Whether the heap ran out while this message was read; other messages may have filled the heap.
+   */
   public boolean ranOutOfMemory() {
     return outOfMemory;
   }

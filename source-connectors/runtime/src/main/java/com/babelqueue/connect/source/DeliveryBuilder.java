@@ -115,8 +115,8 @@ public final class DeliveryBuilder {
   }
 
   /**
-   * Sets the broker's redelivered flag. Needed without an {@link #identity}: among equal messages,
-   * only a redelivered one can be in Kafka already.
+   * Sets the broker's redelivered flag. Needed without an {@link #identity}: among messages with
+   * equal content, only a flagged message can be in Kafka already.
    */
   public DeliveryBuilder redelivered(boolean again) {
     this.redelivered = again;

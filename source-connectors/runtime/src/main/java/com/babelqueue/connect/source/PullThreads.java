@@ -31,7 +31,10 @@ final class PullThreads {
 
   private static final EscapingLogger LOG = EscapingLogger.of(PullThreads.class);
 
-  /** How often the wait doubles after consecutive empty pulls, which gives about half a minute. */
+  /**
+   * How many times the pull timeout doubles after consecutive empty pulls, up to about half a
+   * minute.
+   */
   private static final int MAX_WAIT_DOUBLINGS = 5;
 
   /** How long closing waits for each thread pool. A slower thread is left to end by itself. */
@@ -170,8 +173,8 @@ final class PullThreads {
       if (!adaptParallelism(pulls, slots, got.size())) {
         return;
       }
-      // A queue with messages keeps its thread unless others need it, since a switch costs a
-      // wakeup.
+      // A queue with messages keeps its thread unless other queues need the thread, since a switch
+      // costs a wakeup.
       if (takesTurns || got.isEmpty()) {
         beginNext(pulls, emptyPulls, got.size());
         return;
@@ -185,7 +188,7 @@ final class PullThreads {
     if (slots == PullCredit.CLOSED || parkIfPaused(pulls, slots)) {
       return;
     }
-    // // Short timeouts only help the task to stop cleanly; with many queues they would cost too
+    // Short timeouts only help the task to stop cleanly; with many queues they would cost too
     // many requests.
     Duration wait = pullWait(takesTurns ? MAX_WAIT_DOUBLINGS + 1 : emptyPulls);
     Future<?> unused =

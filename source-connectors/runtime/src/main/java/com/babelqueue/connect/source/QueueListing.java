@@ -78,7 +78,7 @@ public interface QueueListing {
     return ordinary;
   }
 
-  /** Adds explanations about the matches to a survey, for users only; none by default. */
+  /** Adds explanations of the wildcard matches to a survey, only for display; none by default. */
   default void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {}
 
   /**

@@ -66,8 +66,8 @@ public interface Receiver extends AutoCloseable {
       throws BrokerException, InterruptedException;
 
   /**
-   * Limits the prefetch to the bytes in flight that keep Kafka busy. Called before each {@link
-   * #receive}; must not call the broker.
+   * Limits the prefetch to the number of bytes in flight that keeps Kafka busy. Called before each
+   * {@link #receive}; must not call the broker.
    *
    * @param bytes {@link Long#MAX_VALUE} for all that the in-flight limits allow
    * @return whether the engine should apply this limit too. False by default, which is right if
@@ -172,7 +172,8 @@ public interface Receiver extends AutoCloseable {
 
   /**
    * Whether the broker may deliver another message of a queue before any is settled; must not call
-   * the broker. True by default. False tells exactly-once that a quiet queue may have a backlog.
+   * the broker. True by default. If false, exactly-once cannot conclude that a quiet queue is
+   * empty.
    */
   default boolean hasCredit(String queue) {
     return true;
@@ -232,10 +233,10 @@ public interface Receiver extends AutoCloseable {
   default void pauseQueues(Set<String> queues) {}
 
   /**
-   * Releases the lock on a message's {@link Delivery#orderedGroup}. That requeues all its messages
-   * in order, without raising their delivery count.
+   * Releases the lock on a message's {@link Delivery#orderedGroup}. That requeues all the group's
+   * messages in order, without raising their delivery count.
    *
-   * @return whether it did; false by default, for brokers that lock single messages
+   * @return whether the lock was released; false by default, for brokers that lock single messages
    */
   default boolean releaseGroup(Delivery held) {
     return false;
@@ -295,8 +296,8 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * Returns the matches that the receiver skips, if its client resolves a pattern itself; see
-   * {@link SkippedQueues}. None by default. Any thread.
+   * Returns the wildcard matches that the receiver skips, if its client resolves a pattern itself;
+   * see {@link SkippedQueues}. None by default. Any thread.
    */
   default List<SkippedMatches> skippedMatches() {
     return List.of();

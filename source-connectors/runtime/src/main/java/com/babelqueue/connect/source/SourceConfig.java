@@ -339,8 +339,8 @@ public abstract class SourceConfig extends BridgeConfig {
   }
 
   /**
-   * Adds the common keys with another in-flight limit, for a broker so fast that the usual one
-   * would slow it across a network.
+   * Adds the common keys with another in-flight limit, for a broker so fast that the usual limit
+   * would lower throughput across a network.
    *
    * @param inFlight the default of {@code max.in.flight.messages}
    */

@@ -28,8 +28,8 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   long getReleased();
 
   /**
-   * Redeliveries that this task caused: messages that it released, and prefetched ones that its
-   * flow control requeued. Most brokers count each against the message's delivery limit.
+   * Redeliveries that this task caused: messages that the task released, and prefetched messages
+   * that its flow control requeued. Most brokers count each against the message's delivery limit.
    */
   long getCausedRedeliveries();
 
@@ -67,7 +67,8 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   Map<String, Long> getDeduplicated();
 
   /**
-   * Failed calls to the idempotency store. They are retried, and received messages wait meanwhile.
+   * Failed calls to the idempotency store. The calls are retried, and received messages wait
+   * meanwhile.
    */
   long getIdempotencyStoreFailures();
 
@@ -82,7 +83,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
 
   /**
    * Skipped redeliveries that were recognized by content alone, on a queue that had never had two
-   * equal messages. A new, equal message would have looked the same.
+   * equal messages. A new message with equal content would have been skipped too.
    */
   long getRedeliveriesAssumed();
 
@@ -111,8 +112,8 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   long getDeletedUnread();
 
   /**
-   * Messages now in Kafka whose acknowledgement to the broker is unconfirmed, because a task or a
-   * connection ended during it. Exactly-once only.
+   * Messages now in Kafka whose acknowledgement to the broker is unconfirmed, because a task or
+   * connection ended while acknowledging. Exactly-once only.
    */
   long getMessagesInDoubt();
 
@@ -128,6 +129,6 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Bytes of messages received and not settled, now. */
   long getInFlightBytes();
 
-  /** Queues that cannot be read and are skipped while the others flow, now. */
+  /** The number of queues now skipped as unreadable while other queues are read. */
   long getUnreadableQueues();
 }

@@ -56,8 +56,8 @@ public final class UnreadableQueues {
   }
 
   /**
-   * Clears the failures after a reconnect, since the first polls find them again. Keeps only
-   * failures of these queues that occur only when a queue has messages.
+   * Clears the failures after a reconnect, since the first polls detect them again. A failure is
+   * kept if its queue is in {@code queues} and fails only while holding messages.
    */
   public void reconnected(Collection<String> queues) {
     causes.keySet().retainAll(queues);

@@ -167,8 +167,8 @@ public final class ArtemisBody {
   }
 
   /**
-   * Detects bodies that Artemis damaged when it converted a Core message. Artemis truncates or
-   * zero-pads a decompressed body to its compressed length.
+   * Detects bodies that Artemis damaged when converting a Core message. Artemis truncates or
+   * zero-pads a decompressed body to the compressed length.
    */
   private void checkConversion(Message message) throws JMSException {
     MessageSections sections = MessageSections.of(message);

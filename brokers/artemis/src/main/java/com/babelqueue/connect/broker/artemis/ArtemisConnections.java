@@ -25,7 +25,7 @@ public final class ArtemisConnections {
   private final IdGenerator ids;
   private final ArtemisFailures failures;
 
-  /** Whether these settings have connected at least once; owned by the calling thread. */
+  /** Whether a connection with these settings has ever succeeded; owned by the calling thread. */
   private boolean proven;
 
   /** Whether the address responded in another protocol; owned by the calling thread. */
@@ -115,7 +115,7 @@ public final class ArtemisConnections {
    * Fails if the broker is ActiveMQ Classic, which lacks a feature.
    *
    * @param setting the key that requires the feature
-   * @param lack what the broker does not do
+   * @param lack the missing feature, as a phrase to follow "ActiveMQ Classic"
    * @throws BrokerException naming the setting
    */
   public static void needArtemis(JmsConnection connection, String setting, String lack)

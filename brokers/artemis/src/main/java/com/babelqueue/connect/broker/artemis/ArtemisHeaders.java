@@ -35,7 +35,7 @@ public final class ArtemisHeaders {
    * Reads a message's properties.
    *
    * @param message as the client delivers it
-   * @return its headers in the order of their names, since AMQP keeps none
+   * @return the headers sorted by name, since AMQP keeps no order
    */
   public static List<NativeHeader> read(Message message) {
     return read(message, AmqpValues::plain);

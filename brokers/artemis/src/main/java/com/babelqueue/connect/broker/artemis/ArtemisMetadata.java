@@ -24,16 +24,16 @@ import org.jspecify.annotations.Nullable;
 public final class ArtemisMetadata {
   private static final String PREFIX = ArtemisBinding.BROKER + ".";
 
-  /** The broker's id of the message. */
+  /** The header with the broker's message id. */
   public static final String MESSAGE_ID = PREFIX + "message.id";
 
-  /** The message group, the broker's own ordering key. */
+  /** The header with the message group, the broker's ordering key. */
   public static final String GROUP_ID = PREFIX + "group.id";
 
-  /** When the sender made the message. */
+  /** The header with the message's creation time. */
   public static final String TIMESTAMP = PREFIX + "timestamp";
 
-  /** Whether the broker has delivered the message before. */
+  /** The header that says whether the message is a redelivery. */
   public static final String REDELIVERED = PREFIX + "redelivered";
 
   private ArtemisMetadata() {}

@@ -188,7 +188,8 @@ public final class ManagementLookup implements AutoCloseable {
         knowsPrefixes() && hasAcceptorPrefix(written)
             ? DestinationName.parse(written, prefixes())
             : DestinationName.parse(written);
-    // Ignores an auto-created address without queues, which is only left over from a mistake.
+    // An auto-created address without queues is ignored, since it is left over from a mistyped
+    // name.
     boolean declared =
         parsed.type() != null && !address(whole.address()).path("autoCreated").asBoolean(true);
     return declared ? whole : parsed;
@@ -239,7 +240,7 @@ public final class ManagementLookup implements AutoCloseable {
 
   /**
    * Returns the finding for a queue whose name is also the address of another queue. The broker
-   * prefers the address for every client, so the name must not fail a worker's validation.
+   * prefers the address for every client, so the ambiguity must not fail a worker's validation.
    */
   public static Finding ambiguous(String setting, QueueDescription named, QueueDescription used) {
     return Finding.problem(

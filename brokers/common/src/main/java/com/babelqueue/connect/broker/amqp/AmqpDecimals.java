@@ -26,7 +26,7 @@ final class AmqpDecimals {
   /** The two bits after the sign that mark the long form of a coefficient. */
   private static final int LONG_FORM = 0b11;
 
-  /** The five bits after the sign that mark an infinity, and those that mark NaN. */
+  /** The five bits after the sign that mark an infinity. */
   private static final int INFINITY = 0b11110;
 
   private static final int NAN = 0b11111;
@@ -125,7 +125,8 @@ final class AmqpDecimals {
       if (number.scale() < bias - exponents) {
         return null;
       }
-      // A number's text spells out a positive exponent as zeros, which may not fit the coefficient.
+      // Rounds, since a number's text spells out a positive exponent as zeros, which may not fit
+      // the coefficient.
       BigDecimal rounded = number.round(new MathContext(digits));
       long exponent = (long) bias - rounded.scale();
       if (rounded.compareTo(number) != 0 || exponent < 0 || exponent >= exponents) {

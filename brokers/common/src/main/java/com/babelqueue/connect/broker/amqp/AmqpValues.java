@@ -179,7 +179,7 @@ public enum AmqpValues {
     DroppingWritableBuffer size = new DroppingWritableBuffer();
     encoder.setByteBuffer(size);
     encoder.writeObject(value);
-    // The library demands a larger buffer than a list or map finally uses.
+    // Oversized, since Proton-J demands more buffer space than a list or map finally uses.
     ByteBuffer bytes = ByteBuffer.allocate(2 * size.position() + Long.SIZE);
     encoder.setByteBuffer(bytes);
     encoder.writeObject(value);
@@ -203,7 +203,7 @@ public enum AmqpValues {
   /** The inverse of {@link #typed}; text for a number or a time that AMQP has no type for. */
   public @Nullable Object amqp(@Nullable Object value) {
     if (value instanceof byte[] bytes) {
-      // The AMQP library would write an array of numbers.
+      // Proton-J would write a plain byte array as an array of numbers.
       return new Binary(bytes);
     }
     if (value instanceof Instant time) {

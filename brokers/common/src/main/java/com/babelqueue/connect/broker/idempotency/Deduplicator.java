@@ -84,7 +84,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * Decides about a message.
+   * Decides whether a message runs, waits or is a duplicate.
    *
    * @param id null or blank when it has none
    * @param message kept when the verdict is {@link Verdict#WAIT}
@@ -185,7 +185,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   /**
    * Writes the unstored ids to the store.
    *
-   * @throws BrokerException when the write fails. Nothing must be delivered again (IDM-4): the ids
+   * @throws BrokerException when the write fails. No message needs redelivery (IDM-4): the ids
    *     still count as remembered here, and the next call writes them. Back off before that call
    */
   public void flush() throws BrokerException {

@@ -114,7 +114,7 @@ public final class IdempotencySettings {
   }
 
   /**
-   * Reports what single-key validators cannot see.
+   * Reports errors that involve several settings.
    *
    * @param problems takes the key at fault and a message
    */

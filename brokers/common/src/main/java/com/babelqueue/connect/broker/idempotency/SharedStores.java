@@ -15,7 +15,7 @@ public interface SharedStores {
   void define(ConfigDef def, String prefix);
 
   /**
-   * Reports what single-key validators cannot see.
+   * Reports errors that involve several settings.
    *
    * @param problems takes the key at fault and a message
    */

@@ -45,7 +45,7 @@ final class BootstrapCheck {
   /** The first Metadata version that can request no topics and create none. */
   private static final short METADATA_VERSION = 4;
 
-  /** How long the other addresses may take once one is known to be Kafka. */
+  /** How long to wait for the remaining probes after Kafka has responded at one address. */
   private static final Duration GRACE = Duration.ofMillis(250);
 
   private final Map<String, Object> config;

@@ -130,13 +130,13 @@ public final class CarriedRecord {
   }
 
   /**
-   * The record to write, with the time of the write as its timestamp (RTY-6, KFK-9) and its
-   * partition by key.
+   * Returns the record to write. Its timestamp is the time of the write (RTY-6, KFK-9), and its key
+   * selects the partition.
    */
   public ProducerRecord<byte[], byte[]> to(String topic) {
     return new ProducerRecord<>(topic, null, null, key, value, headers);
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  @SuppressWarnings("ArrayRecordComponent") // The array is never compared.
   private record Carried(String key, byte @Nullable [] value) implements Header {}
 }

@@ -53,8 +53,8 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
   private boolean authenticated;
 
   /**
-   * Whether a client that is quiet when refused was kept after a failure, so that {@link #RENEWAL}
-   * applies.
+   * Whether the client has failed but was kept, because a new client would log more. {@link
+   * #RENEWAL} then applies.
    */
   private boolean failing;
 
@@ -114,7 +114,7 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
     }
   }
 
-  /** Closes the client if a new one may do better, and returns the failure. */
+  /** Closes the client if a new client may fix the failure, and returns the failure. */
   BrokerException failed(BrokerException failure) {
     boolean quiet = client != null && client.isQuietWhenRefused();
     failing = quiet;

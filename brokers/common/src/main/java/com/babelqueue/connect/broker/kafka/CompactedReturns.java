@@ -15,8 +15,8 @@ import org.apache.kafka.common.header.Header;
 
 /**
  * Removes the sink-name header from a record that returns to a compacted topic (RTY-7). Compaction
- * replaces the original with this record, so a slower sink that skipped this record would receive
- * neither. Not thread-safe.
+ * replaces the original with the returned record, so a slower sink that skipped the returned record
+ * would receive neither version. Not thread-safe.
  */
 final class CompactedReturns {
   private static final EscapingLogger LOG = EscapingLogger.of(CompactedReturns.class);

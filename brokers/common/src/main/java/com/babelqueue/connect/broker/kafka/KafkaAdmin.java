@@ -138,7 +138,7 @@ public final class KafkaAdmin implements AutoCloseable {
 
     @Override
     void close() {
-      // With zero, the client would wait for its thread without a limit.
+      // With a zero timeout, the client would wait indefinitely for its thread.
       admin.close(Duration.ofMillis(100));
     }
   }
@@ -231,7 +231,8 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns the settings of each existing topic, which are empty without {@code DescribeConfigs}.
+   * Returns the settings of each existing topic. They are empty without the {@code DescribeConfigs}
+   * permission.
    */
   public Map<String, Map<String, String>> topicSettings(Collection<String> topics)
       throws BrokerException, InterruptedException {
@@ -316,8 +317,9 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns a topic's facts, including whether this user may write to it. A missing topic is open
-   * if a record would create it, through Connect's {@code topic.creation} or the brokers.
+   * Returns a topic's facts, including whether this user may write to it. A missing topic counts as
+   * {@code OPEN} if a record would create it, through Connect's {@code topic.creation} or the
+   * brokers.
    */
   public TopicFacts factsForWriter(String topic) throws BrokerException, InterruptedException {
     DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
@@ -367,7 +369,9 @@ public final class KafkaAdmin implements AutoCloseable {
         : resultIfExpected(e, cause instanceof TopicExistsException, TopicState.OPEN);
   }
 
-  /** Returns those of the existing topics that use the producers' timestamps. */
+  /**
+   * Returns those of the given, existing topics that use the producers' timestamps (CreateTime).
+   */
   public List<String> withCreateTime(Collection<String> topics)
       throws BrokerException, InterruptedException {
     Set<String> found = new TreeSet<>();
@@ -453,7 +457,10 @@ public final class KafkaAdmin implements AutoCloseable {
     };
   }
 
-  /** The time of the oldest among the first records of these partitions; empty without any. */
+  /**
+   * The oldest timestamp among the first records of these partitions; empty if they have no
+   * records.
+   */
   public OptionalLong firstTimestamp(Collection<TopicPartition> partitions)
       throws BrokerException, InterruptedException {
     Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();

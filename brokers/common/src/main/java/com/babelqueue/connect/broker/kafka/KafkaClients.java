@@ -49,8 +49,8 @@ final class KafkaClients {
   private KafkaClients() {}
 
   /**
-   * Returns a client's properties without the bootstrap addresses of other servers, and with
-   * backoffs that keep it from flooding the log.
+   * Returns a client's properties without the bootstrap addresses of non-Kafka servers, and with
+   * backoffs that keep the client from flooding the log.
    *
    * @throws BrokerException when Kafka is at none of the addresses
    */

@@ -35,7 +35,7 @@ public final class KafkaSettings {
   /** The prefix of settings that pass through to Kafka's clients, such as security and timeouts. */
   public static final String CLIENT_PREFIX = "kafka.client.";
 
-  /** The reference's entry for {@link #CLIENT_PREFIX}. */
+  /** The entry that documents {@link #CLIENT_PREFIX} in the settings reference. */
   public static final Setting<String> CLIENT_SETTINGS =
       Setting.text(CLIENT_PREFIX + "*")
           .low(

@@ -207,7 +207,7 @@ public final class KafkaWriter implements AutoCloseable {
     AtomicBoolean completed = new AtomicBoolean();
     connection.inFlight.incrementAndGet();
     try {
-      // The callback gets the same result as the future.
+      // The future can be ignored, since the callback gets the same result.
       Future<RecordMetadata> ignored =
           connection.producer.send(
               returns.prepare(record),

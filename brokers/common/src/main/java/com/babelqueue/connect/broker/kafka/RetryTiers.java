@@ -104,7 +104,10 @@ public final class RetryTiers {
     return Math.min(Math.max(attemptsBefore, 0), delays.size() - 1) + 1;
   }
 
-  /** The tier of a delayed publish: the shortest that is long enough (DEL-1); empty if none is. */
+  /**
+   * Returns the tier for a delayed publish: the shortest tier that covers the delay (DEL-1); empty
+   * if all are too short.
+   */
   public OptionalInt atLeast(Duration requested) {
     return IntStream.rangeClosed(1, count())
         .filter(tier -> delay(tier).compareTo(requested) >= 0)

@@ -49,7 +49,7 @@ public record RetryTopic(String workTopic, int tier) {
 
   /**
    * Whether a name is that of a retry topic or a default dead-letter topic. No record may be
-   * returned to those (REI-9).
+   * re-injected into such a topic (REI-9).
    */
   public static boolean isParked(String topic) {
     return parse(topic).isPresent() || workTopicOfDeadLetters(topic).isPresent();

@@ -34,8 +34,8 @@ public record ReturnAddress(String topic, String group) {
   }
 
   /**
-   * Returns a sink's address for a work topic: the first of its return topics among {@code read},
-   * or else the work topic.
+   * Returns a sink's address for a work topic: the work topic's first return topic in {@code read},
+   * or else the work topic itself.
    */
   public static ReturnAddress of(String work, Collection<String> read, String group) {
     return new ReturnAddress(
@@ -52,7 +52,7 @@ public record ReturnAddress(String topic, String group) {
     return GROUP_PREFIX + connector;
   }
 
-  /** The group that a sink's settings give it. */
+  /** Returns a sink's consumer group, from its settings. */
   public static String groupOf(Map<String, String> settings) {
     return settings.getOrDefault(GROUP, groupOf(settings.getOrDefault("name", "unnamed"))).strip();
   }

@@ -32,8 +32,8 @@ public record StallReport(Instant at, Duration lasting, String cause) {
       Pattern.compile("(?:^| )stalled/1:(\\d{1,12}):(\\d{1,12}):(\\S*)");
 
   /**
-   * Encodes the report as one word, which other readers of the offset metadata cannot mistake for
-   * their own data.
+   * Encodes the report as one token without spaces, which other readers of the offset metadata
+   * cannot mistake for their own data.
    */
   public String word() {
     StringBuilder encoded = new StringBuilder();

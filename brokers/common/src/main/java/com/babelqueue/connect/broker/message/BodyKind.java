@@ -16,7 +16,7 @@ public enum BodyKind {
   LIST,
   /** A JMS StreamMessage or AMQP sequence sections, as JSON. */
   SEQUENCE,
-  /** Any other AMQP value: binary as it is, the rest as its text. */
+  /** Any other AMQP value: binary unchanged, other types as text. */
   VALUE,
   /** A JMS ObjectMessage, never deserialized. */
   OBJECT,

@@ -34,7 +34,10 @@ public final class CarrierHeaders {
     return name.equals(TYPES) || isInstruction(name) || ContractHeaders.PROJECTED.contains(name);
   }
 
-  /** Restores a header's value to the type that the value of a {@link #TYPES} header gives it. */
+  /**
+   * Restores a header's value to its original type, as listed in {@code types}, the value of a
+   * {@link #TYPES} header.
+   */
   public static @Nullable Object typed(NativeHeader header, @Nullable Object types) {
     return restored(header, types(types));
   }
@@ -67,7 +70,7 @@ public final class CarrierHeaders {
     return isEscaped(name) ? name.substring(ESCAPE.length()) : name;
   }
 
-  /** The types that a {@link #TYPES} header names; null where it is no JSON object. */
+  /** Parses the value of a {@link #TYPES} header; null if it is not a JSON object. */
   static @Nullable Map<?, ?> types(@Nullable Object value) {
     String text = HeaderText.of(value);
     try {

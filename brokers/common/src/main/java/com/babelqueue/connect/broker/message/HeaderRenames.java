@@ -179,8 +179,8 @@ public final class HeaderRenames {
     }
 
     /**
-     * Whether a wildcard may cover a name. It must not let a producer's header become a property or
-     * an instruction by accident.
+     * Whether a wildcard rule may rename this header. A wildcard must not accidentally turn a
+     * producer's header into a property, or a header that sinks act on.
      */
     private static boolean mayCover(String prefix, String name) {
       return !name.isBlank()

@@ -42,7 +42,7 @@ public enum MessageFormat {
 
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*)}");
 
-  /** The scanner that a connector's settings ask for. */
+  /** Returns the envelope scanner for a connector's settings. */
   public static EnvelopeScanner scanner(AbstractConfig config) {
     EnvelopeScanner scanner =
         new EnvelopeScanner(EnvelopeScanner.DEFAULT_MAX_DEPTH, EMPTY_LIST.of(config));

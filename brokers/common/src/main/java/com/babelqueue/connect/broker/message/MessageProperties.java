@@ -65,7 +65,7 @@ public final class MessageProperties {
   }
 
   /**
-   * The inverse of {@link Builder#bodyValue}: the map, list or single value that a body was.
+   * The inverse of {@link Builder#bodyValue}: restores a body's original map, list or single value.
    *
    * @return null when the types are unknown, or the body has changed so that they no longer match
    */

@@ -21,8 +21,8 @@ public final class MetadataHeaders {
                   "artemis.",
                   "content.encoding content.type correlation.id durable expiration group.id message.id priority"
                       + " redelivered reply.to timestamp type user.id"),
-              // pulsar.content.encoding is left out, since nobody could decrypt the body without
-              // it.
+              // pulsar.content.encoding is not listed, so sinks keep it: the body cannot be
+              // decrypted without it.
               named(
                   "pulsar.",
                   "event.time key message.id ordering.key producer.name publish.time replicated.from"

@@ -41,7 +41,7 @@ public final class NativeFields {
   }
 
   /**
-   * Converts a message's head to what the broker can hold.
+   * Converts a message's properties and headers to what the broker can hold.
    *
    * @return properties that have a field, as the field holds them, and headers of types that the
    *     broker holds, sorted by name
@@ -135,7 +135,7 @@ public final class NativeFields {
     }
   }
 
-  /** The inverse of {@link #write}: restores the head that a sink converted. */
+  /** The inverse of {@link #write}: restores the properties and headers that a sink converted. */
   public MessageHead read(MessageHead head) {
     if (!hasCarriers(head.headers())) {
       return head;

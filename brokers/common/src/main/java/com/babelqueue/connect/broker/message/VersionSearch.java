@@ -41,7 +41,8 @@ final class VersionSearch {
     long bytes = (long) LONGS.get(json, at);
     long following = (long) LONGS.get(json, at + 1);
     long difference = (bytes ^ (EACH_BYTE * first)) | (following ^ (EACH_BYTE * second));
-    // Tests for a zero byte: only that starts a borrow, which sets a high bit that was clear.
+    // Tests for a zero byte: only a zero byte starts a borrow, which sets a high bit that was
+    // clear.
     return ((difference - EACH_BYTE) & ~difference & (EACH_BYTE << 7)) != 0;
   }
 

@@ -93,7 +93,7 @@ public final class MetricsRegistration implements AutoCloseable {
     return found;
   }
 
-  /** Quotes a name as Connect does, so that one pattern matches its MBeans and ours. */
+  /** Quotes a name as Connect does, so that one pattern matches both Connect's MBeans and ours. */
   private static String quoted(String connector) {
     return PLAIN.matcher(connector).matches() ? connector : ObjectName.quote(connector);
   }

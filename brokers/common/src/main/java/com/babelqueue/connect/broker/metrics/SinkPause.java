@@ -46,7 +46,9 @@ public final class SinkPause {
     return () -> "paused".equals(metric.value());
   }
 
-  /** Whether the connector is paused. That changes only between Connect's calls. */
+  /**
+   * Whether the connector is paused. The state changes only between Connect's calls to the task.
+   */
   public boolean isPaused() {
     return status.getAsBoolean();
   }

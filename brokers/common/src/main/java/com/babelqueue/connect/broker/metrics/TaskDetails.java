@@ -42,7 +42,8 @@ public record TaskDetails(Map<Loss, Long> losses, List<SkippedMatches> skipped) 
     for (String line : lines) {
       Matcher parts = LINE.matcher(line);
       if (parts.matches()) {
-        // The lines of one reason follow each other, and each repeats its count.
+        // Lines with the same reason are consecutive and repeat the same count, so it is added only
+        // once.
         String start = line.substring(0, parts.end(4));
         long count = start.equals(previous) ? 0 : Long.parseLong(parts.group(4));
         previous = start;

@@ -63,7 +63,7 @@ public class TaskState implements TaskStateMXBean {
   /** The total time that settled messages spent in flight. One thread writes it. */
   private volatile long settledAfterNanos;
 
-  // The totals when a message was last delivered.
+  // The message counts at the time of the last delivery.
   private volatile long deliveredBefore;
   private long undeliveredBefore;
 
@@ -98,7 +98,7 @@ public class TaskState implements TaskStateMXBean {
     }
   }
 
-  /** Notes a new connection, which has yet to show that it works. */
+  /** Records a new connection, which does not yet count as working. */
   public final void opened() {
     openedAt = ticker.getAsLong();
   }
@@ -261,7 +261,7 @@ public class TaskState implements TaskStateMXBean {
     return new TaskProgress(filter.droppedAll ? Stage.FILTERED : Stage.NO_MESSAGE, "");
   }
 
-  /** The most urgent reason for which messages do not move. */
+  /** Returns the most urgent cause of a stall, or {@code Stall.NONE}. */
   public final Stall stall() {
     Duration outage = outage();
     if (outage.compareTo(BROKER_GRACE_PERIOD) >= 0) {

@@ -15,7 +15,7 @@ public final class TopicCounters {
 
   private final Map<String, LongAdder> counters = new ConcurrentHashMap<>();
 
-  /** Adds one for a topic; all beyond the first thousand topics count together. */
+  /** Increments a topic's counter. Topics beyond the first thousand share one counter. */
   public void increment(String topic) {
     LongAdder counter = counters.get(topic);
     if (counter == null) {

@@ -117,8 +117,8 @@ public final class Backoff {
   /**
    * Decides whether a failure is fatal yet. Call it for each failure, before {@link #next()}.
    *
-   * @return the failure; a misconfiguration is wrapped as an outage until the broker has reported
-   *     nothing else for long enough
+   * @return the failure; a misconfiguration is wrapped as an outage until it has lasted for {@code
+   *     fatal.after.ms} without an intervening outage
    */
   public BrokerException judge(BrokerException failure) {
     if (failure.isRetriable()) {

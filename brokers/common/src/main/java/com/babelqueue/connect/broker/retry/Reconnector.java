@@ -105,7 +105,7 @@ public final class Reconnector {
     }
   }
 
-  /** Records that the broker has confirmed something, which ends an outage. */
+  /** Records that the broker has confirmed an operation, which ends an outage. */
   public void works() {
     if (!isInOutage()) {
       return;

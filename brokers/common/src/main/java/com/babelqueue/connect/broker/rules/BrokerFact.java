@@ -1,6 +1,9 @@
 package com.babelqueue.connect.broker.rules;
 
-/** A column of {@link BrokerFacts} that only some brokers have: a key, a value or a command. */
+/**
+ * An optional column of {@link BrokerFacts}: a setting's key, a value or a command that only some
+ * brokers have.
+ */
 public enum BrokerFact {
   /** The source's key for a regular expression that selects queues. */
   PATTERN_KEY,
@@ -15,7 +18,10 @@ public enum BrokerFact {
   SELECTOR_KEY,
   /** The source's key that shows whether it reads FIFO groups, sessions or keys in their order. */
   READS_GROUPS_KEY,
-  /** The regular expression that an entry of {@link #READS_GROUPS_KEY} then matches. */
+  /**
+   * The regular expression that a value of {@link #READS_GROUPS_KEY} matches if the source reads
+   * groups in order.
+   */
   READS_GROUPS_VALUE,
   /** The source's key for the queue to which it moves the messages that it rejects. */
   DEAD_LETTER_KEY,
@@ -24,7 +30,7 @@ public enum BrokerFact {
   ROUTING_KEY,
   /** The key for a virtual host or database. */
   NAMESPACE_KEY,
-  /** The sink's key that gives a list's elements headers and properties. */
+  /** The sink's key that lets the elements of a Redis list carry headers and properties. */
   FRAME_KEY,
   /** The {@code delivery.guarantee} with which the sink skips records by their offset. */
   OFFSET_GUARANTEE,

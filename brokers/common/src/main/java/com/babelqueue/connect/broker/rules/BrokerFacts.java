@@ -337,7 +337,8 @@ public record BrokerFacts(
   }
 
   /**
-   * Returns the key that overrides a property's field, "" if none does, or null without a field.
+   * Returns the sink setting that overrides a property's native field: "" if there is no such
+   * setting, null if the broker has no such field.
    */
   @Nullable String fieldKey(MessageProperty property) {
     return fields.contains(property) ? "" : fieldKeys.get(property);
@@ -353,7 +354,10 @@ public record BrokerFacts(
     return fieldKeys.getOrDefault(GROUP, "");
   }
 
-  /** Whether a redelivery is recognized by its number, and so regardless of its content. */
+  /**
+   * Whether the broker numbers this source's messages, so that a redelivery is recognized
+   * regardless of its content.
+   */
   public boolean numbersMessages(ConnectorSettings source) {
     return traits.contains(Trait.NUMBERED_MESSAGES) || readsStreams(source);
   }

@@ -12,7 +12,8 @@ import java.util.Map;
  * Recommends the settings of Connect's consumer that keep a sink fast with a distant Kafka. That
  * consumer receives one socket buffer, and at most one fetch, in each round trip. Immutable.
  *
- * <p>It keeps up to two fetches of every partition, so a task's partitions share the larger fetch.
+ * <p>The consumer buffers up to two fetches of every partition, so the larger fetch size is divided
+ * among a task's partitions.
  */
 public final class ConsumerSettings {
   public static final String PREFIX = "consumer.override.";

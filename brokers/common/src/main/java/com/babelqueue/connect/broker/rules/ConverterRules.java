@@ -25,7 +25,7 @@ public final class ConverterRules {
 
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
-  /** Converters that read a number or boolean, also from text that looks like one. */
+  /** Converters that read a number or boolean, also from text that resembles such a value. */
   private static final List<String> NUMBER_CONVERTERS =
       List.of(
           "IntegerConverter",
@@ -359,7 +359,8 @@ public final class ConverterRules {
     Value value = plain(settings, VALUE);
     if (!sink) {
       key = !settings.hasKey() ? Value.NONE : key == Value.BYTES ? key : Value.TEXT;
-      // For StringConverter, a source undoes the Base64 of a cast.
+      // With StringConverter, a source decodes the Base64 text that a Cast transform makes of
+      // bytes.
       value =
           value == Value.TEXT && (!chain.changesBody() || chain.endsInText()) ? value : Value.BYTES;
     }

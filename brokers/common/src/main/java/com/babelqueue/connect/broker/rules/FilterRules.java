@@ -96,7 +96,7 @@ final class FilterRules {
     List<String> values = ConnectorSettings.entries(predicate.get("values", ""));
     boolean inverted = predicate.is("invert", "", "true");
     boolean missingMatches = predicate.is("missing", "", "match");
-    // A record that lacks the value may still get the other outcome.
+    // A record for which the content has no value may still get the opposite outcome.
     String setting = predicate.prefix() + "values";
     if (values.contains("*") && (missingMatches || (missingFails && !inverted))) {
       Finding why =
@@ -123,7 +123,7 @@ final class FilterRules {
                     + "content")));
   }
 
-  /** Whether some text matches both wildcard patterns, of which the first has a star. */
+  /** Whether some text matches both wildcard patterns. {@code shape} must contain a star. */
   private static boolean overlap(String shape, String value) {
     if (!value.contains("*")) {
       return new WildcardPattern(shape).matches(value);

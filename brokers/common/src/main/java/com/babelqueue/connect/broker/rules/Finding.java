@@ -40,7 +40,7 @@ public record Finding(String setting, String cause, String remedy, Severity seve
     return new Finding(setting, cause, remedy, Severity.REFUSAL);
   }
 
-  /** Adds the refusals among these to a validation's errors. */
+  /** Adds the findings of severity {@code REFUSAL} to a validation's errors. */
   public static void refuse(List<Finding> findings, ConfigErrors errors) {
     findings.stream()
         .filter(finding -> finding.severity == Severity.REFUSAL)

@@ -98,7 +98,8 @@ public final class GroupRules {
   }
 
   /**
-   * Whether {@link #ofSink} can judge by a sample, so that it is worth reading one.
+   * Whether {@link #ofSink} can judge this sink from sampled records, so that sampling is
+   * worthwhile.
    *
    * @param sessions whether the broker was seen to refuse messages without a session
    */
@@ -190,7 +191,7 @@ public final class GroupRules {
     return sink.text(sink.broker().destinationKey());
   }
 
-  /** Returns the group template that applies last, and so must have a value. */
+  /** Returns the last fallback among the group templates, which therefore must have a value. */
   private static String template(ConnectorSettings sink) {
     return sink.has(ANY_GROUP) ? sink.text(ANY_GROUP) : sink.text(sink.broker().groupKey());
   }

@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.rules;
 
 /**
  * The keys and defaults that rules and the command line share with the connectors' definitions.
- * Those of one broker are in {@link BrokerFacts}.
+ * Broker-specific keys are in {@link BrokerFacts}.
  */
 public final class Keys {
   // Connect's keys.

@@ -15,7 +15,8 @@ final class OperandRules {
   private OperandRules() {}
 
   /**
-   * Follows the types of key and value through the chain, and adds a warning for each unfit step.
+   * Follows the types of key and value through the chain, and warns of each transform that cannot
+   * handle its input.
    */
   static void run(
       TransformChain chain,

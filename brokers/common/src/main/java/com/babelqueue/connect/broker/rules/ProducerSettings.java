@@ -290,7 +290,7 @@ public final class ProducerSettings {
   public boolean areMuchFaster() {
     // A config provider may hide the size.
     long own = number(BATCH_SIZE, settings.has(BATCH_SIZE) ? batch() : DEFAULT_BATCH);
-    // Compression at least halves usual text.
+    // Compression at least halves typical text.
     long carried = batch() * (addsCodec() ? 2 : 1);
     return carried >= own * MUCH_FASTER
         || (fallbackReason.isEmpty() && own > batch() && own * partitions > buffer());
@@ -334,7 +334,10 @@ public final class ProducerSettings {
     return number(PREFIX + "buffer.memory", DEFAULT_BUFFER);
   }
 
-  /** Reads a number, with the fallback also for a malformed one, which Connect reports itself. */
+  /**
+   * Reads a number. A malformed value also gives the fallback, since Connect reports that error
+   * itself.
+   */
   private long number(String key, long otherwise) {
     return settings.number(key, otherwise).orElse(otherwise);
   }

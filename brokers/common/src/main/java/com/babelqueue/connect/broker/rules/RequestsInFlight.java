@@ -39,7 +39,9 @@ public final class RequestsInFlight {
             "Remove this setting, and for a distant Kafka use the producer settings that babelqueue-connect check --json prints"));
   }
 
-  /** Advice for an exactly-once source that has not chosen its number of requests. */
+  /**
+   * Returns advice for an exactly-once source that does not set its number of requests in flight.
+   */
   public static Optional<String> moreRequests(ConnectorSettings settings) {
     return settings.has(IN_FLIGHT) || !settings.isExactlyOnceSource()
         ? Optional.empty()

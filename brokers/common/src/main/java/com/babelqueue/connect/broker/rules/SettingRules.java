@@ -78,13 +78,13 @@ public final class SettingRules {
     if (property == MessageProperty.ID && !sink.is("idempotency.store", "", "none")) {
       return "";
     } else if (own != null) {
-      // The broker's own key may not override the property if it is a template, whose variable may
-      // have no value.
+      // A broker-specific setting that is a template does not always override the property, since
+      // its variable may have no value.
       return sink.has(own) && !sink.text(own).contains("${") ? ": " + own + " overrides it" : "";
     }
     String header = property.header();
-    // These properties need the broker to act. The other properties only inform consumers, which a
-    // header can do too.
+    // These properties take effect only in a native field. The other properties only inform
+    // consumers, which a header can do too.
     if (property.key().matches("ttl.ms|priority|persistent|group|partition.key|body.kind")) {
       return " on " + sink.broker() + ", which has no such field and ignores the header " + header;
     }

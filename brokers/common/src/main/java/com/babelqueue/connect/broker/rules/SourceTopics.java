@@ -41,8 +41,8 @@ public final class SourceTopics {
   }
 
   /**
-   * Whether the source may write dead letters. Even {@code poison.policy=fail} does, rather than
-   * lose a message at its delivery limit.
+   * Whether the source may write dead letters. Even {@code poison.policy=fail} writes a dead letter
+   * rather than lose a message at its delivery limit.
    */
   public boolean mayTakeDeadLetters() {
     return !settings.is(Keys.POISON_POLICY, "reject");

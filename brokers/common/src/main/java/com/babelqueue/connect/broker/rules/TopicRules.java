@@ -24,12 +24,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for the topics that a connector writes. Validation applies their refusals, a starting
- * connector logs their findings, and the command line prints them. Each caller passes a {@link
- * Lookup}, since each may see different things. Immutable.
+ * connector logs their findings, and the command line prints the findings. Each caller passes a
+ * {@link Lookup}, since callers differ in what they may see in Kafka. Immutable.
  */
 public final class TopicRules {
 
-  /** A topic that the connector writes. The severity applies if it accepts no record at all. */
+  /**
+   * A topic that the connector writes. {@code severity} applies if the topic accepts no record at
+   * all.
+   */
   private record WrittenTopic(String topic, String setting, Severity severity) {}
 
   private final ConnectorSettings settings;
@@ -277,7 +280,9 @@ public final class TopicRules {
         misspelt(topic, others).orElse("Create it, or correct the setting topics."));
   }
 
-  /** Returns "Did you mean ...?" if a name looks like a typo for one of the others. */
+  /**
+   * Returns "Did you mean ...?" if {@code topic} looks like a typo for a name in {@code others}.
+   */
   public static Optional<String> misspelt(String topic, Set<String> others) {
     return Optional.ofNullable(NearestName.of(topic, others))
         .filter(

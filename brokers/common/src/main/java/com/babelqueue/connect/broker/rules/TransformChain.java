@@ -175,7 +175,10 @@ public final class TransformChain {
         && steps.stream().noneMatch(Step::isForeign);
   }
 
-  /** The settings of ParseJson that mark unions for another converter than AWS Glue's. */
+  /**
+   * Returns the keys of ParseJson's {@code schema.unions} settings whose union format does not suit
+   * AWS Glue's converter.
+   */
   List<String> unionsNotForGlue() {
     return steps.stream()
         .filter(
@@ -188,7 +191,8 @@ public final class TransformChain {
   }
 
   /**
-   * Whether ParseJson may make decimals. Only a schema in the settings can show that it has none.
+   * Whether ParseJson may produce decimals. Only an inline schema ({@code schema.json}) can rule
+   * them out.
    */
   boolean mayMakeDecimals() {
     return steps.stream()

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The facts that a broker reports about one queue, stream, topic or exchange, without changing it.
- * A null field is unknown. The fields are those of {@code check --json}, so they never change. One
- * thread fills them, and then passes them to a {@link QueueSurvey}.
+ * A null field is unknown. The field names appear in {@code check --json}, so they must not change.
+ * One thread fills the fields, and then passes the object to a {@link QueueSurvey}.
  */
 public final class QueueFacts {
   public static final String TOPIC = "topic";

@@ -45,7 +45,7 @@ public final class QueueSurvey {
    */
   private static final int MAX_NAME_LENGTH = 500;
 
-  /** Sorts subscriptions that may cause a warning first, so that the limit drops none of them. */
+  /** Sorts subscriptions that may cause a warning first, so that truncating the list keeps them. */
   private static final Comparator<Subscription> NOTABLE_FIRST =
       Comparator.<Subscription, Boolean>comparing(subscription -> !subscription.ours)
           .thenComparing(
@@ -98,12 +98,12 @@ public final class QueueSurvey {
     matches.forEach(name -> add(new QueueFacts(name, State.EXISTS)));
   }
 
-  /** Notes a match that the source does not read. */
+  /** Records a queue that a wildcard matches but the source skips. */
   public void skip(String name, SkipReason why) {
     skip(name, why, why.explanation());
   }
 
-  /** Notes a match that the source does not read, with a specific explanation. */
+  /** Records a queue that a wildcard matches but the source skips, with a specific explanation. */
   public void skip(String name, SkipReason why, String explanation) {
     QueueFacts queue = new QueueFacts(name, State.SKIPPED);
     queue.skipReason = why;
@@ -128,7 +128,7 @@ public final class QueueSurvey {
     unseen.add(what);
   }
 
-  /** Notes that the survey's time was up. */
+  /** Records that the survey timed out. */
   public void timedOut() {
     unseen("the facts that the broker did not report within " + ConnectionKeys.VALIDATE_TIMEOUT);
   }

@@ -45,8 +45,8 @@ final class PemFile {
   }
 
   /**
-   * Converts the file to a store: its key with all certificates as the chain, or without a key each
-   * certificate as an entry.
+   * Converts the file to a key store: the private key with all certificates as its chain or,
+   * without a key, one entry per certificate.
    *
    * @param password decrypts an encrypted key, and protects the key in the store; may be empty
    * @throws GeneralSecurityException with an {@link UnrecoverableKeyException} as its cause if the

@@ -50,7 +50,8 @@ public record TlsFault(Kind kind, @Nullable String said) {
     String said = String.valueOf(failure.getMessage());
     Kind kind = null;
     if (failure instanceof CertificateException) {
-      // Path validation throws subclasses or has a cause; the host name check does neither.
+      // Certificate path validation throws a subclass or sets a cause; the host name check does
+      // neither.
       boolean comparesNames =
           failure.getClass() == CertificateException.class && failure.getCause() == null;
       kind = comparesNames ? Kind.OTHER_HOST : Kind.UNTRUSTED;
@@ -73,8 +74,8 @@ public record TlsFault(Kind kind, @Nullable String said) {
     if (said.contains("unrecognized ssl message") || said.startsWith("not an ssl/tls record")) {
       return Kind.NO_TLS;
     }
-    // This is the JDK refusing the broker's offer. A closed connection has a cause or, with netty,
-    // a subclass.
+    // A plain exception without a cause means that the JDK refused the broker's TLS parameters. A
+    // closed connection has a cause or, with Netty, a subclass.
     return failure.getClass() == SSLHandshakeException.class && failure.getCause() == null
         ? Kind.PROTOCOL
         : null;

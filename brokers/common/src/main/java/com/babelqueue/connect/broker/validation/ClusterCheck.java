@@ -16,8 +16,8 @@ import org.apache.kafka.common.config.Config;
 
 /**
  * Tells the command line whether {@code kafka.bootstrap.servers} is a different cluster from the
- * one that Connect uses for the connector. The worker compares them, since it has the connector's
- * secrets and network. Stateless.
+ * one that Connect uses for the connector. The comparison runs on the worker, which has the
+ * connector's secrets and network access. Stateless.
  */
 public final class ClusterCheck {
 

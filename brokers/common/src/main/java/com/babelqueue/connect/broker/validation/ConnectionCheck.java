@@ -40,8 +40,8 @@ public final class ConnectionCheck {
   private static final Duration COLD_LIMIT = Duration.ofSeconds(60);
 
   /**
-   * The number of new classes that counts as loading. A client loads hundreds, and reflection a few
-   * at any time.
+   * The number of newly loaded classes that shows that the worker is still warming up. A client
+   * loads hundreds, while reflection loads a few at any time.
    */
   private static final int MANY_CLASSES = 100;
 

@@ -20,8 +20,8 @@ public final class PortCheck {
   private PortCheck() {}
 
   /**
-   * Tries the addresses in turn until one accepts a connection, and closes that. Takes at most two
-   * seconds for each.
+   * Tries the addresses in turn until one accepts a connection, and closes that connection. Takes
+   * at most two seconds per address.
    *
    * @param setting the key that holds the addresses
    * @param addresses an empty list passes

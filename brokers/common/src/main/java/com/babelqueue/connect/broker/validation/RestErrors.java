@@ -73,7 +73,10 @@ final class RestErrors {
     return message + (message.matches("(?s).*[.?]") ? " " : ". ") + sentence;
   }
 
-  /** The setting that the key belongs to, or else the one that its error suggests. */
+  /**
+   * Returns the defined setting under which an undefined key's error is shown: the key's parent
+   * setting, or else the setting that the error names.
+   */
   private static String nearest(String key, String error, ConfigDef def) {
     if (key.startsWith("transforms.")) {
       return "transforms";
@@ -95,7 +98,7 @@ final class RestErrors {
         values.stream().filter(entry -> entry.name().equals(setting)).findFirst().orElse(null);
     if (value == null) {
       value = new ConfigValue(setting);
-      // This entry replaces Connect's, from which a form takes the value.
+      // This entry replaces Connect's entry, from which a UI form takes the value.
       value.value(
           ConfigDef.parseType(
               setting,

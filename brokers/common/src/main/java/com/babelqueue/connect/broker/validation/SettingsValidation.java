@@ -245,7 +245,7 @@ public final class SettingsValidation {
       return new ConnectorSettings(validated);
     }
 
-    /** The refusals that can be seen before anything is parsed. */
+    /** Returns the refusals that need no parsed settings. */
     List<Finding> checkRaw(ConnectorSettings settings);
 
     /**
@@ -255,12 +255,12 @@ public final class SettingsValidation {
      */
     T parse(Map<String, String> props);
 
-    /** Adds what single-key validators cannot see. */
+    /** Adds the errors that involve several settings. */
     void checkTogether(T parsed, ConfigErrors problems);
 
     /**
-     * Reaches the broker, on a thread of its own that is interrupted after {@link
-     * ConnectionKeys#VALIDATE_TIMEOUT}. A cold worker may call it again.
+     * Connects to the broker, on a separate thread that is interrupted after {@link
+     * ConnectionKeys#VALIDATE_TIMEOUT}. A worker that is still loading classes may call it again.
      *
      * @throws BrokerException naming the setting at fault, or an outage
      * @throws InterruptedException when the time is up

@@ -243,8 +243,9 @@ public final class UnknownSettings {
   public record Unlisted(String chain, String alias) {}
 
   /**
-   * Returns the alias that a key configures, if its chain does not list it. An alias with a type is
-   * reported only for that key. Aliases may have dots.
+   * Returns the transform or predicate that a key configures, if its chain does not list that
+   * alias. An alias that has a {@code type} key is reported only for that key. Aliases may have
+   * dots.
    */
   public static Optional<Unlisted> unlisted(String key, Map<String, String> props) {
     if (!key.matches("(transforms|predicates)\\.[^.]+\\..+")) {

@@ -149,7 +149,8 @@ public final class PassThrough {
       PulsarClient.builder().loadConf(passed);
       return;
     }
-    // Only a client can create producer and consumer builders. This one never connects.
+    // Only a client can create producer and consumer builders. This temporary client never
+    // connects.
     try (PulsarClient client = PulsarClient.builder().serviceUrl("pulsar://127.0.0.1:1").build()) {
       if (equals(PRODUCER)) {
         client.newProducer().loadConf(passed);

@@ -35,7 +35,7 @@ public final class PulsarClients {
   /**
    * Creates the client factory of one connector.
    *
-   * @param topicsKey the setting that names the topics, blamed if one is missing
+   * @param topicsKey the setting that names the topics, which the error for a missing topic names
    * @param subscriptionTypeKey the setting to blame if a subscription is in use; null for a
    *     connector without a subscription
    */
@@ -56,8 +56,8 @@ public final class PulsarClients {
   /**
    * Builds a client. It connects with its first call and reconnects by itself.
    *
-   * @throws BrokerException an outage, or the setting that the client refuses or with which TLS
-   *     cannot succeed
+   * @throws BrokerException for an outage, or naming a setting that the client refuses or that
+   *     makes TLS fail
    */
   public PulsarClient open() throws BrokerException {
     return open(ClientBuilder::build);

@@ -191,7 +191,8 @@ public final class PulsarSettings {
   List<String> tryAddresses() throws BrokerException {
     String url = SERVICE_URL.of(config).strip();
     List<InetSocketAddress> addresses = ServiceUrl.addresses(url);
-    // Spreads the clients over the hosts, which may be proxies that carry the messages too.
+    // Shuffles the hosts to spread the load, since the hosts may be proxies that also carry the
+    // messages.
     Collections.shuffle(addresses);
     String proxy = proxyUrl();
     if (proxy != null) {

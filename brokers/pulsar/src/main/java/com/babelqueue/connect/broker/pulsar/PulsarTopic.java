@@ -86,7 +86,7 @@ public record PulsarTopic(String name) {
     return path.startsWith(DEFAULT_NAMESPACE) ? queue() : path;
   }
 
-  /** The name as the cluster spells it, with the default tenant and namespace for a short one. */
+  /** The fully qualified topic name; a short name gets the default tenant and namespace. */
   public String fullName() {
     if (name.startsWith(PERSISTENT)) {
       return name;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures a message's content header, which AMQP 0-9-1 cannot split over frames. A header above
- * the negotiated frame size cannot be sent, however small the body. The client detects that only
- * after counting the message as published.
+ * the negotiated frame size cannot be sent, however small the body. The client detects an oversized
+ * header only after counting the message as published.
  *
  * <p>Stateless; for any thread.
  */

@@ -50,8 +50,8 @@ public final class ManagementApi {
   /**
    * Lists the virtual host's queues that the user may see.
    *
-   * @param part a substring of their names; may be empty
-   * @return for each its {@code name}, {@code exclusive}, {@code arguments} and, since RabbitMQ
+   * @param part a substring of the queue names; may be empty
+   * @return each queue's {@code name}, {@code exclusive}, {@code arguments} and, since RabbitMQ
    *     4.2.5, {@link #POLICY}
    * @throws BrokerException an outage, or the setting at fault
    */

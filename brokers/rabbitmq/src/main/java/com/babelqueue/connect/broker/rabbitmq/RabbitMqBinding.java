@@ -18,7 +18,7 @@ public final class RabbitMqBinding {
    */
   public static final String VERSION_HEADER = "x-schema-version";
 
-  /** Header with {@code meta.lang}, a string. */
+  /** The header with {@code meta.lang}, a string. */
   public static final String LANGUAGE_HEADER = "x-source-lang";
 
   /** Header with {@code attempts}, an integer (RMQ-4). */

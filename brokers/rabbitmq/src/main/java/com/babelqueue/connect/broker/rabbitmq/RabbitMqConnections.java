@@ -21,10 +21,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Opens connections to a broker under a name that its management interface shows.
+ * Opens broker connections, with a name that the management interface shows.
  *
- * <p>Connections do not recover by themselves: a lost one is closed and a new one opened, so that
- * nobody settles with delivery tags of a channel that is gone. Used by one thread at a time.
+ * <p>Connections do not recover automatically: a lost connection is replaced, so that no delivery
+ * is settled with a tag from a closed channel. Used by one thread at a time.
  */
 public final class RabbitMqConnections {
   private static final EscapingLogger LOG = EscapingLogger.of(RabbitMqConnections.class);
@@ -62,7 +62,6 @@ public final class RabbitMqConnections {
     return failures;
   }
 
-  /** How many nodes the settings list. */
   public int nodes() {
     return settings.nodes();
   }

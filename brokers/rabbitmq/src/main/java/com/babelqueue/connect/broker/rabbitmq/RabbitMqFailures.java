@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * to it. Stateless; for any thread.
  */
 public final class RabbitMqFailures {
-  /** AMQP's numbers for basic.consume. */
+  /** AMQP's class and method ids for basic.consume. */
   private static final int BASIC = 60;
 
   private static final int CONSUME = 20;

@@ -66,7 +66,7 @@ public final class RabbitMqProperties {
     return RabbitMqProjection.isTooLongAsBytes((String) value) ? null : value;
   }
 
-  /** The properties of a delivery, to which the caller may add what it knows of the body. */
+  /** Reads a delivery's properties into a builder, to which the caller may add the body's kind. */
   public static MessageProperties.Builder read(BasicProperties properties) {
     Integer mode = properties.getDeliveryMode();
     String expiration = properties.getExpiration();

@@ -34,12 +34,12 @@ public final class RabbitMqSettings {
   /** The prefix under which the client's own settings pass through. */
   public static final String CLIENT_PREFIX = ClientSettings.PREFIX;
 
-  /** The reference's entry for {@link #CLIENT_PREFIX}. */
+  /** The configuration reference's entry for {@link #CLIENT_PREFIX}. */
   public static final Setting<String> CLIENT_SETTINGS =
       Setting.text(CLIENT_PREFIX + "*")
           .low("Settings of RabbitMQ's Java client: " + ClientSettings.names() + ".");
 
-  /** The reference's entry for the arguments of declared queues. */
+  /** The configuration reference's entry for the arguments of declared queues. */
   public static final Setting<String> QUEUE_ARGUMENTS =
       Setting.text(QueueDeclaration.ARGUMENTS_PREFIX + "*")
           .low(
@@ -196,7 +196,7 @@ public final class RabbitMqSettings {
     return LOGIN.of(config);
   }
 
-  /** The key that says where the broker is. */
+  /** The key of the setting that holds the broker's address. */
   public String addressKey() {
     return uri == null ? ADDRESSES.key() : URI.key();
   }

@@ -11,7 +11,7 @@ public final class UnfitMessageException extends Exception {
 
   /**
    * @param reason a short stable code, such as {@code too_large}
-   * @param detail for people, without any payload
+   * @param detail a human-readable explanation, without any payload
    */
   public UnfitMessageException(String reason, String detail) {
     super(detail);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The message for a stream entry that has no body field.
  *
  * @param json a JSON object of the entry's fields, in their order
- * @param layout the header that tells a sink to write them as fields again
+ * @param layout the header that tells a sink to write the JSON members as entry fields again
  */
 public record EntryFields(String json, NativeHeader layout) {
   public static final String HEADER = "redis.layout";

@@ -35,7 +35,7 @@ public final class MasterWatch implements AutoCloseable {
 
   private volatile boolean closed;
 
-  /** Ticker value at which the last good check began; guarded by this. */
+  /** The ticker value at which the last successful check began; guarded by this. */
   private long checkedAt;
 
   MasterWatch(Sentinels sentinels, LongSupplier ticker) {

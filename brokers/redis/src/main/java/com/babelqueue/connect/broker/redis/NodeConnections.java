@@ -57,7 +57,7 @@ public final class NodeConnections implements AutoCloseable {
     return open;
   }
 
-  /** Closes a connection of {@link #holding}, which opens another when it is next needed. */
+  /** Closes a connection from {@link #holding}, which reconnects when the node is next needed. */
   public void discard(Connection connection) {
     nodes.values().remove(connection);
     RedisConnections.closeQuietly(connection);
@@ -81,7 +81,7 @@ public final class NodeConnections implements AutoCloseable {
   }
 
   /**
-   * Sends what was written, without waiting for replies.
+   * Flushes the buffered commands, without waiting for replies.
    *
    * @throws JedisException when a connection is lost
    */

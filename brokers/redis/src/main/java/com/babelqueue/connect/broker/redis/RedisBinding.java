@@ -7,8 +7,8 @@ import com.babelqueue.connect.envelope.HeaderText;
 import java.util.Set;
 
 /**
- * The Redis binding of the contract. A list element has no native fields, so nothing is projected,
- * nothing can be gated, and {@code attempts} is the body's (RED-1, RED-5). Constants only.
+ * The Redis binding of the contract. A list element has no native fields, so there is no projection
+ * and no version gate, and {@code attempts} comes from the body (RED-1, RED-5). Constants only.
  */
 public final class RedisBinding {
   /** The broker's name in settings and in the origin of a dead letter. */

@@ -279,7 +279,8 @@ public final class RedisConnections {
   }
 
   /**
-   * Connects to the node that the seed names for the key. Keeps the seed if it names no address.
+   * Connects to the node that serves the key, according to the seed node. Keeps the seed connection
+   * if that node's address is unknown.
    */
   private BoundedConnection serving(String key, BoundedConnection seed, JedisClientConfig client)
       throws BrokerException {

@@ -41,7 +41,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   private final NodeConnections nodes;
   private final String keySetting;
 
-  /** Whether the open connections have responded before. */
+  /** Whether a command has succeeded on the currently open connections. */
   private boolean responded;
 
   /**
@@ -74,10 +74,11 @@ public final class RedisExpiringKeys implements AutoCloseable {
   }
 
   /**
-   * Creates or refreshes keys, which expire after this time.
+   * Creates or refreshes keys, which expire after {@code life}.
    *
    * @param life at least 1 ms
-   * @throws BrokerException an outage, or the setting that is wrong; some may have been written
+   * @throws BrokerException an outage, or the setting that is wrong; some keys may have been
+   *     written
    */
   public void put(Collection<String> keys, Duration life) throws BrokerException {
     run(

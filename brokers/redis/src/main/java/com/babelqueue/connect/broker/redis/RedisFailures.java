@@ -158,7 +158,7 @@ public final class RedisFailures {
       case "NOAUTH", "WRONGPASS", "DENIED" ->
           BrokerException.misconfigured(passwordKey, what, refusal);
       case "NOPERM" ->
-          // Other NOPERM errors are about commands, and so affect all queues.
+          // NOPERM for a key affects one queue; NOPERM for a command affects all queues.
           detail.contains(" key")
               ? BrokerException.unusable(usernameKey, what, refusal)
               : BrokerException.misconfigured(usernameKey, what, refusal);

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param fault the error for a frame of an unknown version, whose element must be kept whole; null
  *     for version 1 and for a bare body
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+@SuppressWarnings(
+    "ArrayRecordComponent") // The array component is safe, since frames are never compared.
 public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable String fault) {
   static final String SENTINEL = "__bq_frame";
 
@@ -56,7 +57,8 @@ public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable Stri
   static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(
-              // A large body is one long string here, and its size is limited elsewhere.
+              // Lifts the parser's limits: a large body is one long string, and its size is limited
+              // elsewhere.
               StreamReadConstraints.builder()
                   .maxStringLength(Integer.MAX_VALUE)
                   .maxNumberLength(Integer.MAX_VALUE)

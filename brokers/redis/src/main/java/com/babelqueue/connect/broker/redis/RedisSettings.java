@@ -151,7 +151,7 @@ public final class RedisSettings {
     return queueType;
   }
 
-  /** The key that says where Redis is. */
+  /** The key of the setting that holds the Redis address. */
   public String addressKey() {
     return uri == null ? keys.hostAndPorts.key() : keys.uri.key();
   }

@@ -48,9 +48,9 @@ public final class RedisSurvey {
   }
 
   /**
-   * Adds the queues to the survey, and suggests similar names for missing ones.
+   * Adds the queues to the survey, and suggests similar names for missing queues.
    *
-   * @param ofSource adds what only a source knows, before the members are counted
+   * @param ofSource adds source-specific facts, before each group's consumers are counted
    */
   public void describe(List<String> names, BiConsumer<Jedis, QueueFacts> ofSource)
       throws BrokerException {

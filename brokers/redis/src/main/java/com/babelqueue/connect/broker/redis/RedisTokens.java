@@ -37,7 +37,10 @@ final class RedisTokens {
   private final OAuth2Login oauth2;
   private final LongSupplier ticker;
 
-  /** The latest token. Guarded by this, like the ticker value of the next refresh. */
+  /**
+   * The latest token. Guarded by this, as is {@code refreshAt}, the ticker value of the next
+   * refresh.
+   */
   private String latest = "";
 
   private long refreshAt;

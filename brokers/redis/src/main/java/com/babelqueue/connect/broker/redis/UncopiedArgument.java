@@ -14,7 +14,6 @@ public final class UncopiedArgument implements Rawable {
     this.bytes = bytes;
   }
 
-  /** Appends the arguments, and returns the command. */
   public static CommandArguments addAll(CommandArguments command, Iterable<byte[]> arguments) {
     for (byte[] argument : arguments) {
       command.add(new UncopiedArgument(argument));

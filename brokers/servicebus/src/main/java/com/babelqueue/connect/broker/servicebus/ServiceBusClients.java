@@ -241,8 +241,8 @@ public final class ServiceBusClients {
   }
 
   /**
-   * Determines whether an entity has sessions by trying to accept one, since nothing else reveals
-   * it.
+   * Determines whether an entity has sessions by trying to accept a session, since AMQP offers no
+   * other way to tell.
    *
    * @return empty if that cannot be determined, such as without the permission to receive
    */

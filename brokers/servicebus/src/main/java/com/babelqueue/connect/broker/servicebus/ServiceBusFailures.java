@@ -55,7 +55,10 @@ public final class ServiceBusFailures {
   /** The 4xx statuses that are transient: timeout and throttling. */
   private static final Set<Integer> TRANSIENT_STATUSES = Set.of(408, 429);
 
-  /** The node that checks tokens; its refusal is about the credentials, not about an entity. */
+  /**
+   * The AMQP node that checks tokens. A refusal from this node is about the credentials, not about
+   * an entity.
+   */
   private static final String TOKEN_NODE = "$cbs";
 
   /** Service Bus's word for a permission, such as Send, in the error that reports it missing. */
@@ -182,7 +185,8 @@ public final class ServiceBusFailures {
               + " failed: the entity could not be found. A source needs a queue or TOPIC/subscriptions/NAME, and a sink needs a queue or topic",
           failure);
     }
-    // Throttling, quotas, disabled entities and timeouts end without a change of settings.
+    // Throttling, quotas, disabled entities and timeouts count as outages, since they end without a
+    // change of settings.
     return BrokerException.outage(message, failure);
   }
 
@@ -301,7 +305,7 @@ public final class ServiceBusFailures {
     return describe(failure).replaceFirst(",? ?(Reference:|TrackingId:|errorContext\\[).*", "");
   }
 
-  /** The first line of the innermost error of the SDK. */
+  /** The first line of the SDK's innermost error message. */
   private static String describe(@Nullable Throwable failure) {
     Throwable innermost =
         find(failure, AmqpException.class)

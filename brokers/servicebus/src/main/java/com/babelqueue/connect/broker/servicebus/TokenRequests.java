@@ -38,7 +38,10 @@ final class TokenRequests implements HttpClient {
    */
   private volatile @Nullable Throwable unreachable;
 
-  /** Emits the failures of requests to the authority's host, which every token depends on. */
+  /**
+   * Emits the failures of requests to the Microsoft Entra host, without which no token can be
+   * issued.
+   */
   private final Sinks.Many<Throwable> unanswered = Sinks.many().multicast().directBestEffort();
 
   /** The latest token, or null before the first one. Written by the credential's threads. */
@@ -94,9 +97,9 @@ final class TokenRequests implements HttpClient {
   }
 
   /**
-   * Fails at the second request that gets no response, unless a valid token is held. The SDK's
-   * retries outlast the operation timeout, which would hide the cause. A renewal keeps all retries,
-   * since its failure closes the links.
+   * Fails at the second token request that gets no response, unless a valid token is held. The
+   * SDK's retries outlast the operation timeout, which would hide the cause. A token renewal keeps
+   * all retries, since a failed renewal closes the links.
    */
   private Mono<AccessToken> earlyFailure() {
     AccessToken token = latest;

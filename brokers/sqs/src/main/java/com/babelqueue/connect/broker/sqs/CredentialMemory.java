@@ -49,8 +49,8 @@ final class CredentialMemory {
   }
 
   /**
-   * Clears the cache after AWS refused a call, perhaps for these credentials, so that the next
-   * connection requests new ones.
+   * Clears the cache after AWS refused a call, perhaps because of the cached credentials, so that
+   * the next connection requests new credentials.
    */
   void forget() {
     last = null;

@@ -5,9 +5,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits the bytes of concurrent calls to what the network has recently carried in half a timeout.
- * Calls share the bandwidth, so more of them would only make each slower, until all time out
- * together. On a fast network the limit doubles with each round trip, and soon has no effect.
- * Thread-safe.
+ * Calls share the bandwidth, so more calls would only slow each other until all time out together.
+ * On a fast network the limit doubles with each round trip, and soon has no effect. Thread-safe.
  */
 public final class LinkCapacity {
   /** The lowest limit, which applies when the network has carried nothing recently. */

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the region and server of a connector's queues from their URLs and ARNs, and checks that all
- * queues share them. Stateless.
+ * queues have the same region and server. Stateless.
  */
 final class QueuePlaces {
   private QueuePlaces() {}

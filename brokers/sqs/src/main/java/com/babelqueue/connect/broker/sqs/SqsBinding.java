@@ -149,7 +149,7 @@ public final class SqsBinding {
     return system(message, MessageSystemAttributeName.APPROXIMATE_RECEIVE_COUNT);
   }
 
-  /** How often SQS has delivered the message, this time included; 0 when it does not say. */
+  /** The message's receive count, including this delivery; 0 if SQS reports none. */
   public static int deliveryCount(Message message) {
     Object count = number(attemptsField(message));
     return count instanceof Long known ? (int) Math.min(Integer.MAX_VALUE, Math.max(0, known)) : 0;

@@ -30,7 +30,7 @@ public record SqsProjection(
     Map<String, MessageAttributeValue> attributes,
     List<Dropped> dropped,
     @Nullable String illegal) {
-  /** The most attributes of a message that every reader of SQS sees. */
+  /** SQS's limit on the attributes of a message. */
   private static final int MAX_ATTRIBUTES = 10;
 
   private static final Set<String> NUMBERS =

@@ -104,7 +104,10 @@ public final class SqsSettings {
   /** SQS's longest wait for messages. */
   private static final Duration MAX_POLL_WAIT = Duration.ofSeconds(20);
 
-  /** The minimum number of concurrent calls of one kind that a connection limit must allow for. */
+  /**
+   * The number of concurrent calls of one kind that stays allowed however low the connection limit
+   * is.
+   */
   private static final int MIN_CALLS = 16;
 
   private final AbstractConfig config;

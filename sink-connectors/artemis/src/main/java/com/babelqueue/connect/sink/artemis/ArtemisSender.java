@@ -21,16 +21,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to Artemis over AMQP 1.0, persistently and asynchronously. Each is confirmed
- * separately, on the client's thread, once the broker has it.
+ * Sends messages to Artemis over AMQP 1.0, persistently and asynchronously. Each message is
+ * confirmed separately, on the client's thread, once the broker has it.
  *
  * <p><b>Credit.</b> The broker grants credit for sends, a thousand at a time by default, and stops
  * when an address (policy BLOCK) or its disk is full. A message without credit blocks {@link #send}
- * for at most {@code send.timeout.ms}; it and later messages to its destination are then retried.
- * Other destinations have separate credit.
+ * for at most {@code send.timeout.ms}; that message and later ones to its destination are then
+ * retried. Other destinations have separate credit.
  *
- * <p><b>Failover.</b> The nodes of an address are tried in turn when connecting. The client does
- * not reconnect, since it would resend its current message ahead of all unconfirmed ones. A lost
+ * <p><b>Failover.</b> The configured nodes are tried in turn when connecting. The client does not
+ * reconnect, since it would resend its current message ahead of all unconfirmed ones. A lost
  * connection is an outage, and the engine reconnects.
  *
  * <p>All JMS calls except the last close run on the task thread; see {@link Sender}.
@@ -90,7 +90,8 @@ final class ArtemisSender implements Sender {
     }
     if (connection.isClassic() && !warnedOfClassic) {
       warnedOfClassic = true;
-      // The broker does not reveal its transformer, and a message cannot override it.
+      // The broker does not reveal its transport.transformer setting, and a message cannot override
+      // it.
       LOG.warn(
           "The broker is ActiveMQ Classic, which by default gives OpenWire and STOMP consumers the"
               + " AMQP encoding of a message instead of its body. Unless all consumers use AMQP,"

@@ -114,7 +114,7 @@ final class DestinationProducer {
    * Artemis accepts and discards messages sent to a queue of that name.
    *
    * @throws JMSException if there is no queue; other failures, such as a missing browse permission,
-   *     are left to the producer
+   *     are ignored here
    */
   private static void findQueue(Session session, String name) throws JMSException {
     try (QueueBrowser browser = session.createBrowser(session.createQueue(name))) {
@@ -132,7 +132,7 @@ final class DestinationProducer {
     return session;
   }
 
-  /** Whether the route's lookup has not expired. */
+  /** Whether the cached route has not expired. */
   boolean isCurrent(long now) {
     return found.isCurrent(now);
   }

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
  * The address and routing type by which a producer reaches a destination.
  *
  * @param name what the producer attaches to
- * @param unchecked whether it is unknown if the address has a queue of that type
+ * @param unchecked true if the address was not checked for a queue of that type
  * @param creates whether attaching is known to change the broker's addresses or queues
- * @param fallback the queue as {@code address::queue}, for a user who may send to it but not to its
- *     address; null if there is no other way
+ * @param fallback the queue as {@code address::queue}, for a user who may send to the queue but not
+ *     to its address; null if there is no fallback
  */
 record Route(
     String name, RoutingType type, boolean unchecked, boolean creates, @Nullable String fallback) {

@@ -43,7 +43,7 @@ final class Routes {
 
   private boolean lookupsEnabled;
 
-  /** The ticker's value at the last {@link #renewAll}; null before the first. */
+  /** The monotonic time of the last {@link #renewAll} in ns; null before the first. */
   private @Nullable Long renewedAt;
 
   /** The open lookup, or null if none was needed since {@link #endLookups}. */
@@ -92,9 +92,9 @@ final class Routes {
   }
 
   /**
-   * Renews all cached routes that are still valid. One lookup serves them all, since opening it
-   * takes some ten round trips in which nothing is sent. The other routes are looked up when they
-   * are next used.
+   * Renews the cached routes whose target is unchanged. One lookup serves all routes, since opening
+   * a lookup takes about ten round trips in which nothing is sent. Changed routes are looked up
+   * when they are next used.
    */
   private void renewAll(long now) throws JMSException {
     renewedAt = now;
@@ -179,8 +179,8 @@ final class Routes {
   }
 
   /**
-   * Derives a route from the name alone. On Artemis, a prefix that matches the routing type stays,
-   * since a queue of that whole name may be in use.
+   * Derives a route from the name alone. On Artemis, a prefix that matches the routing type is
+   * kept, since a queue's name may include the prefix.
    */
   private Route guess(String written) {
     DestinationName name = DestinationName.parse(written);
@@ -209,7 +209,7 @@ final class Routes {
   /**
    * A cached route.
    *
-   * @param at the ticker's value at the route's lookup
+   * @param at the monotonic time of the lookup, in ns
    */
   record Found(Route route, long at) {
     boolean isCurrent(long now) {

@@ -168,7 +168,7 @@ final class SendingConnection {
   /**
    * Implements {@link com.babelqueue.connect.sink.Sender#send}.
    *
-   * @param now the ticker's value
+   * @param now the monotonic time in ns
    */
   void send(List<Send> sends, long now) throws BrokerException, InterruptedException {
     WriteBatch batch = WriteBatch.open();

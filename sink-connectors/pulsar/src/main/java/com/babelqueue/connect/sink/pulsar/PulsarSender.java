@@ -60,7 +60,10 @@ final class PulsarSender implements Sender {
     timeoutFactor = times;
   }
 
-  /** Returns true: messages that follow a failure are retried; see {@link TopicProducer#send}. */
+  /**
+   * Returns true: messages that follow a failed message are retried; see {@link
+   * TopicProducer#send}.
+   */
   @Override
   public boolean holdsBack() {
     return true;

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class SendingSession {
   private static final EscapingLogger LOG = EscapingLogger.of(SendingSession.class);
 
-  /** The timeout for opening, which is longer than the client's own retries. */
+  /** The timeout for connecting or creating a producer, which outlasts the client's own retries. */
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(8);
 
   private final PulsarSinkConfig config;
@@ -205,7 +205,6 @@ final class SendingSession {
     }
   }
 
-  /** Returns the multiplier of the send timeout. */
   int timeoutFactor() {
     return timeoutFactor;
   }

@@ -205,7 +205,7 @@ final class TopicProducer {
     flush();
   }
 
-  /** Sends a message asynchronously, or has it retried if an earlier one failed. */
+  /** Sends a message asynchronously, or marks it for retry if an earlier message failed. */
   private void sendOne(Send send) throws BrokerException, InterruptedException {
     if (!PulsarMessages.isWellFormed(send.message())) {
       reject(send, "illegal_characters", PulsarMessages.MALFORMED);
@@ -336,8 +336,8 @@ final class TopicProducer {
   }
 
   /**
-   * Rejects a message. A named producer then retries later messages: if they were stored first, the
-   * next task would skip the rejected message.
+   * Rejects a message. A named producer then retries later messages, since storing them first would
+   * make the next task skip the rejected message.
    */
   private void reject(Send send, String reason, String detail) {
     if (key.isNamed()) {

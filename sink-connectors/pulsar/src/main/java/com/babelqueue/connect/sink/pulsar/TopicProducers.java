@@ -36,7 +36,7 @@ final class TopicProducers {
       boolean batched =
           PulsarSinkConfig.BATCHING.of(session.config()) != BatchingMode.NONE
               && (producer == null || producer.mayBatch());
-      // A name is free once its previous producer has closed.
+      // A producer name is free once the previous producer has closed.
       CompletableFuture<Void> free =
           producer == null ? CompletableFuture.completedFuture(null) : producer.retire();
       producer = TopicProducer.begin(session, key, batched, free);

@@ -17,10 +17,11 @@ import java.util.concurrent.TimeoutException;
  * Declares the queue that holds messages of one delay until they expire into their destination
  * queue (DLY-3).
  *
- * <p>A delay queue with {@code x-expires} has to be classic, because a declaration renews only that
- * type. A quorum queue is renewed only by a fetch, which lets later messages overtake the fetched
- * one. Releases up to 1.4.0 left the type to the virtual host, so the name may belong to a quorum
- * queue. New messages then go to a classic <em>substitute</em>. Owned by the task's thread.
+ * <p>A delay queue with {@code x-expires} has to be classic, because a declaration restarts only a
+ * classic queue's expiry. A quorum queue is renewed only by a fetch, which lets later messages
+ * overtake the fetched one. Releases up to 1.4.0 left the type to the virtual host, so the name may
+ * belong to a quorum queue. New messages then go to a classic <em>substitute</em>. Owned by the
+ * task's thread.
  */
 final class DelayQueueDeclaration {
   private static final EscapingLogger LOG = EscapingLogger.of(DelayQueueDeclaration.class);
@@ -147,8 +148,8 @@ final class DelayQueueDeclaration {
     try {
       return !acceptsType(name, QUORUM);
     } catch (BrokerException e) {
-      // If another argument differs, the queue is a quorum queue: only its relaxed check could have
-      // accepted the classic declaration.
+      // If another argument differs, the queue is a quorum queue: only
+      // quorum_relaxed_checks_on_redeclaration could have accepted the classic declaration.
       if (RabbitMqFailures.differsElsewhere(e, TYPE)) {
         return false;
       }

@@ -54,8 +54,8 @@ final class DelayQueues {
   }
 
   /**
-   * Whether the queue was found to be classic on this connection. The broker logs that check as an
-   * error, so the hourly declaration does not repeat it.
+   * Whether the queue was found to be classic on this connection. The broker logs the type check as
+   * an error, so the hourly declaration skips the check.
    */
   boolean isKnownAsClassic(String name) {
     Declared last = declared.get(name);

@@ -40,7 +40,7 @@ final class PublishChannel {
    *
    * @param gone receives the name of a queue that a publish found missing
    * @param unmatched runs if a returned message matches no publish
-   * @param ended receives an unrequested shutdown, immediately if it has already happened
+   * @param ended receives an unexpected channel shutdown, immediately if it has already happened
    */
   void listen(Consumer<String> gone, Runnable unmatched, Consumer<ShutdownSignalException> ended) {
     channel.addConfirmListener(unconfirmed::confirmed, unconfirmed::refused);

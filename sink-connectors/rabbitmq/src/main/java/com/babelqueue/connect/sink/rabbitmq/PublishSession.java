@@ -43,7 +43,7 @@ final class PublishSession {
   private final Topology topology;
   private final Routing routing;
 
-  /** Whether the channel was closed because of forbidden messages. Any thread. */
+  /** Whether the broker closed the channel for a publish without permission. Any thread. */
   private volatile boolean closedByForbiddenRoute;
 
   /** Why the broker has blocked the connection, or null. Written by the client's thread. */
@@ -56,8 +56,7 @@ final class PublishSession {
    * @param delayQueues the task's delay queues
    * @param forbidden the task's forbidden routes
    * @param lost receives asynchronous failures of the channel
-   * @throws BrokerException as the failure table classifies it; the caller must close the
-   *     connection
+   * @throws BrokerException as {@code failures} classifies it; the caller must close the connection
    */
   PublishSession(
       RabbitMqSinkConfig config,
@@ -95,8 +94,8 @@ final class PublishSession {
 
   /**
    * Publishes messages in order, without waiting for confirms. Once the broker blocks the
-   * connection, the rest are retried later: they would only fill buffers, and arrive twice if the
-   * connection breaks.
+   * connection, the remaining messages are retried later: they would only fill buffers, and arrive
+   * twice if the connection breaks.
    */
   void publish(List<Send> sends) throws BrokerException {
     String reason = null;
@@ -165,7 +164,8 @@ final class PublishSession {
   }
 
   /**
-   * Whether heartbeats show the broker to be alive. They continue while an alarm blocks confirms.
+   * Whether heartbeats show the broker to be alive. Heartbeats continue while an alarm blocks
+   * confirms.
    */
   boolean isAlive() {
     return channel.isOpen() && connection.getHeartbeat() > 0;

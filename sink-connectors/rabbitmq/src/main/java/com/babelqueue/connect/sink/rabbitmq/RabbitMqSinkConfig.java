@@ -154,7 +154,10 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return text == null ? null : NameTemplate.parse(setting, text.strip(), VARIABLES);
   }
 
-  /** Returns the exchange if one is set, otherwise the queue. Both keep the publishing order. */
+  /**
+   * Returns the exchange if one is set, otherwise the queue. RabbitMQ keeps the publishing order
+   * for either.
+   */
   @Override
   public NameTemplate destination() {
     if (destination == null) {

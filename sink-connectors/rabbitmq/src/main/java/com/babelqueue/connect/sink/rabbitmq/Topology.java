@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class Topology {
   private static final EscapingLogger LOG = EscapingLogger.of(Topology.class);
 
-  /** The maximum number of remembered names: more than a broker has, yet little memory. */
+  /**
+   * The maximum number of cached queue, exchange and binding names: more than a typical broker has.
+   */
   private static final int MAX_KNOWN = 10_000;
 
   /** The reason code for a record that names a missing exchange. */
@@ -96,7 +98,7 @@ final class Topology {
     }
     if (config.delayMode() == DelayMode.EXCHANGE) {
       checkExchange(config.delayExchange(), RabbitMqSinkConfig.DELAY_EXCHANGE.key());
-      // The broker logs this check as an error.
+      // Status checks skip the exchange type check, which the broker logs as an error.
       if (config.declaration().asks() && !ConnectionKeys.isStatusCheck(config)) {
         requireDelayed(config.delayExchange());
       }
@@ -245,11 +247,11 @@ final class Topology {
   }
 
   /**
-   * Blames the record instead of a setting for a failure.
+   * Attributes a failure to the record instead of a setting.
    *
    * @param setting the key that such a failure names
    * @return the failure, if it names another setting or none
-   * @throws UnfitMessageException if it names this setting
+   * @throws UnfitMessageException if the failure names this setting
    */
   private static BrokerException blameRecord(BrokerException failure, String setting, String reason)
       throws UnfitMessageException {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteDeadline implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(WriteDeadline.class);
 
-  /** The interval between deadline checks, and so the most by which an abort is late. */
+  /** The interval between deadline checks, and so the maximum lateness of an abort. */
   private static final Duration PRECISION = Duration.ofMillis(250);
 
   private static final long NONE = Long.MIN_VALUE;

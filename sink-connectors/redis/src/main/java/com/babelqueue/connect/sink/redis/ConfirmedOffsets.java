@@ -61,10 +61,10 @@ final class ConfirmedOffsets {
 
   private long recentFrom = NONE;
 
-  /** The highest offset of a queue that is no longer remembered. */
+  /** The highest confirmed offset of any queue that is no longer tracked. */
   private long forgottenUpTo = NONE;
 
-  /** The first offset of the current window, and the ticker value when the window began. */
+  /** The first offset of the current window, and the window's monotonic start time in ns. */
   private long windowFrom = NONE;
 
   private long windowBegan;
@@ -138,7 +138,10 @@ final class ConfirmedOffsets {
     return VERSION + " " + id + " " + recentFrom + " " + forgotten + listed;
   }
 
-  /** Notes that Redis has stored the offset {@code last}, or a higher one, beside a queue. */
+  /**
+   * Records that Redis has stored the offset {@code last}, or a higher one, in a queue's offset
+   * hash.
+   */
   void confirm(String partitionId, String queue, long first, long last, long now) {
     if (!partitionId.equals(id)) {
       // A new id means that the topic was recreated under the same name.
@@ -176,7 +179,7 @@ final class ConfirmedOffsets {
     return Set.copyOf(queues.keySet());
   }
 
-  /** Returns the lowest offset that Redis must have stored beside a queue, or -1 if unknown. */
+  /** Returns the lowest offset that a queue's offset hash must hold, or -1 if unknown. */
   long expected(String partitionId, String queue) {
     Range range = queues.get(queue);
     return range == null || !partitionId.equals(id) ? NONE : range.last;
@@ -185,7 +188,7 @@ final class ConfirmedOffsets {
   /**
    * Records that Redis has lost messages of a queue.
    *
-   * @param stored the offset beside the queue, or null if there is none
+   * @param stored the offset in the queue's offset hash, or null if there is none
    * @return the offset to rewind to; empty if that would resend more than the recent records
    */
   OptionalLong lost(String queue, @Nullable Long stored) {

@@ -130,9 +130,9 @@ class ListPush {
    * Waits for the reply, and reports the sends if they were refused; otherwise see {@link
    * #confirm}.
    *
-   * @param fixed whether the list is fixed, so that a wrong one is a misconfiguration and not the
-   *     record's fault
-   * @throws BrokerException on a refusal that is no record's fault; nothing is reported
+   * @param fixed whether the list's name is fixed, so that an unusable list is a misconfiguration
+   *     and not the record's fault
+   * @throws BrokerException on a refusal that no record caused; nothing is reported
    * @throws JedisAskDataException if the list's slot is migrating to another node, which accepts
    *     the elements; nothing is reported
    * @throws redis.clients.jedis.exceptions.JedisException if the connection is lost

@@ -56,7 +56,10 @@ final class ListSender implements Sender {
   /** The loss detection, or null without deduplication. */
   private final @Nullable OffsetAudit audit;
 
-  /** Whether the connection broke during a push, or a push was refused without a known reason. */
+  /**
+   * Whether a message may have caused the last failure: the connection broke during a push, or a
+   * push was refused without a known reason.
+   */
   private boolean suspicious;
 
   /** Whether the server refused a push for its size. */
@@ -323,7 +326,7 @@ final class ListSender implements Sender {
     return connections.failures().inUse(doing, RedisSinkConfig.QUEUE.key(), e);
   }
 
-  /** Returns true: a push is atomic, and the next one waits for its reply. */
+  /** Returns true: a push is atomic, and the next push waits for its reply. */
   @Override
   public boolean holdsBack() {
     return true;

@@ -53,7 +53,7 @@ final class OffsetAudit implements LossDetection {
   /** The connections, or null until the sender is opened. */
   private @Nullable NodeConnections nodes;
 
-  /** The ticker's value at which the next audit is due. */
+  /** The monotonic time in ns at which the next audit is due. */
   private long dueAt;
 
   private boolean warnedOfPermission;
@@ -90,8 +90,8 @@ final class OffsetAudit implements LossDetection {
   }
 
   /**
-   * Reads the checkpoints of new partitions. This must precede a send, which would move the stored
-   * offsets past an undetected gap.
+   * Reads the checkpoints of new partitions. Must run before a send, since a send could move the
+   * stored offsets past an undetected gap.
    */
   void readCheckpoints() throws BrokerException, InterruptedException {
     if (unread.isEmpty()) {

@@ -68,7 +68,7 @@ class OncePush extends ListPush {
   private final String offsets;
   private final @Nullable Once once;
 
-  /** The offset spans by partition id. */
+  /** The first and last offset in this push, by partition id. */
   private final Map<String, Span> spans = new HashMap<>();
 
   private final List<Element> added = new ArrayList<>();

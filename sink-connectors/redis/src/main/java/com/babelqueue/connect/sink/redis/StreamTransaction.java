@@ -26,7 +26,10 @@ import redis.clients.jedis.exceptions.JedisDataException;
 final class StreamTransaction {
   private static final byte[] QUEUED = "QUEUED".getBytes(UTF_8);
 
-  /** The error codes that name no server state, so that the transaction itself may be at fault. */
+  /**
+   * The error codes that indicate no server condition (such as OOM), so the transaction itself may
+   * be at fault.
+   */
   private static final Set<String> UNEXPLAINED = Set.of("ERR", "EXECABORT");
 
   private final String stream;
@@ -87,7 +90,7 @@ final class StreamTransaction {
    * Reads all replies, even after an error, since the connection stays in use.
    *
    * @return false if the server refused the transaction itself, and added nothing
-   * @throws JedisDataException if an entry was refused, which applies to all
+   * @throws JedisDataException if an entry was refused, which fails all entries
    * @throws JedisConnectionException if the connection is lost
    */
   boolean read(Connection from) {
@@ -161,8 +164,8 @@ final class StreamTransaction {
 
   /**
    * Evaluates the replies after a refused MULTI: the user lost that permission after the probe, so
-   * each XADD ran separately, in order. If one was refused, all are resent, as after a lost
-   * connection.
+   * each XADD ran separately, in order. If one XADD was refused, all entries are resent, as after a
+   * lost connection.
    */
   private boolean ranSingly(@Nullable JedisDataException refusal, boolean queued) {
     support.refused();

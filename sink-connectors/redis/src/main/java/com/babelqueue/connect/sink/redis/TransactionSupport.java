@@ -24,7 +24,7 @@ final class TransactionSupport {
   /** Whether transactions are enabled. Writing to a second stream disables them permanently. */
   private boolean wanted;
 
-  /** The latest stream; null before the first message. */
+  /** The stream last written to; null before the first message. */
   private @Nullable String stream;
 
   /** The connections that ran the empty transaction. */
@@ -81,14 +81,14 @@ final class TransactionSupport {
       // Some proxies close the connection on an unsupported command.
       refused();
     }
-    // Where EXEC was renamed, the transaction is still open.
+    // On a server where EXEC was renamed, the transaction is still open.
     nodes.discard(connection);
     return nodes.holding(key);
   }
 
   /**
    * Whether this transaction may be used. Oversized commands are excluded, since a proxy that
-   * refuses one for its argument count might still run the rest of the transaction.
+   * refuses a command for its argument count might still run the rest of the transaction.
    */
   boolean allows(Connection connection, StreamTransaction transaction) {
     return wanted

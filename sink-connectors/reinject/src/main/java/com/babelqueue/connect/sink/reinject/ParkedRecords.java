@@ -48,7 +48,7 @@ final class ParkedRecords {
   private final Clock clock;
   private final Map<TopicPartition, ParkedPartition> partitions = new HashMap<>();
 
-  /** The values of the partition map, rotated before each round of writes. */
+  /** The partitions in writing order, rotated before each round for fairness. */
   private final List<ParkedPartition> turns = new ArrayList<>();
 
   /** The write results, added by the producer's thread and taken by the task thread. */
@@ -210,7 +210,7 @@ final class ParkedRecords {
     }
   }
 
-  /** Returns when the next record is due, in ms since the epoch; empty if none waits. */
+  /** Returns when the next record is due, in ms since the epoch; empty if no record waits. */
   OptionalLong nextDue() {
     return turns.stream()
         .filter(partition -> partition.next() != null)

@@ -8,11 +8,11 @@ import java.util.regex.Pattern;
  * A redrive's progress, stored in the metadata of a partition's offset, so that the next task
  * continues the redrive and ends at the same offset (RDV-1). Immutable.
  *
- * @param selection a digest of the settings that select dead letters; other settings mean another
- *     redrive
+ * @param selection a digest of the settings that select dead letters; a different digest means a
+ *     different redrive
  * @param partitions the topic's partition count when the redrive began
  * @param end the offset at which this partition's redrive ends
- * @param redriven how many dead letters of this partition count towards the maximum
+ * @param redriven how many dead letters of this partition count towards {@code redrive.max}
  */
 record RedriveCheckpoint(String selection, int partitions, long end, long redriven) {
   private static final Pattern STORED =

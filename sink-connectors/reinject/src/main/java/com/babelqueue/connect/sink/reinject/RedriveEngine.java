@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * while its records cannot be written. Owned by the task thread.
  *
  * <p>The committed offset stays at the first skipped dead letter, so that the same connector finds
- * it with another filter. The ledger records which later ones were redriven. A {@link
- * RedriveCheckpoint} in the offset's metadata keeps a restart from beginning another redrive.
+ * that dead letter with another filter. The ledger records which later dead letters were redriven.
+ * A {@link RedriveCheckpoint} in the offset's metadata keeps a restart from beginning another
+ * redrive.
  */
 final class RedriveEngine implements TaskEngine {
   private static final EscapingLogger LOG = EscapingLogger.of(RedriveEngine.class);
@@ -307,7 +308,7 @@ final class RedriveEngine implements TaskEngine {
     }
 
     /**
-     * Returns the offset's metadata. Without any, Connect would not commit the initial offset
+     * Returns the offset's metadata. Connect would not commit the initial offset without metadata
      * (CONNECT-24).
      */
     String metadata() {

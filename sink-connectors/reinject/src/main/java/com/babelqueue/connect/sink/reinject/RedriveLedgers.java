@@ -49,7 +49,10 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   /** Whether Kafka has denied access to the connector's offsets. */
   private boolean offsetsDenied;
 
-  /** A dead-letter topic as it was when the task got its first partition. */
+  /**
+   * A dead-letter topic's offset range and ledger, from when the task was first assigned one of its
+   * partitions.
+   */
   private record Topic(TopicRange range, Ledger ledger) {}
 
   /**

@@ -226,8 +226,8 @@ final class ReinjectConfig extends RotatableConfig {
   }
 
   /**
-   * Returns the topics that a record may name as its target (REI-9). They exclude the work topics
-   * of the other consumed topics, or one team's producers could reach another team.
+   * Returns the topics that a record may name as its target (REI-9). The work topics of other
+   * consumed topics are excluded, so that one team's producers cannot reach another team's topic.
    */
   Set<String> nameableTopics() {
     return Set.copyOf(WORK_TOPICS.of(this));

@@ -13,14 +13,15 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Runs a task in mode retry. It pauses partitions whose records wait while polling continues
- * (REI-7), and has Connect call again when the next record is due. Owned by the task thread.
+ * Runs a task in mode retry. It pauses partitions with waiting records, so that polling continues
+ * (REI-7), and sets Connect's poll timeout to when the next record is due. Owned by the task
+ * thread.
  */
 final class ReinjectEngine implements TaskEngine {
   /** The poll interval for write results. */
   private static final long WRITING_MS = 50;
 
-  /** The longest time between two reads of the clock, so that a forward jump is noticed. */
+  /** The longest wait between clock reads, so that a forward clock jump is noticed. */
   private static final long IDLE_MS = 5_000;
 
   /** How long writes in flight may delay a commit. */

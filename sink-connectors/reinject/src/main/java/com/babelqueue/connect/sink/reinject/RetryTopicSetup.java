@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class RetryTopicSetup {
   private static final EscapingLogger LOG = EscapingLogger.of(RetryTopicSetup.class);
 
-  /** The number of retries, between which the delay doubles. */
+  /** The maximum number of setup retries; the delay doubles each time. */
   private static final int MAX_RETRIES = 9;
 
   private RetryTopicSetup() {}

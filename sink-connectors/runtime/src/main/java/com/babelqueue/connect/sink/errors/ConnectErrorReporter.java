@@ -92,7 +92,8 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     }
     Future<?> written = reportAndVerify(errant, message);
     if (written == null) {
-      // The dead letter contains the error text twice, so it may fit with a shorter one.
+      // The dead letter contains the error text twice, so it may fit the size limit with only the
+      // reason code.
       written = reportAndVerify(errant, errant.error().reason());
     }
     if (written == null) {

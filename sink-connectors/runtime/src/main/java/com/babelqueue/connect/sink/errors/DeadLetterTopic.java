@@ -27,8 +27,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  */
 final class DeadLetterTopic implements ErrantRecordHandler {
   /**
-   * Headers that a dead letter drops: a redrive starts a fresh trace and asks for its own bypass
-   * (HDR-9).
+   * Headers that a dead letter drops: a redrive starts a new trace, and sets the replay bypass
+   * header only if configured (HDR-9).
    */
   private static final Set<String> DROPPED_HEADERS =
       Set.of(
@@ -73,7 +73,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
         metrics.deadLettered);
   }
 
-  /** Returns the dead letter without any additions, for when those make it too large. */
+  /** Returns the dead letter without the error details, as a fallback if they make it too large. */
   ProducerRecord<byte[], byte[]> asItWasRead(ErrantRecord errant) {
     CarriedRecord carried = RepublishedRecord.carry(errant.record());
     return carried.to(

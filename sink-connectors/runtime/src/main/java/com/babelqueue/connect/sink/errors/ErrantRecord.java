@@ -23,7 +23,9 @@ public record ErrantRecord(
     int attempts,
     RecordError error) {
 
-  /** Returns the counter after a failed delivery (ATT-2). A negative counter counts as 0. */
+  /**
+   * Returns the attempts count after a failed delivery (ATT-2). A negative count is treated as 0.
+   */
   static int attemptsAfter(int attemptsBefore) {
     return Math.min(Math.max(attemptsBefore, 0), Integer.MAX_VALUE - 1) + 1;
   }

@@ -147,7 +147,7 @@ public final class ErrantRecords {
   /**
    * Marks records as done once their retry or dead-letter topic has them.
    *
-   * @throws ConnectException if the handler failed for one
+   * @throws ConnectException if the handler failed for a record
    */
   public void settle() {
     warnings.logSums();
@@ -159,7 +159,8 @@ public final class ErrantRecords {
   }
 
   /**
-   * Waits for the oldest record that Connect's reporter has, and returns whether it was written.
+   * Waits for the oldest record passed to Connect's error reporter, and returns whether it was
+   * written.
    */
   public boolean awaitFirst(Duration wait) {
     Reported head = reported.peekFirst();

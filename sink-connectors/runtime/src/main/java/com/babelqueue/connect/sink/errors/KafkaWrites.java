@@ -52,7 +52,7 @@ public final class KafkaWrites {
   /** The number of writes without a result, including those of revoked partitions. */
   private int inFlight;
 
-  /** Why the last write failed; empty once nothing is open. */
+  /** Why the last write failed; empty once no write is pending. */
   private String lastFailure = "";
 
   /**

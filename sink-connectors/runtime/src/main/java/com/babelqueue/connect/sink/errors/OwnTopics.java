@@ -72,7 +72,7 @@ public final class OwnTopics {
    * Returns an example of a retry or dead-letter topic that the connector would read too.
    *
    * @param topics the cluster's topics
-   * @return empty if none of them leads to one
+   * @return empty if {@code topics.regex} matches no retry or dead-letter topic of a consumed topic
    */
   public Optional<String> example(Collection<String> topics) {
     return read == null

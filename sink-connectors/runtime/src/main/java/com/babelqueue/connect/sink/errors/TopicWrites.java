@@ -25,7 +25,7 @@ final class TopicWrites {
   private int inFlight;
   private boolean held;
 
-  /** The ticker's value at which the backoff ends; meaningless unless held. */
+  /** The monotonic time in ns at which the backoff ends; meaningless unless held. */
   private long heldUntil;
 
   TopicWrites(String task, String name, Backoff backoff) {

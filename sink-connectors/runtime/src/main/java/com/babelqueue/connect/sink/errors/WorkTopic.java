@@ -41,7 +41,7 @@ public record WorkTopic(String name, String consumed) {
     return target;
   }
 
-  /** Returns the dead-letter topic. It is never the consumed one, where the record would loop. */
+  /** Returns the dead-letter topic. It is never the consumed topic, where the record would loop. */
   String deadLetterTopic(TopicTemplate template, RecordOrigin origin) {
     String named = template.render(name);
     String target =

@@ -32,7 +32,7 @@ final class ConverterHeaders {
 
   /**
    * Whether a header names the schema of decoded data, and is not explicitly included. A worker's
-   * default converter shows only in the record's types (CONNECT-11).
+   * default converter can be detected only from the record's types (CONNECT-11).
    */
   boolean isStale(String name, SinkRecord record) {
     boolean stale =

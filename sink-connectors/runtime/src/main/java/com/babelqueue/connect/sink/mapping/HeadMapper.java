@@ -117,8 +117,8 @@ final class HeadMapper {
   }
 
   /**
-   * Builds the head for the format babelqueue, in which the record's headers stay unchanged,
-   * whatever the broker supports.
+   * Builds the properties and headers for the format babelqueue, in which the record's headers stay
+   * unchanged, whatever the broker supports.
    */
   private MessageHead withUnchangedHeaders(MessageProperties properties, List<NativeHeader> own) {
     if (overrides.isEmpty()) {

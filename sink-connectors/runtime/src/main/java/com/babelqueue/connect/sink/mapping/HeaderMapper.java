@@ -121,7 +121,7 @@ public final class HeaderMapper {
         last.putIfAbsent(name, new NativeHeader(name, plain(header.value(), false)));
         continue;
       }
-      // Properties reach the broker's fields whatever the filter says.
+      // Headers that carry properties reach the broker's fields regardless of the header filter.
       if (!(raw ? RETRY : OWNED).contains(name)
           && (CarrierHeaders.isCarrier(name) || isWanted(CarrierHeaders.unescape(name), record))) {
         last.put(name, new NativeHeader(name, plain(header.value(), false)));

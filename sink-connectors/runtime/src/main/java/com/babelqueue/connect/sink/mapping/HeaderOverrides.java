@@ -46,7 +46,7 @@ final class HeaderOverrides {
     }
   }
 
-  /** Sets one header among sorted ones. */
+  /** Sets a header, and keeps the list sorted by name. */
   static void put(List<NativeHeader> headers, String name, Object value) {
     headers.removeIf(header -> header.name().equals(name));
     headers.add(new NativeHeader(name, value));

@@ -275,7 +275,7 @@ public final class MessageMapper {
     return new MessageMappingResult.Message(message.build());
   }
 
-  /** The values of every header with that name, for the gate (GATE-11). */
+  /** Returns the values of all schema version headers, for the version gate (GATE-11). */
   private static List<Object> versions(SinkRecord record) {
     List<Object> values = new ArrayList<>(1);
     Iterator<Header> found = record.headers().allWithName(ContractHeaders.SCHEMA_VERSION);

@@ -16,7 +16,8 @@ final class PlainJson {
     try {
       Object value = PlainData.of(record.valueSchema(), record.value());
       if (RawBody.isData(record.value()) && !RawBody.isData(value)) {
-        // A lone timestamp or union is still sent as JSON, and a null union is not a tombstone.
+        // A top-level timestamp or union is still sent as JSON, and a null union is not a
+        // tombstone.
         value =
             new PayloadText.Fragment(
                 (value == null ? "null" : PayloadText.of(value)).getBytes(UTF_8));

@@ -16,10 +16,10 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders the templates of ids, properties and headers so that two records never share a position
- * (SINK-7). In a template with {@code ${offset}}, {@code ${topic}} is the consumed topic. A name
- * from a routing transform is kept if it can only mean that topic, since consumers have stored such
- * ids. Immutable.
+ * Renders the templates of ids, properties and headers so that two records never render the same
+ * topic, partition and offset (SINK-7). In a template with {@code ${offset}}, {@code ${topic}} is
+ * the consumed topic. A name from a routing transform is kept if it can only mean that topic, since
+ * consumers have stored such ids. Immutable.
  */
 final class PositionTemplates {
   /**

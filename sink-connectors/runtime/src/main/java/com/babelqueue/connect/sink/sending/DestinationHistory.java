@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.sending;
 
 /**
- * A destination's recent activity, which is kept even while nothing waits for it. Times are ticker
- * values. Owned by the task thread.
+ * A destination's recent activity, which is kept even while no message waits for it. Times are
+ * monotonic, in ns. Owned by the task thread.
  */
 final class DestinationHistory {
   final SendWindow window;

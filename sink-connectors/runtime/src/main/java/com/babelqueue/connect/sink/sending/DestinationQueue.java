@@ -33,7 +33,10 @@ final class DestinationQueue {
 
   private final Backoff backoff;
 
-  /** The value of {@link Sender#holdsBack}. */
+  /**
+   * Whether the sender keeps later messages from overtaking a failed message; see {@link
+   * Sender#holdsBack}.
+   */
   private final boolean holdsBack;
 
   private final SendOrder waiting = new SendOrder();
@@ -45,13 +48,15 @@ final class DestinationQueue {
   private long inFlightBytes;
   private boolean held;
 
-  /** The ticker's value at the last send. */
+  /** The monotonic time of the last send, in ns. */
   private long sentAt;
 
   /** Whether a message was confirmed since sending last resumed after a failure. */
   private boolean progressing;
 
-  /** The ticker's value at which the backoff ends; meaningless unless held without progress. */
+  /**
+   * The monotonic time in ns at which the backoff ends; meaningless unless held without progress.
+   */
   private long heldUntil;
 
   /** The highest sequence that must be confirmed before anything new is sent. */
@@ -64,7 +69,7 @@ final class DestinationQueue {
   private boolean blocked;
 
   /**
-   * The ticker's value at the first failure since the last confirmation; meaningless unless
+   * The monotonic time in ns of the first failure since the last confirmation; meaningless unless
    * blocked.
    */
   private long blockedSince;

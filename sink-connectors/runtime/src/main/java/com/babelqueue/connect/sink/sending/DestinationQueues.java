@@ -48,7 +48,7 @@ final class DestinationQueues {
   private int messages;
   private long bytes;
 
-  /** The ticker's value at the last confirmation from any destination, if there was one. */
+  /** The monotonic time in ns of the last confirmation from any destination. */
   private long acceptedAt;
 
   private boolean accepted;

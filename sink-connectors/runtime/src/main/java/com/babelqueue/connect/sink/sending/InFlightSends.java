@@ -29,15 +29,17 @@ final class InFlightSends {
   private final SinkMetrics metrics;
 
   /**
-   * A window that narrows only after a lost connection, so that {@link Suspects} sees one message
-   * alone.
+   * The send window, which narrows only after a lost connection, so that {@link Suspects} can
+   * attribute the next loss to a single message.
    */
   private final SendWindow window = new SendWindow(SendWindow.WIDE);
 
   private final Set<SendAttempt> attempts = new LinkedHashSet<>();
   private long bytes;
 
-  /** The ticker's value at the last response, or at a later send when nothing was in flight. */
+  /**
+   * The monotonic time in ns of the last response, or of a later send when nothing was in flight.
+   */
   private long silentSince;
 
   InFlightSends(
@@ -58,8 +60,9 @@ final class InFlightSends {
   }
 
   /**
-   * Whether a destination may have more in flight: at most three times the remaining free capacity.
-   * So one unresponsive destination leaves a quarter to the others, and several still leave a part.
+   * Whether a destination may have more messages in flight: at most three times the remaining free
+   * capacity. So one unresponsive destination leaves a quarter of the capacity to other
+   * destinations, and several still leave some.
    *
    * @param messages how many messages the destination has in flight
    * @param destinationBytes their bytes
@@ -146,7 +149,7 @@ final class InFlightSends {
   }
 
   private void updateGauges() {
-    // lazySet, since immediate visibility would cost more than the rest of this class.
+    // Uses lazySet, since volatile writes would cost more than the rest of this class.
     metrics.inFlightMessages.lazySet(attempts.size());
     metrics.inFlightBytes.lazySet(bytes);
   }

@@ -31,12 +31,12 @@ public final class PendingMessage {
   int endings;
 
   /**
-   * The ticker's value at this message's last {@code Suspects} trial, or when a connection first
-   * ended with only this message in flight.
+   * The monotonic time in ns of this message's last {@code Suspects} trial, or when a connection
+   * first ended with only this message in flight.
    */
   @Nullable Long failingSince;
 
-  /** How many messages the last trial for this message skipped. */
+  /** How many messages the last {@code Suspects} trial for this message skipped. */
   int skippedInTrial;
 
   /** Whether a later message to its destination was sent first in a successful trial. */

@@ -5,7 +5,7 @@ final class RateLimit {
   private final int perSecond;
   private double tokens;
 
-  /** The ticker's value at the last refill. */
+  /** The monotonic time of the last refill, in ns. */
   private long filledAt;
 
   /** Creates an empty bucket. A rate of zero means no limit. */

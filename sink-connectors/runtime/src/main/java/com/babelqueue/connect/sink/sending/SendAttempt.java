@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class SendAttempt implements Send {
   final PendingMessage pending;
 
-  /** The ticker's value when it was passed to the sender. */
+  /** The monotonic time in ns when the message was passed to the sender. */
   final long sentAt;
 
   private final SendPipeline pipeline;

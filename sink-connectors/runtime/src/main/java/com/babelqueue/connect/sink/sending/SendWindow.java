@@ -13,7 +13,7 @@ final class SendWindow {
   static final int WIDE = 1 << 20;
 
   /**
-   * The window size from which slow growth is one message per hundred confirmed, instead of half a
+   * The window size above which slow growth is one message per hundred confirmed, instead of half a
    * message per round trip. A queue that fills up refuses about one window, so with a large window
    * about 1% of messages are resent.
    */

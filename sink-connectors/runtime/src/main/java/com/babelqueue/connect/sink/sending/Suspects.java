@@ -17,7 +17,9 @@ import java.util.function.Predicate;
 final class Suspects {
   private static final EscapingLogger LOG = EscapingLogger.of(Suspects.class);
 
-  /** How many consecutive connection losses may be blamed on a message before it becomes errant. */
+  /**
+   * How many consecutive connection losses may be blamed on a message before it is dead-lettered.
+   */
   private static final int MAX_ENDINGS = 2;
 
   /**

@@ -23,7 +23,7 @@ public final class MessageDelay {
               "How long in ms the broker delays each message, counted from the send, such as 30000 or ${header.wait}."
                   + " Overrides the header bq-delay if all template variables have values; 0 or empty sends at once. See docs/messages.md.");
 
-  /** The longest text that surely fits a long. */
+  /** The most digits that always fit a long. */
   private static final int MAX_DIGITS = 18;
 
   private MessageDelay() {}

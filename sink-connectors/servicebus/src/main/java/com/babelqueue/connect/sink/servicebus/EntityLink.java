@@ -11,7 +11,10 @@ final class EntityLink {
   /** Looks up once whether the entity has sessions; empty if that is unknown. */
   final Mono<Boolean> hasSessions;
 
-  /** Whether each message id selects a partition, as with partitions and duplicate detection. */
+  /**
+   * Whether the entity derives a message's partition from its id, as partitioned entities with
+   * duplicate detection do.
+   */
   boolean partitionsById;
 
   EntityLink(String name, ServiceBusSenderAsyncClient client, Mono<Boolean> hasSessions) {

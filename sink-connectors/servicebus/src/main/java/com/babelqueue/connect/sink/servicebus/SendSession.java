@@ -201,7 +201,8 @@ final class SendSession implements AutoCloseable {
 
   /**
    * Handles the not-allowed error. It can mean a missing session id, a batch that mixes partitions,
-   * or a message without an id where ids select partitions. Resending singly shows which.
+   * or a message without an id where ids select partitions. Resending the messages one by one
+   * reveals the cause.
    */
   private void notAllowed(BatchSend batch, Throwable cause) {
     Outgoing first = batch.messages.get(0);

@@ -191,9 +191,9 @@ public final class ServiceBusSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns the failure to report if the entity has sessions.
+   * Returns the misconfiguration to report if the entity requires sessions.
    *
-   * @return empty if messages may have a session id, or choose their entity
+   * @return empty if messages may have a session id, or the entity is a template
    */
   Optional<BrokerException> missingSession() {
     return fixedEntity()

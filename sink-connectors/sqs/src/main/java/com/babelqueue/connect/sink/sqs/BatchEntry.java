@@ -21,7 +21,7 @@ record BatchEntry(
     SendMessageBatchRequestEntry.Builder request,
     int bytes)
     implements GroupedSends.Entry {
-  /** The one group of a standard queue. */
+  /** The group key of all messages to a standard queue. */
   static final String UNORDERED = "";
 
   @Override

@@ -40,7 +40,7 @@ final class Destinations implements AutoCloseable {
   private final Clock clock;
   private final Map<String, LookUp> cache = new ConcurrentHashMap<>();
 
-  /** The started lookups whose result nobody has asked for yet. Owned by the task thread. */
+  /** The started lookups whose result is not yet used. Owned by the task thread. */
   private final Map<String, Future<LookUp>> pendingLookUps = new HashMap<>();
 
   private final ExecutorService pool;

@@ -185,7 +185,7 @@ final class EntryFactory {
     return id == null ? message.deduplicationId() : id;
   }
 
-  /** The group that the settings give a message, or else its own; null if it has none. */
+  /** Returns a message's configured group, or else its original group; null if it has neither. */
   private @Nullable String group(OutboundMessage message) {
     String group = message.renderGroup(config.groupId());
     if (group != null && !group.isEmpty()) {

@@ -93,11 +93,11 @@ final class SendCalls implements AutoCloseable {
     }
   }
 
-  /** Starts as many threads as there are batches for. Called with the lock held. */
+  /** Starts a thread for each waiting batch, up to the limit. Called with the lock held. */
   private void startThreads() {
     int batches = maySend() ? sends.batches(SqsBinding.MAX_BATCH) : 0;
     boolean fifo = sends.anyNext(entry -> entry.queue().fifo());
-    // Under load the last batch, which may not be full, waits for a thread that is in a call: AWS
+    // Under load the last batch, which may not be full, waits until a busy thread is free: AWS
     // charges for each call, and counts it against a FIFO queue's quota.
     int lingering = sending >= (fifo ? 1 : LIGHT_LOAD) ? 1 : 0;
     int wanted = Math.min(batches + sending - lingering, config.sendThreads());

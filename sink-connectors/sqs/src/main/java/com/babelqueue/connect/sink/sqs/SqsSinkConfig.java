@@ -203,7 +203,7 @@ public final class SqsSinkConfig extends SinkConfig {
     return deduplicationId;
   }
 
-  /** The most bytes of a batch to a queue that takes single messages of this size. */
+  /** Returns the byte limit of a batch for a queue with this {@code MaximumMessageSize}. */
   int batchBytes(int maxMessageBytes) {
     int set = BATCH_BYTES.of(this);
     return set == QUEUE_DECIDES ? maxMessageBytes : set;

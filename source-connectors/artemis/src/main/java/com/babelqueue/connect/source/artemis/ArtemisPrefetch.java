@@ -20,8 +20,8 @@ final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
   static final int MAX_WINDOW = 1_000;
 
   /**
-   * The divisor that limits one queue's prefetch window to a quarter of the task's capacity. That
-   * is plenty, since the client refills credit early.
+   * Limits one queue's prefetch window to the task's capacity divided by this. A quarter is plenty,
+   * since the client refills credit early.
    */
   static final int SET_ASIDE = 4;
 

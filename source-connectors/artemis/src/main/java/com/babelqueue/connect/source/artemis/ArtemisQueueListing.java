@@ -40,7 +40,7 @@ final class ArtemisQueueListing implements SelectiveListing {
     if (((ArtemisSourceConfig) config).attachment().toTopics()) {
       throw topicsHaveNoWildcard();
     }
-    // Spell each queue as the pattern does; the receiver accepts either form.
+    // Add queue:// to each name if the pattern has that prefix; the receiver accepts either form.
     UnaryOperator<String> spelled =
         queue -> pattern.startsWith(QUEUE) && !queue.startsWith(QUEUE) ? QUEUE + queue : queue;
     List<String> queues =

@@ -30,7 +30,8 @@ import java.util.function.LongSupplier;
  */
 final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, QueueSession> {
   /**
-   * The most settlements in a batch. They are not confirmed, so batching saves only socket writes.
+   * The most settlements in a batch. The broker does not confirm settlements, so batching saves
+   * only socket writes.
    */
   private static final int SETTLEMENT_BATCH = 100;
 

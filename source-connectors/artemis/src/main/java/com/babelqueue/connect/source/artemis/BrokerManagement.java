@@ -12,8 +12,8 @@ import java.util.Map;
 import org.apache.qpid.jms.JmsConnection;
 
 /**
- * A source's queries to the broker's management address. Fails as {@link ManagementClient} does,
- * and is for the same thread.
+ * A source's queries to the broker's management address. Failures and threading are as for {@link
+ * ManagementClient}.
  */
 final class BrokerManagement implements AutoCloseable {
   private final ManagementClient client;

@@ -82,7 +82,10 @@ final class QueueConsumers {
   /** The paused queues whose consumer may have messages. */
   private final Set<Link> skipped = new HashSet<>();
 
-  /** How consumers attach: as configured until {@link #probe} resolves it. */
+  /**
+   * How consumers attach: the configured attachment, until {@link #probe} sets the one with
+   * resolved names.
+   */
   private Attachment attachment;
 
   private boolean open;

@@ -157,8 +157,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     // capacity to receive.
     int reserved =
         consumers.areWithoutPrefetch() ? 0 : Math.min(credit.reserved(), maxInFlight / 2);
-    // A paused queue may have used all capacity; the engine then raises the limit for the other
-    // queues.
+    // A paused queue may have used all capacity, so use the engine's limit, which is raised for the
+    // other queues.
     int free = credit.hasPaused() ? maxMessages : maxInFlight - unsettled - reserved;
     if (free <= 0) {
       signals.signal.await(wait);
@@ -170,8 +170,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   }
 
   /**
-   * Releases the first message that may have lost its body and all later ones, and returns the
-   * rest.
+   * After an overflow, releases the first message with an empty body, which may have been dropped,
+   * and all later messages. Returns the earlier messages.
    */
   private List<Delivery> withBodies(List<Delivery> taken) throws BrokerException {
     List<Delivery> whole =

@@ -26,7 +26,9 @@ final class ReaderId extends IdGenerator {
   private final String name;
   private String id;
 
-  /** Ticker value of the first refusal since the last connection; null without one. */
+  /**
+   * The ticker value of the first refusal since the last connection; null if there was no refusal.
+   */
   private @Nullable Long refusedSince;
 
   ReaderId(ArtemisSourceConfig config) {

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The handle for settling a message, in this client session or a later one.
  *
- * @param source the topic or pattern that it came through, as the settings name it
+ * @param source the configured topic or pattern that delivered the message
  * @param id the client's message id
- * @param position where the cluster stores it
+ * @param position where the cluster stores the message
  * @param origin what a dead-letter copy needs besides body and properties
- * @param chunks the ids of all its entries if it came in chunks; else empty
+ * @param chunks the ids of all entries of a chunked message; else empty
  * @param hasBody false if the body was too large to load
  */
 record AckHandle(

@@ -121,8 +121,8 @@ final class Acknowledger {
   /**
    * Copies messages to their dead-letter topics.
    *
-   * @param copied receives those whose copy is stored
-   * @return the others
+   * @param copied receives the messages whose copy is stored
+   * @return the messages whose copy failed
    */
   List<Unsettled> copy(List<Delivery> deliveries, String reason, List<Delivery> copied) {
     List<CompletableFuture<MessageId>> copies =

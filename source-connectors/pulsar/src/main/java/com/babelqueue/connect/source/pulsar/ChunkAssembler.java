@@ -47,8 +47,8 @@ final class ChunkAssembler {
   private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * The most that a gap between polls adds to {@link #clock}, since nothing arrives while nobody
-   * reads.
+   * The most that a gap between polls adds to {@link #clock}, since no chunks arrive while the task
+   * is not polling.
    */
   private static final Duration MAX_CLOCK_STEP = Duration.ofSeconds(2);
 

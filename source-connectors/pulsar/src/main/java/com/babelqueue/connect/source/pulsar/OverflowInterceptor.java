@@ -19,7 +19,10 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
   private final ByteBudget budget;
   private final ChunkPins pins;
 
-  /** The number of messages that have arrived and were not taken with their bodies. */
+  /**
+   * The number of messages that have arrived but are still in the client's queue or lost their
+   * bodies.
+   */
   private final AtomicInteger waiting = new AtomicInteger();
 
   OverflowInterceptor(ByteBudget budget, ChunkPins pins) {

@@ -183,7 +183,8 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
         }
         if (assemble(next, chunks)) {
           credit.received(next.source(), next.message().size(), false, now);
-          // Chunks that complete nothing must not keep this call going for long.
+          // Count chunks that complete no message against the byte limit, so that this call ends
+          // soon.
           left -= chunks.hasReady() ? 0 : next.message().size();
           continue;
         }

@@ -169,7 +169,8 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   private TopicSubscription begin(String topic) {
-    // Each topic that a pattern matches gets the initial size, and their number is not known yet.
+    // Start a pattern with a window of one: each matching topic gets that window, and the number of
+    // topics is not known yet.
     int window = config.pattern() == null ? credit.window(topic) : 1;
     ClientQueue queue = new ClientQueue(window, topics.getOrDefault(topic, 0));
     return TopicSubscription.begin(client, config, wakeup, topic, queue, overflow);
@@ -298,7 +299,7 @@ final class PulsarSession implements PushReceiver.Session {
     return reserved;
   }
 
-  /** The capacity reserved for prefetch once each topic has been asked for a message. */
+  /** The capacity reserved for prefetch once each topic has a pending receive. */
   private int reservedAtMost() {
     return reserved() + (int) subscriptions.stream().filter(topic -> !topic.hasAsked()).count();
   }
@@ -376,7 +377,7 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   /**
-   * Asks every topic for its next message.
+   * Starts an asynchronous receive on every topic.
    *
    * @param unsettled how many messages the engine has not settled
    */

@@ -104,8 +104,8 @@ public final class PulsarSourceConfig extends SourceConfig {
   private static final int DEFAULT_IN_FLIGHT = 10_000;
 
   /**
-   * The key of a consumer setting that {@link ChunkAssembler} applies instead of the client, as it
-   * does {@code CHUNK_EXPIRY}.
+   * The key of a consumer setting that {@link ChunkAssembler} applies instead of the client, like
+   * {@code CHUNK_EXPIRY}.
    */
   private static final String MAX_PENDING_CHUNKED =
       PassThrough.CONSUMER.prefix() + "maxPendingChunkedMessage";

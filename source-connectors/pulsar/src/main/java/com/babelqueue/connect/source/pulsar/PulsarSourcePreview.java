@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gives a sample the fields and metadata of a message of Pulsar. Stateless. */
+/** Gives a sample the fields and metadata of a Pulsar message. Stateless. */
 public final class PulsarSourcePreview extends SourcePreview {
   private static final String MESSAGE_ID = "0:0:-1";
 

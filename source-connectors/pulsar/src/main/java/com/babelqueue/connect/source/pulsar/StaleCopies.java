@@ -12,7 +12,7 @@ import java.util.Set;
  * client's queue. A producer's batch is redelivered whole, so the unit is the entry: a batch or a
  * single message.
  *
- * <p>It ends with its session, and so with its connections. Guarded by the receiver's lock.
+ * <p>One instance per session. Guarded by the receiver's lock.
  */
 final class StaleCopies {
   private final Set<Position> unsettled;

@@ -96,8 +96,7 @@ final class TopicSubscription {
         client
             .newConsumer()
             .patternAutoDiscoveryPeriod(SEARCH_SECONDS, TimeUnit.SECONDS)
-            // By default the client keeps a message that it cannot decrypt, and the capacity that
-            // it takes.
+            // By default the client keeps an undecryptable message, which then occupies capacity.
             .cryptoFailureAction(ConsumerCryptoFailureAction.CONSUME)
             .loadConf(config.consumerSettings())
             .subscriptionName(config.subscriptionName())
@@ -121,7 +120,7 @@ final class TopicSubscription {
     return new TopicSubscription(topic, queue, wakeup, builder.subscribeAsync());
   }
 
-  /** The topic or pattern, as the settings name it. */
+  /** The configured topic or pattern. */
   String name() {
     return name;
   }
@@ -193,7 +192,7 @@ final class TopicSubscription {
     }
   }
 
-  /** Whether a message has been asked for and not been taken. */
+  /** Whether a receive is pending, or its message has not been taken yet. */
   boolean hasAsked() {
     return asked != null;
   }

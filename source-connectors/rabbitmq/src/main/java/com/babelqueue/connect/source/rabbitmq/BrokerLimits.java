@@ -62,7 +62,7 @@ final class BrokerLimits {
     return Math.max(1, (fewChannels ? consumers : Math.min(consumers, ASSUMED_CONSUMERS)) - 1);
   }
 
-  /** How many consumers a channel may have; any number until the broker has refused one. */
+  /** How many consumers a channel may have; unlimited until the broker has refused a consumer. */
   int consumersPerChannel() {
     return consumers;
   }

@@ -81,7 +81,10 @@ final class ChannelConsumers {
 
   private long tags;
 
-  /** The prefetch that each channel's next consumer gets. Written by the thread that starts it. */
+  /**
+   * The prefetch that each channel's next consumer gets. Written by the thread that starts the
+   * consumer.
+   */
   private final Map<Channel, Integer> prefetch = new ConcurrentHashMap<>();
 
   /** The number of buffered or unsettled messages of consumers that have ended. */
@@ -90,7 +93,9 @@ final class ChannelConsumers {
   /** When the broker last got credit, by {@link System#nanoTime}. */
   private long creditAt;
 
-  /** How long the broker's last response took, in ns. Written by whichever thread asked. */
+  /**
+   * How long the broker's last response took, in ns. Written by the thread that sent the request.
+   */
   private volatile long roundTrip;
 
   /**
@@ -243,7 +248,7 @@ final class ChannelConsumers {
   long lastArrival() {
     long open =
         running.values().stream().mapToLong(active -> active.window - active.unsettled).sum();
-    // Nothing may arrive between the two counts.
+    // Lock the buffer, so that no message arrives between the two counts.
     synchronized (buffer) {
       return open + buffer.arrivals() - buffer.count(delivery -> consumerOf(delivery) != null);
     }
@@ -366,7 +371,10 @@ final class ChannelConsumers {
         0);
   }
 
-  /** Replaces these consumers with ones that have this window; zero ends their credit. */
+  /**
+   * Replaces these consumers with consumers that have this prefetch window; a window of zero
+   * revokes their credit.
+   */
   private void replace(List<Running> old, int window) throws BrokerException, InterruptedException {
     List<Running> ending = new ArrayList<>();
     for (Running consumer : old) {
@@ -375,7 +383,8 @@ final class ChannelConsumers {
             window == 0 && consumer.window == 1
                 ? consumer
                 : create(consumer.queue(), Math.max(1, window), consumer.tag == null);
-        // When queues take turns, not even one message of each fits into the buffer.
+        // When queues take turns, the buffer cannot hold even one message per queue, so park the
+        // placeholder.
         asPlaceholder(consumer.next, window == 0 && credit.takesTurns());
       }
       if (consumer.next != consumer) {
@@ -455,7 +464,7 @@ final class ChannelConsumers {
     /** The consumer tag; null if the client registers the consumer. */
     final @Nullable String tag;
 
-    /** The number of its messages that the engine has taken and not settled. */
+    /** The number of this consumer's messages that the engine has taken and not settled. */
     int unsettled;
 
     long creditAt;

@@ -169,7 +169,7 @@ final class ChannelSession implements PushReceiver.Session {
     consumers.adjust(buffer.bytes() < maxBytes);
     boolean brief = credit.hasWaiting() || buffer.hasRefused();
     buffer.await(brief && wait.compareTo(CreditAllocator.TURN) > 0 ? CreditAllocator.TURN : wait);
-    // Messages pushed before a failure are void: their tags ended with their channel.
+    // Messages pushed before a failure cannot be settled: their delivery tags are no longer valid.
     buffer.signal().check();
     List<Delivery> taken = buffer.take(maxMessages, maxBytes);
     if (!taken.isEmpty()) {
@@ -313,7 +313,7 @@ final class ChannelSession implements PushReceiver.Session {
         }
       }
       if (exactlyOnce) {
-        // Acknowledgements have no response.
+        // The broker does not confirm acknowledgements, so wait for a round trip.
         consumers.awaitBroker(accepted.keySet());
       }
     } catch (IOException | ShutdownSignalException e) {

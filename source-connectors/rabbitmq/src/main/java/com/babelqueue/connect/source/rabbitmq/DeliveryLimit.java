@@ -19,7 +19,7 @@ record DeliveryLimit(int count, boolean deadLetters) {
   /** The default limit from RabbitMQ 4 on. */
   private static final long DEFAULT = 20;
 
-  /** Validates the setting that repeats a policy's limit. */
+  /** Validates the setting that tells the connector the delivery limit of a broker policy. */
   static final ConfigDef.Validator VALIDATOR =
       ValueCheck.ofText("empty, -1, or a number of deliveries", DeliveryLimit::check);
 
@@ -44,7 +44,7 @@ record DeliveryLimit(int count, boolean deadLetters) {
     } else {
       limit = limitedByDefault ? DEFAULT : -1;
     }
-    // A limit of 0 allows the first delivery too.
+    // Raise a limit of 0 to 1, since the broker still makes the first delivery.
     return limit < 0
         ? NONE
         : new DeliveryLimit((int) Math.min(Integer.MAX_VALUE, Math.max(1, limit)), deadLetters);

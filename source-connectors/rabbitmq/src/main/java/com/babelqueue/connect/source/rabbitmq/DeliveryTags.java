@@ -38,7 +38,10 @@ final class DeliveryTags {
     unsettled.add(tag);
   }
 
-  /** Removes a tag that is settled individually; false if it was not unsettled. */
+  /**
+   * Removes a tag that is settled individually; returns false if the tag was not among the
+   * unsettled tags.
+   */
   boolean remove(long tag) {
     return unsettled.remove(tag);
   }

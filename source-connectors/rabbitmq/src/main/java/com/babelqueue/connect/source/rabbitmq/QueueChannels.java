@@ -26,8 +26,8 @@ import java.util.function.Function;
  */
 final class QueueChannels {
   /**
-   * The most channels to leave for an inspection, which needs one per queue that it checks in
-   * parallel.
+   * The most channels to keep free for queue inspection, which needs one channel per queue checked
+   * in parallel.
    */
   private static final int LEFT_FOR_INSPECTION = 64;
 

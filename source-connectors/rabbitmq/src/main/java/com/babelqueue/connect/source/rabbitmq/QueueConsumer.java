@@ -31,9 +31,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what the broker pushes from one queue and puts it into the connection's buffer.
+ * Puts the messages that the broker pushes from one queue into the connection's buffer.
  *
- * <p>The client calls it on a thread of its own, one call at a time and in the order of the wire.
+ * <p>Called on the client's threads, one call at a time and in wire order.
  */
 final class QueueConsumer extends DefaultConsumer {
   /** The consumer argument for a stream's start, and the header with each message's offset. */
@@ -204,7 +204,10 @@ final class QueueConsumer extends DefaultConsumer {
     buffer.offer(queue, delivery, delivery.size(), delivery.isRedelivered());
   }
 
-  /** The stream offset of the first message, kept or refused; null before it, and for queues. */
+  /**
+   * The stream offset of the first message, buffered or refused; null before the first message, and
+   * for queues.
+   */
   @Nullable Long firstPosition() {
     return firstPosition;
   }

@@ -91,7 +91,8 @@ final class QueueSafetyCheck {
     }
     warnOfDrops(traits);
     if (!undescribed.isEmpty()) {
-      // Only logged, since the set-up may be right. The check command lists it as not seen.
+      // Only logged, since the queues may be configured correctly. The check command reports the
+      // dead-letter exchange as unknown.
       String text =
           "Cannot see whether queues such as %s have a dead-letter exchange, without which RabbitMQ drops messages that are rejected or exceed a delivery limit. Grant the configure permission to find out"
               .formatted(undescribed.iterator().next());

@@ -86,7 +86,7 @@ final class RabbitMqQueueListing implements SelectiveListing {
           boolean streams = ((RabbitMqSourceConfig) config).readsLogs();
           Set<String> read = Set.copyOf(survey.names(null));
           for (JsonNode queue : all) {
-            // A task would probe this queue and find it unreadable.
+            // Skip a queue of the wrong type (stream or not), since a task could not read it.
             if (read.contains(queue.path("name").asText())
                 && queue.has("type")
                 && queue.path("type").asText().equals("stream") != streams) {

@@ -28,15 +28,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, ChannelSession> {
   /**
-   * The most settlements in a batch. It is large, since one frame can settle many; a batch never
-   * waits long.
+   * The most settlements in a batch. The limit is high, since one frame can settle many messages; a
+   * batch never waits long.
    */
   private static final int SETTLEMENT_BATCH = 250;
 
   /** The batch size with exactly-once, where each batch costs a round trip. */
   private static final int EXACTLY_ONCE_BATCH = 1_000;
 
-  /** How long a queue may take to requeue what a closed channel left. */
+  /** How long a queue may take to requeue a closed channel's unacknowledged messages. */
   private static final Duration REQUEUE_WAIT = Duration.ofSeconds(3);
 
   /** The most bytes that a message's Java objects add to its record's size. */

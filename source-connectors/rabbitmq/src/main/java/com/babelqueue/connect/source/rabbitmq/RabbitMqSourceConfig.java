@@ -115,7 +115,10 @@ public final class RabbitMqSourceConfig extends SourceConfig {
     return declaration;
   }
 
-  /** Returns a queue's declaration. A wildcard's match is never created, so it stays deleted. */
+  /**
+   * Returns a queue's declaration. A queue that a wildcard matched is never created, so a deleted
+   * queue is not recreated.
+   */
   QueueDeclaration declarationOf(String queue) {
     return NamedQueues.isMatch(this, queue) ? declaration.ofExisting() : declaration;
   }

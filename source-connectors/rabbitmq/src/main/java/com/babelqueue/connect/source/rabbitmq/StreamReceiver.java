@@ -144,7 +144,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     List<String> queues = config.queues();
     long now = ticker.getAsLong();
     buffer.close();
-    // Admit one message of each stream, or some would be refused and reread forever.
+    // Admit one message per stream, or some streams' messages would be refused and reread forever.
     allocator.budget().alwaysAdmit(queues.size());
     consumers.clear();
     PrefetchBuffer<Delivery> pushed = new PrefetchBuffer<>(allocator.budget());

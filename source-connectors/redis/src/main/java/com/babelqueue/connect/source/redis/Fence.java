@@ -109,8 +109,8 @@ final class Fence {
   private volatile boolean active;
 
   /**
-   * The number of the latest settlement. Incremented by the settling thread, and by those that
-   * recover after a claim.
+   * The number of the latest settlement. Incremented by the settling thread, and by the recovery
+   * threads after a claim.
    */
   private final AtomicLong settlements = new AtomicLong();
 
@@ -184,7 +184,7 @@ final class Fence {
   /**
    * Reads the response to a claim.
    *
-   * @return why the queue is read without a fence until the next claim; null when it has one
+   * @return why the queue is read without a fence until the next claim; null if the fence is active
    * @throws BrokerException an outage, also while another task owns the queue
    */
   @Nullable String awaitClaim(Connection connection, RedisFailures failures)
@@ -224,7 +224,7 @@ final class Fence {
     return settlements.incrementAndGet();
   }
 
-  /** Formats a settlement's number as the key holds it. */
+  /** Formats a settlement's number as the owner key stores it: 15 digits. */
   static String digits(long settlement) {
     return String.format(Locale.ROOT, "%015d", settlement);
   }

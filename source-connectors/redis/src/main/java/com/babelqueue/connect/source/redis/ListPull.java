@@ -41,7 +41,7 @@ final class ListPull {
 
   private static final String BLOCK_SECONDS = Double.toString(BLOCK.toMillis() / 1000.0);
 
-  /** How many elements are asked for before the size of any is known. */
+  /** How many elements to request before any element's size is known. */
   private static final int FIRST = 8;
 
   /** The script that moves elements up to a count and a byte limit. */
@@ -245,7 +245,7 @@ final class ListPull {
       try {
         byte[] element = (byte[]) (surplus > 0 ? connection.skimOne() : connection.getOne());
         if (element == null) {
-          // Another consumer was faster.
+          // Another consumer emptied the queue first.
           continue;
         }
         bytes += element.length;

@@ -161,8 +161,8 @@ final class ListReceiver extends RedisReceiver {
     reading
         .body(frame.body())
         .headers(frame.headers())
-        // The whole frame is kept for its removal, and its headers take about as much as the
-        // non-body part.
+        // The whole frame stays in memory for its LREM, and the parsed headers take about the size
+        // of its non-body part.
         .overhead(framed ? 2 * element.length - frame.body().length : 0);
   }
 

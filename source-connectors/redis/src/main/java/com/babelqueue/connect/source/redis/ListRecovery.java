@@ -23,7 +23,7 @@ final class ListRecovery {
    *
    * @param processing the task's list, on a connection for exclusive use
    * @param own the task's unsettled elements
-   * @param unmoved those of them that are still in the queue
+   * @param unmoved the unsettled elements that are still in the queue
    * @return the elements that stay in the processing list and will be received from there
    */
   static List<byte[]> run(

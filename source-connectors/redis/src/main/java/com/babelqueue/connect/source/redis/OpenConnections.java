@@ -26,8 +26,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * The connections between one connect and disconnect. Each node with queues has one for settling,
- * and as many others as threads borrow at once. Thread-safe.
+ * The connections between one connect and disconnect. Each node with queues has one connection for
+ * settling, plus those that threads borrow. Thread-safe.
  */
 final class OpenConnections {
   /**
@@ -48,8 +48,8 @@ final class OpenConnections {
   private final long largest;
 
   /**
-   * The previous connections, whose commands the server may still execute; null once that is ruled
-   * out.
+   * The previous connections, whose commands the server may still execute; null once it no longer
+   * can.
    */
   private @Nullable OpenConnections earlier;
 

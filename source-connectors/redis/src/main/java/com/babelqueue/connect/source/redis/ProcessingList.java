@@ -363,7 +363,7 @@ final class ProcessingList {
    * Requeues elements at the head of the queue, in chunks.
    *
    * @param elements the newest first, so that the oldest ends at the head
-   * @return for each whether it was there
+   * @return for each element, whether it was found
    */
   List<Boolean> requeue(List<byte[]> elements) throws BrokerException {
     List<byte[]> moved = elements.stream().filter(element -> !unmoved.take(element)).toList();
@@ -381,7 +381,7 @@ final class ProcessingList {
    * Moves elements to the tail of the dead-letter list.
    *
    * @param elements in the order in which they were received
-   * @return for each whether it was there
+   * @return for each element, whether it was found
    */
   List<Boolean> deadLetter(List<byte[]> elements) throws BrokerException {
     List<byte[]> inQueue = elements.stream().filter(unmoved::has).toList();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks the entries of a stream that the task has received and not settled. That distinguishes
  * them from deliveries whose response was lost, and shows where a deleted group must restart.
  *
- * <p>Thread-safe: a pull thread receives, the engine's thread takes, another one settles.
+ * <p>Thread-safe: a pull thread receives, the engine's thread takes, a third thread settles.
  */
 final class ReceivedEntries {
   /** The processing stage of an entry. */

@@ -23,8 +23,8 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * The base of the list and stream receivers. A few connections receive, and another settles.
- * Received messages stay the task's across reconnects, so there is only one epoch.
+ * The base of the list and stream receivers. A few connections receive, and a separate connection
+ * settles. The task keeps its received messages across reconnects, so there is only one epoch.
  */
 abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private static final EscapingLogger LOG = EscapingLogger.of(RedisReceiver.class);
@@ -44,8 +44,8 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private static final int SETTLEMENT_BATCH = 1_000;
 
   /**
-   * One pull takes a third of the in-flight limit, while another third is with Kafka and the last
-   * is being settled.
+   * The divisor of the in-flight limit for one pull: a third is pulled, a third awaits Kafka and a
+   * third is being settled.
    */
   private static final int PARTS = 3;
 
@@ -79,7 +79,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   /** Whether a connect has ever succeeded; owned by the engine's thread. */
   private boolean begun;
 
-  /** The number of polls of idle queues; owned by the thread that makes them. */
+  /** The number of polls of idle queues; owned by the polling thread. */
   private int idlePolls;
 
   RedisReceiver(RedisSourceConfig config, Clock clock) {

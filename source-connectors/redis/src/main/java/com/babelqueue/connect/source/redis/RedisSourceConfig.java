@@ -173,7 +173,7 @@ public final class RedisSourceConfig extends SourceConfig {
     return RedisQueueType.BODY_FIELD.of(this);
   }
 
-  /** The id at which a new group starts, as the server takes it. */
+  /** The id at which a new group starts, as an argument of XGROUP CREATE. */
   String streamStart() {
     return STREAM_OFFSET.of(this) == StreamOffset.FIRST ? "0" : "$";
   }

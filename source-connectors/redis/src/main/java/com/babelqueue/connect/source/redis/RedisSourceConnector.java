@@ -250,7 +250,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
                 });
       }
     } catch (JedisDataException e) {
-      // Fencing and its permissions are optional.
+      // Ignored: fencing is optional, so the user may lack permission to read owner keys.
     }
     group.members = List.copyOf(members.values());
   }

@@ -87,11 +87,11 @@ final class Session {
   }
 
   /**
-   * Removes elements from the processing lists of many queues, in one round trip if they are on one
-   * server.
+   * Removes elements from the processing lists of many queues, in one round trip if the lists are
+   * on one server.
    *
    * @param removals by queue
-   * @return for each of them whether it was there, in their order
+   * @return for each element, in order, whether it was found
    */
   List<Boolean> remove(Map<String, List<UnacknowledgedElements.Removal>> removals)
       throws BrokerException {

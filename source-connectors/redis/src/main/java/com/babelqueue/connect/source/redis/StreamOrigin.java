@@ -55,7 +55,7 @@ final class StreamOrigin {
     sample = time < FIRST_TIME || entry.isSkipped() ? null : Sample.of(entry);
   }
 
-  /** Remembers the stream's first entry, unless another is known. */
+  /** Remembers the stream's first entry, unless an identifying entry is already known. */
   void noteFirst(Connection connection) {
     if (sample == null) {
       entries(connection, commands.next("0-0")).forEach(this::note);
@@ -96,7 +96,8 @@ final class StreamOrigin {
     if (stored.isPresent()) {
       tag = stored.get().substring(own.length());
     } else if (!names.contains(own)) {
-      // The group has delivered nothing to this connector, so no offset names its entries.
+      // The group has delivered nothing to this connector, so no stored offset refers to the
+      // stream's entries.
       tag =
           tag.isEmpty() ? TAG + Long.toHexString(UUID.randomUUID().getLeastSignificantBits()) : tag;
       connection.executeCommand(commands.addConsumer(own + tag));

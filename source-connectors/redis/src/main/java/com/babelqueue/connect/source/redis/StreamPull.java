@@ -473,7 +473,7 @@ final class StreamPull {
   }
 
   /**
-   * @param count how often it was delivered, this time included
+   * @param count the entry's delivery count, including this delivery
    */
   private Delivery delivery(StreamEntry entry, int count) {
     return Delivery.read(

@@ -46,8 +46,8 @@ final class StreamReceiver extends RedisReceiver {
   private final LongAdder deleted = new LongAdder();
 
   /**
-   * The keys that the task no longer reads. Written by the engine's thread, while no joining thread
-   * reads it.
+   * The stream keys that the task no longer reads. Written by the engine's thread, while no thread
+   * that joins a group reads the set.
    */
   private final Set<String> former = Collections.newSetFromMap(BoundedMap.byInsertion(MAX_FORMER));
 
@@ -144,8 +144,8 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   /**
-   * Copies entries unchanged to the dead-letter stream, and then acknowledges them. Lack of memory
-   * for a copy is no outage, since reading on may free some.
+   * Copies entries unchanged to the dead-letter stream, and then acknowledges them. A copy that
+   * Redis refuses for lack of memory is not an outage, since further reading may free memory.
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {

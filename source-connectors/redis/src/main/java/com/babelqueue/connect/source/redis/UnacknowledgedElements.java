@@ -175,8 +175,8 @@ final class UnacknowledgedElements {
     private final boolean fromTail;
 
     /**
-     * The number of its settlement. Written by the thread that sends it, and read by the one that
-     * recovers.
+     * The number of the settlement that carries this removal. Written by the settling thread, and
+     * read by the recovery thread.
      */
     private volatile long settlement = Long.MAX_VALUE;
 
@@ -185,7 +185,6 @@ final class UnacknowledgedElements {
       this.fromTail = fromTail;
     }
 
-    /** Notes the number of the settlement that carries this removal. */
     void sentIn(long number) {
       settlement = number;
     }
@@ -195,7 +194,6 @@ final class UnacknowledgedElements {
       return element;
     }
 
-    /** Whether to search for the element from the list's tail. */
     boolean isFromTail() {
       return fromTail;
     }

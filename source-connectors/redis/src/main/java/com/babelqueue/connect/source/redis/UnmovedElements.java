@@ -15,7 +15,7 @@ import java.util.Set;
  * adds them, and the engine's thread removes them.
  */
 final class UnmovedElements {
-  /** Guarded by this. */
+  /** The unmoved elements; guarded by this. */
   private final Set<byte[]> elements = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /**

@@ -80,8 +80,8 @@ public record QueuePatterns(
   }
 
   /**
-   * Lists the matches, and collects why others are skipped. Some dead-letter queues are only found
-   * by {@link #withoutDeadLetters}.
+   * Lists the matches to read, and collects why other matches are skipped. Some dead-letter queues
+   * are only found by {@link #withoutDeadLetters}.
    *
    * @param skipped takes the skipped matches, except queues that are also named
    */

@@ -196,7 +196,8 @@ public final class QueueSearch implements AutoCloseable {
       while (!closed) {
         BrokerException unlisted = patterns.any() ? failureOf(this::refreshMatches) : null;
         BrokerException unprobed = failureOf(this::select);
-        // Without wildcards the engine connects anyway, and reports what fails for all queues.
+        // Without wildcards the engine always connects, and itself reports a failure that affects
+        // all queues.
         if (patterns.any()) {
           report(unlisted == null ? unprobed : unlisted);
         }
@@ -219,7 +220,7 @@ public final class QueueSearch implements AutoCloseable {
     try {
       selection.update(matches, lost.getAndSet(null));
     } finally {
-      // Named queues do not wait for a probe of matched ones.
+      // Named queues are read even if the probe of the wildcard matches fails.
       List<String> queues = selection.readable();
       if (!closed && !queues.equals(reading)) {
         read(queues);

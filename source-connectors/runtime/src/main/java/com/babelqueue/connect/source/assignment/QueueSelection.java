@@ -109,7 +109,8 @@ final class QueueSelection {
       }
     }
     if (failures.keySet().containsAll(readable)) {
-      // All queues fail, so none is to blame. The engine keeps trying, up to fatal.after.ms.
+      // All queues fail, so no single queue is the cause. The engine keeps trying, up to
+      // fatal.after.ms.
       failures.keySet().removeAll(readable);
     }
     readable.removeAll(failures.keySet());

@@ -29,7 +29,7 @@ public final class QueueShares {
     }
     int next = 0;
     for (String queue : queues) {
-      // // A queue's readers go to consecutive tasks, so they are distinct if there are enough
+      // A queue's readers go to consecutive tasks, so they are distinct if there are enough
       // tasks.
       for (int i = 0; i < consumers; i++) {
         List<String> share = shares.get(next++ % tasks);

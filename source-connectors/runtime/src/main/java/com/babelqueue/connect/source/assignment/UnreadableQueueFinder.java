@@ -71,8 +71,8 @@ final class UnreadableQueueFinder {
   }
 
   /**
-   * Whether some queue can be read. Checked after each unclear failure, since the broker may go
-   * down during a probe.
+   * Whether any queue can be read. Checked after each failure that is not specific to a queue,
+   * since the broker may go down during a probe.
    */
   private boolean brokerWorks(List<String> all) throws InterruptedException {
     if (control != null) {

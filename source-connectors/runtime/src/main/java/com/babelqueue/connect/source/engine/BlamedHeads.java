@@ -34,8 +34,8 @@ final class BlamedHeads {
   }
 
   /**
-   * Notes that a head has used up {@code max.deliveries}; the rest of its run gets one attempt
-   * each.
+   * Notes that a queue's first message has used up {@code max.deliveries}; the bad records that
+   * directly follow get one attempt each.
    */
   void addExhausted(InFlightMessage head) {
     exhaustedTopics.add(head.refusedTopic);
@@ -55,7 +55,10 @@ final class BlamedHeads {
     return !exhaustedTopics.isEmpty();
   }
 
-  /** Whether a head that was just refused alone is blamed without a probe. */
+  /**
+   * Whether a queue's first message, just refused in its own batch, counts as a bad record without
+   * a probe.
+   */
   boolean continuesRun(InFlightMessage head) {
     return exhaustedTopics.contains(head.refusedTopic)
         || !isProbeDue(runLengths.getOrDefault(head.refusedTopic, 0));

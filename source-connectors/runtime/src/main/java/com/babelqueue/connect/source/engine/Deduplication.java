@@ -48,7 +48,7 @@ final class Deduplication {
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
-  /** Messages that wait for the store's response, in the broker's order. */
+  /** Messages that wait for the idempotency store's response, in the broker's order. */
   private final List<InFlightMessage> undecided = new ArrayList<>();
 
   /**
@@ -58,7 +58,7 @@ final class Deduplication {
    */
   private final Map<String, List<InFlightMessage>> waitingGroups = new HashMap<>();
 
-  /** Whether ids of written records have yet to be stored. */
+  /** Whether ids of written records have yet to be saved in the idempotency store. */
   private boolean unremembered;
 
   /** The ticker value at which pending ids are stored, even without a settlement. */
@@ -94,7 +94,7 @@ final class Deduplication {
     return deduplicator != null;
   }
 
-  /** Whether messages wait for the store, in which case the engine receives no more. */
+  /** Whether messages wait for the idempotency store, in which case the engine receives no more. */
   boolean isUndecided() {
     return !undecided.isEmpty();
   }
@@ -189,8 +189,8 @@ final class Deduplication {
   }
 
   /**
-   * Notes that Kafka acknowledged a message's record, even after a lost connection: the redelivery
-   * has waited behind the message, or will find its id stored.
+   * Notes that Kafka acknowledged a message's record. Called even after a lost connection, so that
+   * the redelivery is recognized as a duplicate.
    */
   void succeeded(InFlightMessage message) {
     if (deduplicator == null || !isKnownByKey(message)) {
@@ -201,7 +201,7 @@ final class Deduplication {
       unremembered = true;
       rememberAt = ticker.getAsLong() + Settlements.LINGER.toNanos();
     }
-    // These copies are duplicates now, unless they ask for a replay.
+    // The waiting messages with the same id are duplicates now, unless they ask for a replay.
     admit(followers);
   }
 
@@ -219,8 +219,8 @@ final class Deduplication {
   }
 
   /**
-   * Forgets the messages of a lost connection. Those that Connect has polled stay in flight, and
-   * their redeliveries will wait behind them.
+   * Forgets the messages of a lost connection. Messages whose records Connect has polled stay in
+   * flight, and their redeliveries wait for those records.
    */
   void dropClosed() {
     List<InFlightMessage> unseen = handoff.takeBack(message -> !message.isOpen());
@@ -249,7 +249,7 @@ final class Deduplication {
     }
   }
 
-  /** Stores the ids of written records once their linger is over. */
+  /** Stores the ids of written records once the batching delay has passed. */
   void rememberIfDue() {
     if (unremembered && rememberAt - ticker.getAsLong() <= 0) {
       remember();

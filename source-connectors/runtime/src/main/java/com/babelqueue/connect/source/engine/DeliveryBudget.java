@@ -18,7 +18,8 @@ final class DeliveryBudget {
   }
 
   /**
-   * Whether a group's head may be retried. It is not requeued, so its retries count as deliveries.
+   * Whether an ordered group's first message may be retried. The message is not requeued, so its
+   * retries count as deliveries.
    */
   static boolean allowsRetry(Delivery delivery, int retries) {
     return !delivery.isNearDeliveryLimit(retries);
@@ -52,9 +53,9 @@ final class DeliveryBudget {
   }
 
   /**
-   * Whether the message may be held for this reason. The task's last requeue brings a message into
-   * the reserve, so most holds allow one delivery more than a wait does. They also allow a first
-   * delivery, however low the limit is.
+   * Whether the delivery limit lets the message be held for this reason. The task's last requeue
+   * brings a message into the reserved last quarter of the limit, so most holds allow one delivery
+   * more than {@code allowsWait}. They also allow a first delivery, however low the limit is.
    */
   static boolean allowsHold(Delivery delivery, Hold.Reason reason) {
     return switch (reason) {

@@ -42,8 +42,8 @@ final class DeliveryProcessor {
   private static final int RECORDS_PER_HANDOFF = 100;
 
   /**
-   * The attempts after which a group's head is rejected. With their backoff they take about one
-   * {@link #HOLD}.
+   * The attempts after which an ordered group's first message is rejected. With backoff the
+   * attempts take about one {@link #HOLD}.
    */
   private static final int MAX_GROUP_HEAD_ATTEMPTS = 10;
 
@@ -116,7 +116,7 @@ final class DeliveryProcessor {
     try {
       mapping.run();
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      // // Some of these messages may have no record. They would stay in flight, and a stream's
+      // Some of these messages may have no record. They would stay in flight, and a stream's
       // offset would skip them, so only a new task can deliver them.
       throw ConnectErrors.fatal("Task " + name + " failed unexpectedly; restart it", e);
     }
@@ -138,7 +138,8 @@ final class DeliveryProcessor {
       }
       stopped.received(delivery);
       redeliveries.offer(message, offer);
-      // With deduplication, write all at once, so that the store gets only one lookup.
+      // With deduplication, pass on all messages together, so that the idempotency store gets only
+      // one lookup.
       if (mapped.size() >= RECORDS_PER_HANDOFF && !deduplication.isOn()) {
         write(mapped);
       }
@@ -200,8 +201,8 @@ final class DeliveryProcessor {
     if (message.isRefused()
         && !message.isOpen()
         && !DeliveryBudget.allowsWait(message.delivery())) {
-      // // The broker timed out before Connect reported the record, so a dead letter would also
-      // come too late.
+      // The broker timed out the delivery before Connect reported the record, so a dead letter
+      // would also come too late.
       failAtLimit(message);
     }
     if (stopped.keeps(message)) {
@@ -363,8 +364,8 @@ final class DeliveryProcessor {
    * (CONNECT-5).
    */
   private void dropped(InFlightMessage message) {
-    // RecordWatch has failed the task if offsets could skip the message, and blamed() handles
-    // poison.
+    // No cases for FAILED and POISON: RecordWatch has failed the task if offsets could skip the
+    // message, and blamed() applies poison.policy.
     Fate fate = Fate.of(message.isRefused() ? Cause.LETTER_REFUSED : Cause.FILTERED, drops, false);
     if (fate == Fate.ACKNOWLEDGED) {
       if (message.drop == Drop.UNKNOWN) {
@@ -463,8 +464,8 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Retries the head of an ordered group without a requeue if possible: its followers would have to
-   * be requeued with it, and would reach the delivery limit together with it.
+   * Retries an ordered group's first message without a requeue if possible: the later messages
+   * would have to be requeued too, and all would reach the delivery limit together.
    */
   private void retry(InFlightMessage message) {
 

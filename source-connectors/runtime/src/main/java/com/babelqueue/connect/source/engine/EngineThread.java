@@ -45,7 +45,7 @@ public final class EngineThread implements Runnable {
   /** The topic checks; null if the connector has no Kafka client. Owned by the engine's thread. */
   private final @Nullable TopicStates topics;
 
-  /** The settle threads, for receivers that settle in parallel with the engine. */
+  /** The threads that settle messages, for receivers that settle in parallel with the engine. */
   private final ExecutorService settlers;
 
   private final MetricsRegistration registration;
@@ -73,7 +73,7 @@ public final class EngineThread implements Runnable {
     this.thread = LogContext.thread(this, name);
   }
 
-  /** Wires an engine for a task and starts it. The connection is made on the engine's thread. */
+  /** Builds and starts a task's engine. The connection is made on the engine's thread. */
   public static EngineThread start(
       SourceConfig config,
       @Nullable QueueSearch search,
@@ -174,7 +174,7 @@ public final class EngineThread implements Runnable {
       while (!stopping) {
         Duration idle = engine.step();
         if (!idle.isZero()) {
-          // // An unpark during the step makes this park return at once, so no wake-up is lost.
+          // An unpark during the step makes this park return at once, so no wake-up is lost.
           LockSupport.parkNanos(this, idle.toNanos());
         }
       }

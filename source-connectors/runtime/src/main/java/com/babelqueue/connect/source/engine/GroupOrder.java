@@ -108,14 +108,17 @@ final class GroupOrder {
     };
   }
 
-  /** Maps the followers whose turn has come, and frees capacity for other groups. */
+  /**
+   * Maps the waiting messages whose group is no longer blocked, and frees capacity for other
+   * groups.
+   */
   void advance(Consumer<InFlightMessage> map, Consumer<InFlightMessage> endHold) {
     if (blocked.isEmpty()) {
       return;
     }
     for (Group group : List.copyOf(blocked.values())) {
       if (group.first.lockLost && group.first.state() == State.HELD) {
-        // Another task may have the group by now.
+        // The lock has expired, so another task may own the group by now.
         giveUp(group);
       } else {
         advance(group, map);
@@ -149,7 +152,7 @@ final class GroupOrder {
     List<Group> paused = blocked.values().stream().filter(group -> group.paused).toList();
     int messages = paused.stream().mapToInt(group -> group.followers.size()).sum();
     long bytes = paused.stream().mapToLong(group -> group.bytes).sum();
-    // // Release the newest group first, since releasing a group restarts its hold time.
+    // Release the newest group first, since releasing a group restarts its hold time.
     for (int i = paused.size() - 1; i >= 0 && held.isCrowdedWith(messages, bytes); i--) {
       Group group = paused.get(i);
       messages -= group.followers.size();
@@ -158,8 +161,8 @@ final class GroupOrder {
         continue;
       }
       if (!group.first.delivery().isGroupLocked()) {
-        // Requeued followers would return at once, so retry the first message now and then let them
-        // pass.
+        // Requeued followers would be redelivered at once, so retry the first message now and let
+        // the followers overtake it.
         group.first.overtaken = true;
         endHold.accept(group.first);
       } else if (isAtRest(group) && !release(group) && mayRequeue(group.followers())) {
@@ -257,13 +260,11 @@ final class GroupOrder {
     /** The messages behind {@link #first} by identity, in the broker's order. */
     private final Map<Object, InFlightMessage> followers = new LinkedHashMap<>();
 
-    /** The followers' total size. */
     private long bytes;
 
     /** Whether the receiver has paused the group because its first message is held. */
     private boolean paused;
 
-    /** The ticker value at which the group was paused. */
     private long pausedAt;
 
     Group(InFlightMessage first) {

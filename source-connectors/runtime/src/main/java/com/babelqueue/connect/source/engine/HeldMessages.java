@@ -115,7 +115,10 @@ final class HeldMessages {
     return inFlight.areMostlyTakenBy(held.size() + messages, bytes + size);
   }
 
-  /** Whether other messages needed the capacity when {@link #due()} last ended holds. */
+  /**
+   * Whether held messages took over half of an in-flight limit when {@link #due()} last ended
+   * holds.
+   */
   boolean endedCrowded() {
     return crowded;
   }

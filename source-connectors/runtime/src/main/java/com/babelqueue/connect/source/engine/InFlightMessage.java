@@ -28,13 +28,18 @@ final class InFlightMessage extends WatchedMessage {
     RECEIVED,
     /** Waits in {@link HeldMessages} to be requeued or mapped again, or in {@link GroupOrder}. */
     HELD,
-    /** Its records wait for a poll or are with Connect, see {@link RecordHandoff}. */
+    /**
+     * The message's records wait for a poll or have been polled by Connect, see {@link
+     * RecordHandoff}.
+     */
     WRITING,
     /** Waits in a {@link StoppedQueue} to be written, perhaps again. */
     STOPPED,
-    /** Waits for its batch in {@link Settlements}. */
+    /**
+     * The message's settlement is decided, and waits in {@link Settlements} to be sent in a batch.
+     */
     DECIDED,
-    /** Its settlement was sent, and the broker has not responded. */
+    /** The message's settlement was sent, and the broker has not responded. */
     SETTLING,
     /**
      * The message is settled, or lost with its connection. Connect may still report a lost
@@ -71,15 +76,15 @@ final class InFlightMessage extends WatchedMessage {
   boolean deadLetter;
 
   /**
-   * Whether its record must be sent in a batch of its own. The task's thread reads it under the
-   * handoff's lock.
+   * Whether the message's record must be sent in a batch of its own. The task's thread reads this
+   * field under the handoff's lock.
    */
   boolean alone;
 
   /** Whether the message has been in a {@link StoppedQueue}. */
   boolean wasStopped;
 
-  /** How many times in a row its record was refused in a batch of its own. */
+  /** How many times in a row the message's record was refused in a batch of its own. */
   int refusals;
 
   /**
@@ -87,10 +92,10 @@ final class InFlightMessage extends WatchedMessage {
    */
   String refusedTopic = "";
 
-  /** The ticker value of its next lock renewal. */
+  /** The ticker value of the message's next lock renewal. */
   long renewAt;
 
-  /** Whether the last renewal of its lock failed. */
+  /** Whether the last renewal of the message's lock failed. */
   boolean renewalFailed;
 
   /** Whether the message's lock has expired, so that the broker redelivers it. */
@@ -151,7 +156,10 @@ final class InFlightMessage extends WatchedMessage {
     moveTo(State.CLOSED);
   }
 
-  /** Changes the state, unless the message is closed; Connect may still report a closed one. */
+  /**
+   * Changes the state, unless the message is closed; Connect may still report a closed message's
+   * record.
+   */
   private void moveTo(State next) {
     if (state != State.CLOSED) {
       state = next;
@@ -212,7 +220,10 @@ final class InFlightMessage extends WatchedMessage {
     return takenAs;
   }
 
-  /** Takes Connect's report of one record, and returns whether that was the last. */
+  /**
+   * Takes Connect's report of one record, and returns whether all the message's records are now
+   * reported.
+   */
   boolean reported(boolean kafkaHasIt) {
     inKafka &= kafkaHasIt;
     return --unreported == 0;
@@ -228,7 +239,7 @@ final class InFlightMessage extends WatchedMessage {
     return inKafka && unreported == 0;
   }
 
-  /** Whether Connect dropped its record because of a failure rather than a filter. */
+  /** Whether Connect dropped the message's record because of a failure rather than a filter. */
   boolean isRefused() {
     // Dropping the dead letter of a refused record never counts as filtering.
     boolean lastResort = replaced || (deadLetter && wasStopped);
@@ -266,7 +277,10 @@ final class InFlightMessage extends WatchedMessage {
     return topic;
   }
 
-  /** The topic of its first ordinary record, before the transforms; empty without one. */
+  /**
+   * The topic of the message's first ordinary record, before the transforms; empty if there was no
+   * such record.
+   */
   String chosenTopic() {
     return chosenTopic;
   }

@@ -18,7 +18,7 @@ final class InFlightMessages {
 
   private final Set<InFlightMessage> open = new LinkedHashSet<>();
 
-  /** The size of all messages, including the {@link #awaitingResponse} ones. */
+  /** The total bytes of all messages in flight, including those {@link #awaitingResponse}. */
   private long bytes;
 
   private int received;
@@ -120,7 +120,7 @@ final class InFlightMessages {
     return maxBytes - bytes + (extended ? Math.min(bytes, maxBytes / 10) : 0);
   }
 
-  /** The size of all messages received since the start. */
+  /** The total bytes received since the task started. */
   long arrivedBytes() {
     return arrivedBytes;
   }
@@ -135,7 +135,7 @@ final class InFlightMessages {
     return total > bytes ? (total - bytes - 1) / meanBytes + 1 : 0;
   }
 
-  /** The age of the oldest open message; 0 if there is none. */
+  /** The age of the oldest unsettled message; 0 if there is none. */
   long oldestNanos() {
     return open.isEmpty() ? 0 : now - open.iterator().next().receivedAt();
   }
@@ -159,7 +159,7 @@ final class InFlightMessages {
     return open.isEmpty();
   }
 
-  /** The open messages that match, oldest first. */
+  /** The unsettled messages that match, oldest first. */
   List<InFlightMessage> select(Predicate<InFlightMessage> condition) {
     return open.stream().filter(condition).toList();
   }

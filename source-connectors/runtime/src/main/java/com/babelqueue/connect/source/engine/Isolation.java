@@ -36,13 +36,13 @@ final class Isolation {
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
-  /** Connections in a row that died early. */
+  /** How many consecutive connections were lost soon after opening. */
   private int losses;
 
   /** How many consecutive lost connections brought no first delivery. */
   private int emptyLosses;
 
-  /** How often isolation has ended since a connection last stayed up without it. */
+  /** How often isolation has ended since a connection last stayed up without isolation. */
   private int rounds;
 
   private boolean on;
@@ -74,7 +74,7 @@ final class Isolation {
       return;
     }
     if (on) {
-      // // The message that breaks connections may still be queued; then the next loss starts
+      // The message that breaks connections may still be queued; then the next loss starts
       // isolation again, for twice as long.
       on = false;
       rounds = Math.min(rounds + 1, MAX_DOUBLINGS);

@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
  */
 final class Linger {
   /**
-   * The spacing in transaction durations: within the limits below, a task spends a tenth of its
-   * time in transactions.
+   * The interval between transactions, as a multiple of their duration: within the limits below, a
+   * task spends a tenth of its time in transactions.
    */
   private static final int SPACING_FACTOR = 10;
 
@@ -45,7 +45,7 @@ final class Linger {
     long now = ticker.getAsLong();
     boolean busy = TimeUnit.SECONDS.toNanos(records) / BUSY_RECORDS_PER_SECOND >= now - startNanos;
     if (2L * records >= maxInFlight) {
-      // // The in-flight limit caps the batch size, so waiting would only lower the throughput.
+      // The in-flight limit caps the batch size, so waiting would only lower the throughput.
       maxSpacing = Duration.ZERO;
     } else {
       maxSpacing = busy ? MAX_SPACING_WHEN_BUSY : MAX_SPACING;

@@ -45,7 +45,7 @@ final class ProducerMetrics {
     String client = "connector-producer-" + task;
     MBeanServer server = ManagementFactory.getPlatformMBeanServer();
     try {
-      // Kafka quotes an id only where it has unusual characters.
+      // Kafka quotes a client id in an MBean name only if the id has unusual characters.
       ObjectName name = new ObjectName(PRODUCER + ObjectName.quote(client));
       if (!server.isRegistered(name)) {
         name = new ObjectName(PRODUCER + client);

@@ -19,8 +19,8 @@ import java.util.function.LongSupplier;
  */
 final class ProducerWatch {
   /**
-   * The time without a report after which Kafka counts as silent; longer than a default transaction
-   * of an exactly-once worker.
+   * The time without an acknowledged record after which a stall is logged; longer than a default
+   * transaction of an exactly-once worker.
    */
   static final Duration SILENCE_THRESHOLD = Duration.ofSeconds(90);
 
@@ -148,7 +148,7 @@ final class ProducerWatch {
     return handoff.unreported() == 0;
   }
 
-  /** Whether Connect has had records for long without reporting any. */
+  /** Whether Connect has reported none of its outstanding records for {@code SILENCE_THRESHOLD}. */
   boolean isSilent() {
     return silent;
   }
@@ -254,7 +254,7 @@ final class ProducerWatch {
     ProducerMetrics.Totals before = totals;
     totals = ProducerMetrics.totals(task);
     boolean keepsSending = (totals.requests() - before.requests()) * roundTrip >= period / 2.0;
-    // // A batch waits for one round trip at most, unless full batches are queued before it.
+    // A batch waits for one round trip at most, unless full batches are queued before it.
     return (keepsSending && ProducerMetrics.queueNanos(task) > 2 * roundTrip)
         || totals.bufferWaitNanos() - before.bufferWaitNanos() >= period / 2.0;
   }

@@ -42,7 +42,7 @@ public final class QueueDepths implements AutoCloseable {
   /** The queues for which {@link #check} was opened. Owned by {@link #thread}. */
   private List<String> queues = List.of();
 
-  /** Publishes each measurement among the worker's own metrics. */
+  /** Publishes the measured queue depths in the worker's metrics. */
   private final Consumer<Map<String, Long>> worker;
 
   /** Stops the loop even if a client swallows the interrupt. Set by the task's thread. */

@@ -17,7 +17,8 @@ final class ReadAhead {
   private static final long PERIOD = Duration.ofMillis(200).toNanos();
 
   /**
-   * The message age at which the read-ahead widens, so that a held message does not block others.
+   * The in-flight message age at which the read-ahead grows, so that a held message does not block
+   * other messages.
    */
   private static final long OVERDUE = Duration.ofSeconds(1).toNanos();
 
@@ -57,7 +58,9 @@ final class ReadAhead {
 
   private long arrivedBefore;
 
-  /** Bytes times nanoseconds that were spent waiting for Kafka in this round. */
+  /**
+   * The sum of bytes multiplied by the nanoseconds they waited for Kafka, in this measuring round.
+   */
   private double waited;
 
   /** The bytes that have been waiting for Kafka since the ticker value {@link #observedAt}. */
@@ -94,7 +97,7 @@ final class ReadAhead {
       counted = taken;
       countedAt = now;
     }
-    // // Counting the current period lets the read-ahead double with each round trip after an idle
+    // Counting the current period lets the read-ahead double with each round trip after an idle
     // time.
     return (int) Math.max(batch, Math.max(takenLastPeriod, taken - counted));
   }
@@ -105,7 +108,7 @@ final class ReadAhead {
   }
 
   /**
-   * Samples what is in flight, and adjusts the bytes.
+   * Samples the messages in flight, and adjusts the read-ahead's byte limit.
    *
    * @param arrived the bytes of all messages since the start
    * @param forKafka the bytes that wait for Kafka now
@@ -119,7 +122,7 @@ final class ReadAhead {
     if (Math.min(round, oldestNanos) >= OVERDUE) {
       widen();
     } else if (round >= PERIOD && arrived - arrivedBefore >= bytes) {
-      // // A record waits for two produce requests: the previous one and its own.
+      // A record waits for two produce requests: the previous one and its own.
       double needed = 2 * requestNanos.getAsDouble() * (arrived - arrivedBefore);
       double share = Double.isNaN(needed) ? 0 : (waited - needed) / round / bytes;
       if (share > 0.5 && oldestNanos < OVERDUE) {

@@ -129,7 +129,7 @@ final class ReceiveThrottle {
       return false;
     }
     silentSince = ticker.getAsLong();
-    // // Do not reconnect if the queues are known to be empty, since a standby consumer could take
+    // Do not reconnect if the queues are known to be empty, since a standby consumer could take
     // over a queue.
     return metrics.depth() != 0 && receiver.mayBeStalled();
   }
@@ -139,7 +139,7 @@ final class ReceiveThrottle {
     int free = connection.isIsolating() ? (inFlight.isIdle() ? 1 : 0) : inFlight.freeMessages();
     Intake intake = intake(free, ahead);
     metrics.intake(intake);
-    // // Kafka counts as the cause of a reached limit only if most messages wait for Kafka; others
+    // Kafka counts as the cause of a reached limit only if most messages wait for Kafka; others
     // may be held or wait for the broker.
     watch.holdsBack(
         intake == Intake.KAFKA_SLOW
@@ -175,8 +175,9 @@ final class ReceiveThrottle {
   }
 
   /**
-   * Whether Kafka is silent and nothing is in flight, as after a lost connection. Receiving the
-   * same messages again would only use up one of their deliveries at each consumer timeout.
+   * Whether Kafka has long acknowledged no record and no message is in flight, as after a lost
+   * connection. Receiving the same messages again would only use up one of their deliveries at each
+   * consumer timeout.
    */
   private boolean awaitsKafka() {
     return watch.isSilent() && inFlight.isEmpty();
@@ -184,7 +185,7 @@ final class ReceiveThrottle {
 
   private Intake intake(int free, int ahead) {
     if (!handoff.isPolled()) {
-      // While Connect waits for Kafka it does not poll either.
+      // Connect stops polling while it waits for Kafka, as well as when paused.
       return handoff.withConnect() > 0 ? Intake.KAFKA_SLOW : Intake.PAUSED;
     }
     if (deduplication.isUndecided()) {

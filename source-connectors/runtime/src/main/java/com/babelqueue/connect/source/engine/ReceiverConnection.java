@@ -56,7 +56,9 @@ final class ReceiverConnection {
     return reconnector.isOpen();
   }
 
-  /** Whether a new connection is due, for other queues (SOURCE-11) or after {@link #replace}. */
+  /**
+   * Whether a reconnect is due, because the queues changed (SOURCE-11) or after {@link #replace}.
+   */
   boolean isOutdated() {
     return replacing || (search != null && search.hasChanged());
   }

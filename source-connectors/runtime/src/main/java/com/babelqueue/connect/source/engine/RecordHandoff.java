@@ -40,8 +40,9 @@ public final class RecordHandoff {
   static final Duration POLL_LEASE = Duration.ofSeconds(1);
 
   /**
-   * How long the task counts as polled after a transaction, which the next poll follows at once. It
-   * applies if a message prefetched during a pause could later be mistaken for a redelivery.
+   * How long the task counts as polled after a transaction, which the next poll follows at once.
+   * This shorter time applies if a message prefetched during a pause could later be mistaken for a
+   * redelivery.
    */
   static final Duration SHORT_LEASE = Duration.ofMillis(100);
 
@@ -57,7 +58,10 @@ public final class RecordHandoff {
   /** How many records the task's thread waits for; guarded by {@link #lock}. */
   private int wanted = 1;
 
-  /** Whether one of the records must not wait for others; guarded by {@link #lock}. */
+  /**
+   * Whether a waiting record must be polled without waiting for its batch to fill; guarded by
+   * {@link #lock}.
+   */
   private boolean urgent;
 
   // The task's first failure; null if there is none. This and the next field are written by the
@@ -69,7 +73,7 @@ public final class RecordHandoff {
   private volatile int wakeAt = 1;
 
   /**
-   * The messages whose records wait here or are with Connect, in order; owned by the engine's
+   * The messages whose records await a poll or Connect's report, in order; owned by the engine's
    * thread.
    */
   private final Set<InFlightMessage> unreported = new LinkedHashSet<>();
@@ -209,8 +213,8 @@ public final class RecordHandoff {
   public boolean pollBegins() {
     takenBeforePoll = taken;
     boolean wake = confirmDrops();
-    // Set after confirming the drops, or the engine would see them as unreported and count them
-    // twice.
+    // Set after confirming the drops, or the engine would see the dropped records as unreported and
+    // count them twice.
     finished = inEndedTransactions;
     polling = true;
     return wake;
@@ -395,7 +399,7 @@ public final class RecordHandoff {
         .toList();
   }
 
-  /** The messages whose records wait here or are with Connect, in order. Engine's thread. */
+  /** The messages whose records await a poll or Connect's report, in order. Engine's thread. */
   Stream<InFlightMessage> unreportedMessages() {
     return unreported.stream();
   }
@@ -405,8 +409,8 @@ public final class RecordHandoff {
   }
 
   /**
-   * Sets how many reports wake the engine. Earlier reports do not wake it, so check {@link
-   * #hasReports} before waiting. Engine's thread.
+   * Sets how many record reports wake the engine. Reports made before this call do not, so check
+   * {@link #hasReports} before waiting. Engine's thread.
    */
   void wakeAt(int count) {
     wakeAt = count;
@@ -431,17 +435,22 @@ public final class RecordHandoff {
     }
   }
 
-  /** How many messages wait here or are with Connect. Engine's thread. */
+  /** How many messages have records that await a poll or Connect's report. Engine's thread. */
   int unreported() {
     return unreported.size();
   }
 
-  /** About how many unreported messages are with Connect. Engine's thread. */
+  /**
+   * About how many messages have records that Connect has polled and not reported. Engine's thread.
+   */
   int withConnect() {
     return Math.max(0, unreported.size() - size());
   }
 
-  /** The topic that Connect waits for; empty if all records are reported. Engine's thread. */
+  /**
+   * The topic for which Connect awaits Kafka's acknowledgement; empty if all records are reported.
+   * Engine's thread.
+   */
   String oldestTopic() {
     return unreported.isEmpty()
         ? ""

@@ -83,7 +83,6 @@ final class SettlementBatch {
     return part;
   }
 
-  /** The ticker value at which the linger ends. */
   long due() {
     return due;
   }

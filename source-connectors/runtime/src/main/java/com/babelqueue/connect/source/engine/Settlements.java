@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  * the engine's thread, which each response wakes.
  */
 final class Settlements {
-  /** How long an incomplete batch waits for more; short against any lock or visibility timeout. */
+  /**
+   * How long an incomplete batch waits for more settlements; much shorter than any lock or
+   * visibility timeout.
+   */
   static final Duration LINGER = Duration.ofMillis(20);
 
   /** Up to this many incomplete batches skip the linger when no message can join them. */
@@ -65,15 +68,15 @@ final class Settlements {
   /** The waiting batches that take more messages, by {@link SettlementBatch#key()}. */
   private final Map<String, SettlementBatch> growing = new HashMap<>();
 
-  /** How many messages are in waiting batches. */
+  /** How many messages are in settlement batches that have not been sent. */
   private int decided;
 
-  /** Ticker value of the last acknowledgement that was decided. */
+  /** The ticker value at which the last acknowledgement was added to a batch. */
   private long acceptedAt;
 
   /**
-   * Whether acknowledgements come so fast that a linger collects three or more. If each call is
-   * billed, that saves up to nine calls in ten.
+   * Whether acknowledgements come so fast that one linger period collects three or more. Batching
+   * then saves up to nine calls in ten, which matters if each call is billed.
    */
   private boolean steady;
 
@@ -154,7 +157,6 @@ final class Settlements {
     add(Kind.REJECT, reason, LINGER, message);
   }
 
-  /** Returns the message to its queue. */
   void requeue(InFlightMessage message) {
     add(Kind.RELEASE, "", LINGER, message);
   }
@@ -181,8 +183,8 @@ final class Settlements {
   }
 
   /**
-   * Nanoseconds until a batch is due; {@link Long#MAX_VALUE} if there is none, or if a response has
-   * to come first, which wakes the engine.
+   * Nanoseconds until a batch is due; {@link Long#MAX_VALUE} if no batch waits, or if all settle
+   * threads are busy, since a response then wakes the engine.
    */
   long nanosToDue() {
     long nanos = Long.MAX_VALUE;
@@ -200,7 +202,10 @@ final class Settlements {
     return mayCall() && (isNothingToWaitFor() || nanosToDue() == 0);
   }
 
-  /** Whether all messages await settlement, or those awaiting it take over half of the capacity. */
+  /**
+   * Whether lingering is pointless: all messages in flight await settlement, or such messages take
+   * over half of the capacity.
+   */
   private boolean isNothingToWaitFor() {
     return decided > 0
         && ((decided >= inFlight.size() && waiting.size() <= MAX_EARLY_BATCHES && !steady)
@@ -209,7 +214,7 @@ final class Settlements {
 
   /**
    * Returns after how many more settlement decisions the engine should wake, at least 1: one if no
-   * batch waits, otherwise as many as fill the batch or can still come.
+   * batch waits, otherwise the number that fills the batch, limited to the undecided messages.
    */
   int missing() {
     if (decided == 0) {
@@ -307,7 +312,8 @@ final class Settlements {
   }
 
   /**
-   * Waits for all responses, and gives up the calls that get none. Failures are logged, not thrown.
+   * Waits for the responses to all settlement calls, and abandons the calls that time out. Failures
+   * are logged, not thrown.
    */
   void awaitResponses(Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
@@ -332,7 +338,7 @@ final class Settlements {
         inFlight.reopen(message);
         add(batch.kind(), batch.part(), Duration.ZERO, message);
       }
-      // Later decisions begin a new batch, so that this one stays the size of one call.
+      // Later settlements begin a new batch, so that the repeated batch stays the size of one call.
       growing.remove(batch.key());
     } else {
       call.cancel(true);

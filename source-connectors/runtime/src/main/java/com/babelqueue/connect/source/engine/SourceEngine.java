@@ -279,7 +279,7 @@ public final class SourceEngine {
     settlements.awaitResponses(RESPONSE_WAIT);
   }
 
-  /** Closes the connection and the store without requeuing anything; never throws. */
+  /** Closes the connection and the idempotency store without requeuing anything; never throws. */
   void close() {
     connection.close();
     deduplication.close();
@@ -315,8 +315,8 @@ public final class SourceEngine {
   }
 
   /**
-   * Stores the id of a written message. A failed task settles nothing, but this spares the next
-   * task a duplicate.
+   * Saves a written message's id in the idempotency store. A failed task settles nothing, but the
+   * id lets the next task skip the redelivery.
    */
   private void rememberIfInKafka(InFlightMessage message) {
     if (!stopped.keeps(message)
@@ -330,7 +330,8 @@ public final class SourceEngine {
   private void settle() throws BrokerException {
     boolean done = settlements.applyResponses();
     if (settlements.isDue()) {
-      // Store the ids first, so that a crash in between leaves redeliveries that are skipped.
+      // Store the idempotency ids before acknowledging, so that redeliveries after a crash in
+      // between are skipped.
       deduplication.remember();
       done |= settlements.settleDue();
     }

@@ -63,7 +63,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   /** Whether the depths include deferred messages. Written by the thread of {@link QueueDepths}. */
   volatile boolean includesDeferred;
 
-  // // The lowest depth since the last receipt, and the received count at that lookup. Owned by the
+  // The lowest depth since the last receipt, and the received count at that lookup. Owned by the
   // thread of QueueDepths.
   private long lowestDepth = Long.MAX_VALUE;
   private long receivedAtLookup;
@@ -115,7 +115,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   volatile String awaitedTopic = "";
 
   /**
-   * Whether the producer keeps splitting batches and gets none through. Written by the engine's
+   * Whether the producer keeps splitting batches and Kafka accepts none. Written by the engine's
    * thread.
    */
   volatile boolean batchesRefused;
@@ -124,8 +124,8 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   volatile boolean limitedByProducer;
 
   /**
-   * The current series of drops; null once Kafka has acknowledged a record. Written by the engine's
-   * thread.
+   * The current series of dropped records; null once Kafka has acknowledged a record. Written by
+   * the engine's thread.
    */
   private volatile @Nullable Drops drops;
 
@@ -266,7 +266,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   public long getWaitingMessages() {
     long own = unreadable().isEmpty() ? waiting.getAsLong() : -1;
     long measured = depth();
-    // // The receiver's message count is only as recent as its last receive call.
+    // The receiver's message count is only as recent as its last receive call.
     return measured < 0 || (own >= 0 && intake() == Intake.RECEIVING) ? own : measured;
   }
 

@@ -24,33 +24,42 @@ final class StoppedQueue {
   /** How often the 1 s backoff between rounds doubles, which gives 32 s at most. */
   private static final int MAX_BACKOFF_DOUBLINGS = 5;
 
-  /** How long a round may keep probing with untried messages. */
+  /** How long one retry round may keep sending untried messages as probes. */
   private static final long SEARCH = Duration.ofSeconds(2).toNanos();
 
   /** The idle time that ends a run of bad records; a FIFO group's next messages arrive sooner. */
   private static final long RUN_GAP = Duration.ofSeconds(5).toNanos();
 
   private enum Phase {
-    /** The previous head was written or blamed, and the other messages are not suspected. */
+    /**
+     * The previous first message was written or judged bad, and the other messages are sent
+     * normally again.
+     */
     RESUMING,
-    /** The first message has had no round yet. */
+    /** The first message has not been retried yet. */
     NEW_HEAD,
     ROUND_DUE,
     HEAD_SENT,
     PROBE_SENT,
     LAST_PROBE_SENT,
-    /** Kafka took neither the head nor a probe, nor the dead letter of an overdue head. */
+    /**
+     * Kafka refused the first message and any probe, and also the dead letter if the first message
+     * was overdue.
+     */
     ROUND_FAILED,
     BACKOFF,
-    /** The head's topic has taken another record since it refused the head. */
+    /** The first message's topic has accepted another record since refusing that message. */
     TOPIC_WORKS,
-    /** The head was sent after {@link #TOPIC_WORKS}, so a refusal now blames it. */
+    /**
+     * The first message was resent after {@link #TOPIC_WORKS}, so another refusal marks its record
+     * as bad.
+     */
     LAST_CHANCE
   }
 
   final NavigableSet<InFlightMessage> messages = new TreeSet<>(InFlightMessage.AS_RECEIVED);
 
-  /** Whether a round has failed since a head was last written or blamed. */
+  /** Whether a retry round has failed since a first message was last written or judged bad. */
   boolean backingOff;
 
   private final BlamedHeads blamed = new BlamedHeads();
@@ -74,7 +83,7 @@ final class StoppedQueue {
   }
 
   void add(InFlightMessage message) {
-    // End the backoff: there is now a probe, or a message near its delivery limit.
+    // End the backoff: the new message can serve as a probe, or is near its delivery limit.
     if (phase == Phase.BACKOFF
         && (messages.size() == 1 || !DeliveryBudget.allowsWait(message.delivery()))) {
       phase = Phase.ROUND_DUE;
@@ -109,8 +118,8 @@ final class StoppedQueue {
   }
 
   /**
-   * Removes and returns the first message if Kafka has it after all earlier ones; otherwise returns
-   * null.
+   * Removes and returns the first message if Kafka wrote its record after those of all earlier
+   * messages; otherwise returns null.
    */
   @Nullable InFlightMessage pollWritten() {
     if (messages.isEmpty() || !messages.first().isOpen() || !isWrittenInOrder(messages.first())) {
@@ -143,7 +152,10 @@ final class StoppedQueue {
         : phase == Phase.RESUMING || now - roundAt >= DeliveryProcessor.HOLD.toNanos();
   }
 
-  /** Takes the step that is due. There must be messages, and none of them with Connect. */
+  /**
+   * Performs the retry step that is due. The queue must have messages, and Connect must have
+   * reported all their records.
+   */
   void advance(DeliveryProcessor processor, long now) {
     InFlightMessage first = messages.first();
     if (first.isRefusedAlone() && !processor.awaitsKafka()) {
@@ -176,9 +188,9 @@ final class StoppedQueue {
     return phase == Phase.RESUMING || messages.first().equals(head) ? phase : Phase.NEW_HEAD;
   }
 
-  /** Sends messages in batches again, up to the first one that has to go alone. */
+  /** Sends messages in batches again, up to the first message that needs a batch of its own. */
   private void resume(DeliveryProcessor processor, InFlightMessage first) {
-    // // During a run of bad records, a batch would duplicate the probe again, and the next stop
+    // During a run of bad records, a batch would duplicate the probe again, and the next stop
     // would restart the run's count.
     if (first.alone || isSentInOrder(first) || blamed.isInRun()) {
       phase = Phase.NEW_HEAD;
@@ -276,7 +288,7 @@ final class StoppedQueue {
                         && message.sharesTopicWith(first))
             .findFirst();
     phase = untried.isPresent() ? Phase.PROBE_SENT : Phase.LAST_PROBE_SENT;
-    // // The newest message is the likeliest to lie beyond a run of bad records.
+    // The newest message is the likeliest to lie beyond a run of bad records.
     untried
         .or(
             () ->

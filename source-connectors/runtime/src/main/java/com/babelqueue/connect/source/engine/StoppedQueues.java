@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gate before the {@link RecordHandoff}: after a refusal it holds back the messages of that
- * queue and topic (SOURCE-18). Dead letters have no order to keep, and pass. Owned by the engine's
- * thread.
+ * The gate before the {@link RecordHandoff}: after a record is refused, it holds back the later
+ * messages of that queue and topic (SOURCE-18). Dead letters need no order and are never held back.
+ * Owned by the engine's thread.
  */
 final class StoppedQueues {
   private final Map<Scope, StoppedQueue> stopped = new HashMap<>();
@@ -61,8 +61,8 @@ final class StoppedQueues {
   }
 
   /**
-   * Makes a queue stop as a whole once it has delivered a group or a producer's batch. Call this
-   * before the message is mapped.
+   * Notes that a queue has delivered a grouped or batched message, so that a refusal stops the
+   * queue for all its topics. Call this before the message is mapped.
    */
   void received(Delivery delivery) {
     String name = delivery.queue();
@@ -145,7 +145,7 @@ final class StoppedQueues {
           .filter(message -> (!message.isOpen() || message.lockLost) && !handoff.has(message))
           .toList()
           .forEach(processor::lost);
-      // // One head at a time, since the next message may already be in Kafka and need only an
+      // One head at a time, since the next message may already be in Kafka and need only an
       // acknowledgement.
       int size = queue.messages.size();
       while (queue.messages.size() == size && nanosToDue(queue) <= 0) {
@@ -190,7 +190,8 @@ final class StoppedQueues {
             queue.messages.forEach(message -> ofQueue.accept(message.delivery().size()));
           }
         });
-    // A lone head needs the queue's next message as a probe.
+    // Do not pause a queue with only one waiting message, since its next message is needed as a
+    // probe.
     sizes.values().removeIf(ofQueue -> ofQueue.getCount() <= 1);
     LongSummaryStatistics all = new LongSummaryStatistics();
     sizes.values().forEach(all::combine);
@@ -199,7 +200,10 @@ final class StoppedQueues {
         : Set.of();
   }
 
-  /** Names the head of a queue that waits, for {@code status}; empty if none does. */
+  /**
+   * Names the first message of a stopped queue that is in backoff, for {@code status}; empty if
+   * there is no such queue.
+   */
   String describe() {
     return stopped.values().stream()
         .filter(queue -> queue.backingOff && !queue.messages.isEmpty())

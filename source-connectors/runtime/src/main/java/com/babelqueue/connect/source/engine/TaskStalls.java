@@ -23,8 +23,8 @@ public final class TaskStalls {
   static final Duration KAFKA_GRACE_PERIOD = Duration.ofSeconds(20);
 
   /**
-   * The time after which drops and holds count as a stall; a message reaches it with its third
-   * attempt.
+   * The time after which dropped records and held messages count as a stall; that is about a
+   * message's third attempt.
    */
   private static final Duration DROP_GRACE_PERIOD = Duration.ofSeconds(2);
 
@@ -42,7 +42,7 @@ public final class TaskStalls {
    */
   public static Optional<Config> asValidation(Map<String, String> settings) {
     String connector = settings.get(CheckKey.TASKS.key());
-    // // A command line that asks for the depth reads stalls from the task reports instead, which
+    // A command line that asks for the depth reads stalls from the task reports instead, which
     // have stall codes.
     if (connector == null || CheckKey.DEPTH.isAskedIn(settings)) {
       return Optional.empty();

@@ -34,8 +34,8 @@ public final class Transactions {
   private static final Duration SAMPLE_WAIT = SAMPLE_LULL.multipliedBy(3);
 
   /**
-   * The shortest interval between offset corrections while records wait, since each one delays
-   * them.
+   * The shortest interval between offset corrections while records wait, since each correction
+   * delays those records.
    */
   private static final Duration BETWEEN_CORRECTIONS = Duration.ofMillis(250);
 
@@ -49,7 +49,10 @@ public final class Transactions {
   private final LongSupplier ticker;
   private final Linger linger;
 
-  /** The latest record in Kafka. */
+  /**
+   * This task's last committed record, on which the records that correct offsets are modelled; null
+   * before the first commit.
+   */
   private @Nullable BridgeSourceRecord committed;
 
   /** The ticker value of the last check for offsets to correct. */
@@ -84,7 +87,7 @@ public final class Transactions {
     }
     sample(max);
     List<SourceRecord> records = handoff.take(max, Duration.ZERO);
-    // A queue's first record may have come in between.
+    // Sample again, since a queue's first record may have arrived after the first sample.
     sample(max);
     if (records != null) {
       linger.transactionBegins(records.size());
@@ -106,7 +109,7 @@ public final class Transactions {
     return linger.remaining();
   }
 
-  /** Notes a record that is in Kafka. */
+  /** Remembers a committed record as the model for records that correct offsets. */
   public void committed(SourceRecord record) {
     if (record instanceof BridgeSourceRecord own) {
       committed = own;

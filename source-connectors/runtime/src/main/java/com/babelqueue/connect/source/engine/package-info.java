@@ -6,8 +6,8 @@
  * report back, and {@code Settlements} tells the broker.
  *
  * <p>The other classes serve that path: {@code ReceiveThrottle} says how much to receive, {@code
- * LockRenewal} and {@code HeldMessages} keep messages that wait, {@code StoppedQueues} those behind
- * a refused one, and {@code ReceiverConnection} reconnects.
+ * LockRenewal} and {@code HeldMessages} keep messages that wait, {@code StoppedQueues} keeps the
+ * messages behind a refused record, and {@code ReceiverConnection} reconnects.
  */
 @NullMarked
 package com.babelqueue.connect.source.engine;

@@ -41,7 +41,7 @@ final class AdjustableWindows<Q> extends WindowSharing<Q> {
     int largest = largest(window);
     int reachable = reachable(window, wanted, free);
     if (window.size > largest) {
-      // // The queue's messages have become larger, or the read-ahead smaller.
+      // The queue's messages have become larger, or the read-ahead smaller.
       grants.add(window.grant(largest));
     } else if (reachable > window.size) {
       grants.add(window.grant(reachable));

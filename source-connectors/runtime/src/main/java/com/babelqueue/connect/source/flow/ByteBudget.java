@@ -33,7 +33,10 @@ public final class ByteBudget {
   private final long maxInFlightBytes;
   private final long limit;
 
-  /** The usual message size. This field and all that follow are guarded by {@code this}. */
+  /**
+   * The estimate of the mean message size. This field and all that follow are guarded by {@code
+   * this}.
+   */
   private final UsualSize usual = new UsualSize();
 
   private int alwaysAdmitted = 1;
@@ -66,7 +69,7 @@ public final class ByteBudget {
             Math.min(USUAL_LIMIT, Math.max(SMALLEST_LIMIT, maxInFlightBytes)));
   }
 
-  /** The bytes that may wait for the engine, in addition to {@code max.in.flight.bytes}. */
+  /** The most bytes of prefetched messages, in addition to {@code max.in.flight.bytes}. */
   public long limit() {
     return limit;
   }
@@ -192,7 +195,9 @@ public final class ByteBudget {
     return (long) count * size <= limit;
   }
 
-  /** Learns the size of a message that the engine has taken. */
+  /**
+   * Updates the size estimate and the recovery countdown with a message that the engine has taken.
+   */
   synchronized void seen(int size) {
     usual.seen(size);
     recoveryLeft = Math.max(0, recoveryLeft - 1);

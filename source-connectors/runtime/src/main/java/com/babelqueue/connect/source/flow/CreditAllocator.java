@@ -111,7 +111,10 @@ public final class CreditAllocator<Q> {
     return pinnedWindow;
   }
 
-  /** Whether recovery or isolation is over, and has left a pinned queue with a smaller window. */
+  /**
+   * Whether overflow recovery or isolation is over, and has left a pinned queue with less than
+   * {@code pinnedWindow}.
+   */
   public boolean isPinnedTooSmall() {
     return pinnedWindow > 1
         && safeCredit() == Integer.MAX_VALUE
@@ -145,7 +148,7 @@ public final class CreditAllocator<Q> {
     return windows.terms.refill() != Refill.ON_SETTLEMENT;
   }
 
-  /** How many messages fit into the read-ahead, up to {@link #safeCapacity}. */
+  /** How many messages of the usual size fit into the read-ahead, up to {@link #safeCapacity}. */
   public int usedCapacity() {
     return windows.budget.fitting(windows.readAhead, safeCapacity());
   }
@@ -160,12 +163,15 @@ public final class CreditAllocator<Q> {
     return windows.isolated;
   }
 
-  /** How many messages may be unsettled or prefetched, as far as their size is known. */
+  /** How many messages may be unsettled or prefetched, estimated from the message sizes so far. */
   public int capacity() {
     return windows.capacity();
   }
 
-  /** Like {@link #capacity}, but no more than is safe in recovery or isolation. */
+  /**
+   * Like {@link #capacity}, but limited to {@code safeCredit} during overflow recovery or
+   * isolation.
+   */
   public int safeCapacity() {
     return Math.min(capacity(), safeCredit());
   }
@@ -199,7 +205,7 @@ public final class CreditAllocator<Q> {
     window.size = size;
     window.resized = true;
     window.used = 0;
-    // // Granted credit cannot be revoked, so a window shrinks only as its credit is used.
+    // Granted credit cannot be revoked, so a window shrinks only as its credit is used.
     windows.setCredit(window, Math.max(window.credit, size));
   }
 

@@ -53,8 +53,8 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
   }
 
   /**
-   * Whether to jump straight to the full window. That leaves few messages with the old consumer,
-   * which then need not be drained.
+   * Whether to grow straight to the full window. Growing early leaves few unsettled messages with
+   * the old consumer, which then need not be drained.
    */
   @Override
   boolean skipsToMax(long next, int max) {
@@ -68,7 +68,7 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
     int gainByDrain = reachable(window, wanted, free) - window.size;
     window.toDrain = false;
     if (window.size > 4L * largest(window)) {
-      // // The queue's messages have become larger, or the read-ahead smaller.
+      // The queue's messages have become larger, or the read-ahead smaller.
       grants.add(window.grant(0));
     } else if (withoutDrain > window.size + window.size / 2) {
       grants.add(window.grant(withoutDrain));

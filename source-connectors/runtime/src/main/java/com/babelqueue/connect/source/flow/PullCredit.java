@@ -84,7 +84,8 @@ public final class PullCredit {
    */
   public List<Delivery> take(int maxMessages, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException {
-    // Several pulls are in flight at once, and none can be told how many bytes to bring.
+    // Convert the byte limit to a message count, since a pull cannot be limited in bytes and
+    // several run at once.
     int fitting = Math.max(1, budget.fitting(maxBytes, maxMessages));
     lock.lock();
     try {

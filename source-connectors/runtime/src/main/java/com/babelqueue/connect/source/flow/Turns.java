@@ -18,7 +18,7 @@ final class Turns<Q> {
 
   private final Windows<Q> windows;
 
-  /** Queues whose turn has begun and has brought nothing yet. */
+  /** Queues that have been given their turn to deliver and have delivered nothing yet. */
   private final Set<Window<Q>> awaited = new LinkedHashSet<>();
 
   /** Queues whose turn is over. */
@@ -33,7 +33,7 @@ final class Turns<Q> {
     return windows.terms.refill() != Refill.ON_TAKE && windows.safeCredit() < windows.count();
   }
 
-  /** Notes that a queue without credit was granted some. */
+  /** Starts a queue's turn when the queue is granted credit after having none. */
   void started(Window<Q> window, long now) {
     if (areNeeded()) {
       window.turnStart = now;
@@ -46,23 +46,26 @@ final class Turns<Q> {
     served.remove(window);
   }
 
-  /** Notes a message; returns whether the queues take turns. */
+  /**
+   * Notes a message's arrival, which may end its queue's turn; returns whether the queues take
+   * turns.
+   */
   boolean received(Window<Q> window, int bytes, boolean redelivered) {
     awaited.remove(window);
     if (!areNeeded()) {
       return false;
     }
-    // // A small requeued message may be followed by more requeued messages, including large ones.
+    // A small requeued message may be followed by more requeued messages, including large ones.
     if (window.size > 0 && (redelivered || !windows.budget.canHold(windows.count(), bytes))) {
       served.add(window);
     }
     return true;
   }
 
-  /** Ends the turns that are over, and begins as many as are safe. */
+  /** Proposes to end the finished turns, and to begin as many turns as the safe credit allows. */
   void propose(int held, long now, List<Grant<Q>> grants) {
     served.forEach(window -> grants.add(window.grant(0)));
-    // // An idle queue keeps its credit, but stops counting against the safe credit once its turn
+    // An idle queue keeps its credit, but stops counting against the safe credit once its turn
     // times out.
     awaited.removeIf(window -> now - window.turnStart >= LENGTH.toNanos());
     int safe = windows.safeCredit() - windows.budget.messages() - awaited.size();

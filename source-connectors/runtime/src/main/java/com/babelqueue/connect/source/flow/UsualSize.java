@@ -14,12 +14,14 @@ final class UsualSize {
   /** Weight of the newest message in the moving mean of sizes. */
   private static final double NEWEST_WEIGHT = 1.0 / 16;
 
-  /** Only this part of the bytes is planned for, since messages can be larger than the mean. */
+  /**
+   * The fraction of a byte limit that is planned for, since messages can be larger than the mean.
+   */
   static final double USED_PART = 0.75;
 
   private double meanBytes;
 
-  /** Learns the size of a message. */
+  /** Adds a message's size to the moving mean. */
   void seen(int bytes) {
     meanBytes = meanBytes == 0 ? bytes : meanBytes + (bytes - meanBytes) * NEWEST_WEIGHT;
   }

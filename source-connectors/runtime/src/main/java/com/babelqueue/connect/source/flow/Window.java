@@ -53,7 +53,7 @@ final class Window<Q> {
     this.queue = queue;
   }
 
-  /** Learns the size of a message. */
+  /** Adds a message's size to this queue's moving means. */
   void seen(int bytes) {
     usual.seen(bytes);
     seen = Math.min(seen + 1, STEADY_MESSAGES);

@@ -64,7 +64,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     this.windows = windows;
   }
 
-  /** The window that each busy queue is entitled to. */
+  /** Returns the window size, in messages, to which each busy queue is entitled. */
   abstract int share(int held);
 
   /** Whether a queue that uses up its window should count as busy. */
@@ -132,7 +132,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     }
   }
 
-  /** Gives a window to each queue that has none. */
+  /** Proposes a prefetch window for each queue that has none. */
   private void start(int held, long now, List<Grant<Q>> grants) {
     int free = windows.free(held);
     int share = share(held);
@@ -167,7 +167,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     return lacking;
   }
 
-  /** Returns as much of the wanted window as the queue's own and the free credit cover. */
+  /** Returns the wanted window size, limited to the queue's own credit plus the free credit. */
   static int reachable(Window<?> window, int wanted, int free) {
     return Math.min(wanted, free + window.credit);
   }

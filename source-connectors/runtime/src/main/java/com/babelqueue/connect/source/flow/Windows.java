@@ -117,8 +117,8 @@ final class Windows<Q> {
   }
 
   /**
-   * Extends recovery until all credit has been used twice. Within that time, every queue that has
-   * requeued messages delivers one.
+   * Extends overflow recovery until all credit has been used twice. Within that time, every queue
+   * that has requeued messages redelivers at least one.
    */
   void prolongRecovery() {
     budget.prolongRecovery(2 * (credit + count()));

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeadLetters {
 
-  /** The smallest part in bytes that is worth its headers. */
+  /** The fewest content bytes that one part of a split dead letter must be able to hold. */
   private static final int SMALLEST_PART = 256;
 
   private static final NativeHeader BASE64 = new NativeHeader(DeadLetterHeaders.ENCODING, "base64");
@@ -173,7 +173,8 @@ final class DeadLetters {
     Poison reason =
         new Poison(
             header(refused, DeadLetterHeaders.REASON), header(refused, DeadLetterHeaders.DETAIL));
-    // Earlier transforms see all parts but the first, and may change their keys and headers.
+    // The transforms before the routing transform see all parts but the first, and may change their
+    // keys and headers.
     List<SourceRecord> parts = new Parts(message, reason, topic, refused.topic(), true).all();
     return parts.isEmpty() ? List.of(whole) : parts;
   }
@@ -215,7 +216,7 @@ final class DeadLetters {
       headers.set(explained, DeadLetterHeaders.TOPIC, topic.isEmpty() ? null : topic);
       headers.set(explained, DeadLetterHeaders.BODY, DeadLetterHeaders.describe(body, from, to));
     } else {
-      // // The message may be a redriven typed dead letter, whose body header would be wrong here.
+      // The message may be a redriven typed dead letter, whose body header would be wrong here.
       explained.remove(DeadLetterHeaders.BODY);
     }
   }

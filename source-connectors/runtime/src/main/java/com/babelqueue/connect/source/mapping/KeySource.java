@@ -33,7 +33,7 @@ public final class KeySource {
 
   private final Function<InboundMessage, @Nullable Object> key;
 
-  /** Whether release 1.0.0 took this key only from an envelope. */
+  /** Whether release 1.0.0 read this kind of key only from envelopes, not from other messages. */
   private final boolean ofEnvelope;
 
   private KeySource(boolean ofEnvelope, Function<InboundMessage, @Nullable Object> key) {
@@ -53,7 +53,7 @@ public final class KeySource {
   private static KeySource parse(String setting, String text) {
     if (text.startsWith(HEADER_PREFIX) && text.length() > HEADER_PREFIX.length()) {
       String name = text.substring(HEADER_PREFIX.length());
-      // Tolerate a space after the colon; a header's name hardly ever begins with one.
+      // Tolerate a space after the colon; a header's name hardly ever begins with a space.
       String meant = name.strip();
       return new KeySource(
           false,
@@ -73,7 +73,7 @@ public final class KeySource {
       }
       return new KeySource(false, message -> message.property(property));
     }
-    // A path that begins with a position needs no dot: body[0].id is body.[0].id.
+    // A path that begins with an array index needs no dot: body[0].id is body.[0].id.
     String dotted = text.replaceFirst("^(body|data)\\[", "$1.[");
     boolean wellFormed = !MemberPath.steps(dotted).contains("");
     if (wellFormed && dotted.startsWith(BodyPath.VARIABLE)) {
@@ -128,8 +128,8 @@ public final class KeySource {
   }
 
   /**
-   * Returns a dead letter's key. With {@code message.format=babelqueue} envelope keys give null, as
-   * in 1.0.0, since that is a stored format.
+   * Returns a dead letter's key. With {@code message.format=babelqueue}, keys that come from an
+   * envelope are null, as in 1.0.0, since dead letters are a stored format.
    */
   @Nullable Object ofDeadLetter(InboundMessage message) {
     return ofEnvelope && !message.isRaw() ? null : of(message);

@@ -28,8 +28,8 @@ public record Poison(String code, String detail) {
   static final String REFUSED = "record_refused";
 
   /**
-   * The reason for a refused record. It is generic, since Connect does not tell a task why it
-   * dropped one.
+   * The reason for a refused record. It is generic, since Connect does not tell a task why a record
+   * was dropped.
    */
   public static final Poison OF_REFUSED =
       new Poison(

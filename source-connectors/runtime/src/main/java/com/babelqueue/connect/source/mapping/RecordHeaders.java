@@ -36,8 +36,8 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a record's headers: the six of the contract, then the native ones that may be copied,
- * sorted by name (PRJ-5, HDR-1 to HDR-6). Immutable.
+ * Builds a record's headers: the envelope contract's six headers, then the native headers that may
+ * be copied, sorted by name (PRJ-5, HDR-1 to HDR-6). Immutable.
  */
 final class RecordHeaders {
   private static final Comparator<NativeHeader> BY_NAME = Comparator.comparing(NativeHeader::name);
@@ -72,7 +72,10 @@ final class RecordHeaders {
   /** The headers and metadata that choose a topic or key, which every dead letter keeps. */
   private final Set<String> routingNames = new HashSet<>();
 
-  /** The header names reserved for the source's or Kafka's own projection (HDR-3, HDR-6). */
+  /**
+   * The header names reserved for values that the source or the contract's Kafka binding derives
+   * from an envelope (HDR-3, HDR-6).
+   */
   private final Set<String> owned;
 
   RecordHeaders(SourceConfig config, BrokerBinding binding) {
@@ -181,7 +184,7 @@ final class RecordHeaders {
         add(headers, name, header.value());
       }
     }
-    // // Release 1.0.0 stored the body type in a header that the typed headers omit.
+    // Release 1.0.0 stored the body type in a header that the typed headers omit.
     for (NativeHeader header : delivery.headers()) {
       if (header.name().equals(broker + ".body.type")
           && headers.lastWithName(header.name()) == null) {

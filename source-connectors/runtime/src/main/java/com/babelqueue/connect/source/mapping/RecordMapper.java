@@ -226,7 +226,8 @@ public final class RecordMapper implements RecordOrigin {
     if (oversizePolicy == OversizePolicy.REJECT || poisonPolicy == PoisonPolicy.REJECT) {
       return new RecordMappingResult.Reject(tooLarge);
     }
-    // A stream keeps the message, so a dead letter with its offset loses nothing.
+    // A stream keeps the message, so a dead letter that gives only the message's offset loses
+    // nothing.
     return delivery.position() == null
         ? new RecordMappingResult.Return(tooLarge)
         : deadLetter(
@@ -245,7 +246,7 @@ public final class RecordMapper implements RecordOrigin {
                 + delivery.deliveryCount()
                 + ", and the broker allows "
                 + delivery.deliveryLimit());
-    // // Even poison.policy=fail writes a dead letter here: each restart would use up one of the
+    // Even poison.policy=fail writes a dead letter here: each restart would use up one of the
     // last deliveries.
     return poisonPolicy == PoisonPolicy.REJECT
         ? new RecordMappingResult.Reject(limit)

@@ -37,7 +37,7 @@ public final class RecordSize {
     if (value instanceof byte[] bytes) {
       return bytes.length;
     }
-    // // Estimate short texts to save encoding them; measure long texts, which must not count as
+    // Estimate short texts to save encoding them; measure long texts, which must not count as
     // three times their size.
     String text = value instanceof String string ? string : NativeText.of(value);
     return text.length() <= 256

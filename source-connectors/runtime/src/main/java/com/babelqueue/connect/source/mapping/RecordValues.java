@@ -36,8 +36,8 @@ final class RecordValues {
           "The body is not UTF-8, so StringConverter would change it; use ByteArrayConverter as value.converter");
 
   /**
-   * The allowance for a schema or its id around a body, and for the headers of a registry's
-   * converter.
+   * The bytes reserved for a schema or schema id around a body, and for the headers of a schema
+   * registry's converter.
    */
   private static final int FRAME_BYTES = 128;
 
@@ -71,7 +71,9 @@ final class RecordValues {
     this.typed = ConverterRules.isTyped(settings);
   }
 
-  /** Whether the converter puts a dead letter's body into a format of its own, such as Avro. */
+  /**
+   * Whether the converter serializes a dead letter's body in a schema-based format, such as Avro.
+   */
   boolean areLettersTyped() {
     return typed;
   }
@@ -144,8 +146,8 @@ final class RecordValues {
   }
 
   /**
-   * Undoes the Base64 that Kafka's Cast makes of bytes, so that StringConverter writes a text body
-   * unchanged.
+   * Undoes the Base64 encoding that Kafka's Cast transform applies to bytes, so that
+   * StringConverter writes a text body unchanged.
    */
   SourceRecord withoutBase64(@Nullable Object before, SourceRecord copy) {
     if (!textLetters

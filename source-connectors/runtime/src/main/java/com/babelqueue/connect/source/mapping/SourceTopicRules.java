@@ -140,7 +140,8 @@ public final class SourceTopicRules {
     }
     written.addAll(certain);
     if (settings.has("topic.creation.groups")) {
-      // Workers have always accepted any batch size for a topic that a group may create.
+      // Workers have always accepted any batch size for a topic that a topic creation group may
+      // create.
       certain.retainAll(existing);
     }
     List<TopicLimits> limits;

@@ -43,8 +43,7 @@ final class TopicChoice {
     this.sanitizes = SourceConfig.TOPIC_SANITIZE.of(config);
     this.states = states;
     TransformChain chain = ConnectorSettings.of(config).transforms();
-    // // Assume that an unknown transform sets the key only if all records would otherwise lack
-    // one.
+    // Assume that an unknown transform sets the key only if all records would otherwise lack a key.
     this.keyedLater =
         chain.setsKey()
             || (chain.maySetKey()
@@ -96,7 +95,8 @@ final class TopicChoice {
       return "";
     }
     String legal = sanitizes ? TopicTemplate.legalized(name) : name;
-    // Keep a name that sanitizing would truncate, since different names would then share a topic.
+    // Do not sanitize a name that would be truncated, since different names would then share a
+    // topic.
     return legal.length() == name.length() ? legal : name;
   }
 
@@ -123,7 +123,7 @@ final class TopicChoice {
 
   /** Returns why this topic name is illegal or not allowed; null if it is acceptable. */
   @Nullable Poison refusal(String topic) {
-    // Most messages go to the topic of the one before them.
+    // Shortcut: most messages go to the same topic as the previous message.
     if (topic.equals(lastAllowed)) {
       return null;
     }

@@ -28,8 +28,8 @@ class AtLeastOnceTracking implements DeliveryTracking {
   public Map.Entry<Map<String, String>, Map<String, Object>> offsetOf(
       TrackedDelivery message, boolean last) {
     Delivery delivery = message.delivery();
-    // Where the broker has an id, a redelivery gets the same offset, and so the same id from
-    // WrapPayload.
+    // Where the broker assigns message ids, a redelivery gets the same offset, and so the same id
+    // from WrapPayload.
     String identity = delivery.identity();
     return Map.entry(
         partitions.computeIfAbsent(delivery.queue(), queue -> Map.of("queue", queue)),

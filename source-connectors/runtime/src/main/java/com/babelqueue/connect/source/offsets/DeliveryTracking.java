@@ -107,8 +107,8 @@ public interface DeliveryTracking {
   }
 
   /**
-   * Whether the next transaction should wait for more messages, to see whether any of them are
-   * equal. Task's thread.
+   * Whether the next transaction should wait for more messages, to see whether the queue has
+   * messages with equal content. Task's thread.
    */
   default boolean needsSample() {
     return false;
@@ -121,8 +121,8 @@ public interface DeliveryTracking {
   default void mayDeliver(Predicate<String> queue) {}
 
   /**
-   * Called after the wait that {@link #needsSample} asked for, with whether it ended because no
-   * more messages came. Task's thread.
+   * Called after the wait that {@link #needsSample} asked for; {@code drained} says whether the
+   * wait ended because no more messages came. Task's thread.
    */
   default void sampleTaken(boolean drained) {}
 

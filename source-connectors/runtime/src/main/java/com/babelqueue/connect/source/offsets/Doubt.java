@@ -28,15 +28,15 @@ final class Doubt {
    */
   static final Duration REQUEUED_WITHIN = Duration.ofMinutes(3);
 
-  /** The number of the task start whose offset lists these messages. */
+  /** The number of the task run whose offset lists these messages. */
   final long start;
 
   /** When this task learned of these messages, in epoch ms. */
   private final long since;
 
   /**
-   * Whether a connection of this task left these messages, so that the task knows which
-   * acknowledgements were confirmed.
+   * Whether these messages come from an earlier connection of this task, which therefore knows
+   * which acknowledgements were confirmed.
    */
   private final boolean ofThisTask;
 
@@ -61,8 +61,8 @@ final class Doubt {
   private boolean passedById;
 
   /**
-   * Whether the in-order redeliveries are over, so that only messages remain that can come again
-   * out of order.
+   * Whether the broker has finished its in-order redeliveries, so that the remaining messages can
+   * only be redelivered out of order.
    */
   private boolean ended;
 
@@ -79,7 +79,7 @@ final class Doubt {
    */
   static Doubt ofOffset(StoredOffset offset, long now, boolean followed) {
     Doubt doubt = new Doubt(offset.start(), now, false);
-    // // The unwritten message that followed the offset's messages is still on the queue, ahead of
+    // The unwritten message that followed the offset's messages is still on the queue, ahead of
     // any new message. So an equal delivery that precedes it is a redelivery, even without a flag.
     doubt.mayComeAsNew = followed;
     doubt.unconfirmed = offset.evidence().equals(Evidence.NONE);
@@ -136,8 +136,9 @@ final class Doubt {
         repeats.isUnique(message)
             && (delivery.isRedelivered() ? isInOrder(delivery, message) : isExpected(message));
     if (!certain && !assumed) {
-      // The delivery may be a new, equal message, so it is written. Forget the other messages of
-      // this kind, or the next task could find them in an offset and skip such a message after all.
+      // The delivery may be a new, equal message, so it is written. Forget the other messages that
+      // likewise have or lack an id and need not be redelivered, or the next task could find them
+      // in an offset and skip a new message after all.
       keep(other -> other.owed || other.message.hasId != message.hasId);
       return null;
     }
@@ -158,7 +159,7 @@ final class Doubt {
   /**
    * Whether a delivery without the redelivery flag may still be this message, since Redis and
    * Artemis forget in a crash what they have delivered. The message must have an id, and there must
-   * also be either a reason to expect it again or a timestamp from its sender.
+   * also be either a reason to expect its redelivery or a timestamp from its sender.
    */
   private boolean isExpected(RecordedMessage message) {
     return message.hasId
@@ -232,8 +233,8 @@ final class Doubt {
   }
 
   /**
-   * Marks all messages as no longer owed (certain to be redelivered). A later connection also left
-   * messages on the queue, and a redelivery could be one of its messages.
+   * Marks all messages as no longer certain to be redelivered. A later connection also left
+   * messages on the queue, so a redelivery could belong to that connection.
    */
   void mixWithLater() {
     for (Entry entry : entries.values()) {

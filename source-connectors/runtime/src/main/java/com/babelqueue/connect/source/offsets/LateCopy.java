@@ -32,8 +32,8 @@ final class LateCopy {
   }
 
   /**
-   * Notes a message that equals an earlier one. Only the first copy is tracked, since later copies
-   * are behind it on the queue.
+   * Notes a message that equals an earlier message. Only the first copy is tracked, since later
+   * copies are behind it on the queue.
    */
   void recorded(RecordedMessage message) {
     if (!isAwaited() && isNamed(message.identity)) {
@@ -43,8 +43,8 @@ final class LateCopy {
   }
 
   /**
-   * Returns whether the acknowledgement of a message has to wait. If so, it runs once the copy is
-   * decided.
+   * Returns whether a message's acknowledgement has to wait. If so, it runs once the copy's record
+   * is written or dropped.
    */
   boolean delays(RecordedMessage message, Runnable acknowledge) {
     if (copy == null || !isAwaited() || !copy.identity.equals(message.identity)) {

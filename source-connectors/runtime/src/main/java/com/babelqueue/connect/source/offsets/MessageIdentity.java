@@ -31,7 +31,10 @@ public final class MessageIdentity {
 
   private static final Base64.Encoder TEXT = Base64.getUrlEncoder().withoutPadding();
 
-  /** A digest for each thread, since creating one takes longer than hashing a typical message. */
+  /**
+   * One SHA-256 instance for each thread, since creating an instance takes longer than hashing a
+   * typical message.
+   */
   private static final ThreadLocal<MessageDigest> SHA_256 =
       ThreadLocal.withInitial(MessageIdentity::sha256);
 
@@ -60,7 +63,9 @@ public final class MessageIdentity {
     return ofOwn(own);
   }
 
-  /** Returns the offset's name for a delivery with this {@link Delivery#identity}. */
+  /**
+   * Returns the identity under which offsets list a delivery with this {@link Delivery#identity}.
+   */
   static String ofOwn(String own) {
     return isPlain(own) ? own : DIGESTED + digest(own.getBytes(UTF_8));
   }

@@ -25,20 +25,20 @@ final class NumberedMessages {
   private final Map<String, RecordedMessage> known = new HashMap<>();
 
   /**
-   * The messages that this task start gave to Connect and that are not certainly settled, in the
+   * The messages that this task run gave to Connect and that are not certainly settled, in the
    * order in which Connect got them.
    */
   private final Set<RecordedMessage> unsettled = new LinkedHashSet<>();
 
   /**
-   * The messages that earlier starts left in doubt, earliest start first. Some may have been
-   * settled since.
+   * The messages that earlier task runs wrote to Kafka and may not have settled, earliest run
+   * first. Some may have been settled since.
    */
   private final Deque<RecordedMessage> leftOver = new ArrayDeque<>();
 
   /**
-   * Adds a message that an earlier start's offset names. That offset was written at the given time,
-   * in epoch ms.
+   * Adds a message that an earlier task run's offset lists. That offset was written at the given
+   * time, in epoch ms.
    */
   void load(RecordedMessage message, long written) {
     message.since = written;
@@ -67,7 +67,7 @@ final class NumberedMessages {
     return message != null && isInDoubt(message) ? message : null;
   }
 
-  /** Notes that a record is made of a delivery. */
+  /** Registers a new delivery that becomes a record, so that its redelivery is recognized. */
   RecordedMessage record(TrackedDelivery tracked, long start) {
     RecordedMessage message =
         new RecordedMessage(MessageIdentity.of(tracked.delivery()), start, tracked);
@@ -154,7 +154,7 @@ final class NumberedMessages {
   }
 
   /**
-   * Returns the messages that an offset must name if it is stored with the records up to this
+   * Returns the messages that an offset must list if it is stored with the records up to this
    * position.
    */
   List<RecordedMessage> named(long position) {
@@ -170,8 +170,8 @@ final class NumberedMessages {
   }
 
   /**
-   * Returns the earliest start that still has a message in doubt, or {@link Long#MAX_VALUE} if
-   * there is none.
+   * Returns the number of the earliest task run that still has a message in doubt, or {@link
+   * Long#MAX_VALUE} if there is none.
    */
   long since() {
     leftOver.removeIf(message -> message.settled || message.forgotten);

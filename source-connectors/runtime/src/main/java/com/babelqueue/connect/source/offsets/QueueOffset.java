@@ -121,7 +121,7 @@ final class QueueOffset {
       return;
     }
     if (offset.start() + StoredOffset.STARTS == start) {
-      // // This task start's offset has the same key, and will overwrite the earlier offset.
+      // This task run's offset has the same key, and will overwrite the earlier offset.
       forgotten.add(offset.messages().size());
       return;
     }
@@ -192,7 +192,7 @@ final class QueueOffset {
   }
 
   /**
-   * Notes that a record is made of a delivery that {@link #admit} found to be new.
+   * Registers a delivery that {@link #admit} found to be new and that becomes a record.
    *
    * @param hasId whether its sender or its envelope gave it an id
    */
@@ -223,15 +223,16 @@ final class QueueOffset {
   }
 
   /**
-   * Called when Connect is done with the message's records. Returns the acknowledgements that
-   * waited for that.
+   * Marks the message's records as written or dropped. Returns the acknowledgements that waited for
+   * that.
    */
   synchronized List<Runnable> decided(RecordedMessage message) {
     return message.decide();
   }
 
   /**
-   * Whether a decided message may be acknowledged now; see {@link LateCopy}.
+   * Whether a message whose record was written or dropped may be acknowledged now; see {@link
+   * LateCopy}.
    *
    * @param later if the result is false, runs once the message may be acknowledged
    */

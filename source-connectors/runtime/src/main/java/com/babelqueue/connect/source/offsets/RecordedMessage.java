@@ -12,7 +12,7 @@ final class RecordedMessage {
   /** The name under which offsets list the message; see {@link MessageIdentity}. */
   final String identity;
 
-  /** The number of the task start that wrote the message to Kafka. */
+  /** The number of the task run that wrote the message to Kafka. */
   final long start;
 
   /**
@@ -33,7 +33,7 @@ final class RecordedMessage {
    */
   long position;
 
-  /** Whether the broker has confirmed its acknowledgement. */
+  /** Whether the broker has confirmed the message's acknowledgement. */
   boolean settled;
 
   /** When the message was settled, or since when it has been in doubt, in epoch ms. */
@@ -45,15 +45,18 @@ final class RecordedMessage {
   /** Whether offsets omit the message, so that the next task writes it again. */
   boolean unnamed;
 
-  /** The checksum of a numbered message's body; null if an offset gave only the number. */
+  /**
+   * The checksum of the body, for a message with a unique broker id; null if the message was loaded
+   * from an offset.
+   */
   @Nullable Long checksum;
 
-  // // The following fields apply to messages without a unique broker id.
+  // The following fields apply to messages without a unique broker id.
 
   /** Whether the message has an id from its sender or envelope. */
   boolean hasId;
 
-  /** Whether the broker may have received its acknowledgement. */
+  /** Whether the broker may have received the message's acknowledgement. */
   boolean acknowledged;
 
   /** The number of connections that were lost before the message was delivered. */
@@ -70,7 +73,7 @@ final class RecordedMessage {
     this.latest = origin;
   }
 
-  /** Whether Connect is done with its record: in Kafka, or dropped on purpose. */
+  /** Whether the message's record is in Kafka, or was dropped on purpose. */
   boolean isDecided() {
     return origin == null;
   }

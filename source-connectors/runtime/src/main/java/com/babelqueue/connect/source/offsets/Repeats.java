@@ -20,7 +20,7 @@ final class Repeats {
   /**
    * How many messages a task should see before it assumes that they all differ. A prefetch window
    * begins with one message, so a task could otherwise store an offset before it has seen the
-   * second message of a backlog in which all are equal.
+   * second message of a backlog of identical messages.
    */
   private static final int SAMPLE = 8;
 
@@ -57,7 +57,7 @@ final class Repeats {
     this.mayDuplicate = mayDuplicate;
   }
 
-  /** Restores what an earlier start knew about repeats on the queue. */
+  /** Restores what an earlier task run knew about identical messages on the queue. */
   void load(Evidence evidence) {
     contentRepeats = evidence.contentRepeats();
     idsUntilUnique = evidence.idsUntilUnique();
@@ -85,8 +85,8 @@ final class Repeats {
   }
 
   /**
-   * Whether to wait for more messages, which may turn out equal, before an offset lists the first
-   * few.
+   * Whether to wait for more messages, which may turn out to be identical, before an offset lists
+   * the queue's first messages.
    */
   boolean needsSample() {
     return sampling && sampled < SAMPLE && !contentRepeats && !mayDuplicate;
@@ -100,15 +100,15 @@ final class Repeats {
   }
 
   /**
-   * Called after the wait for a sample, with whether it ended because no more messages came. The
-   * queue then counts as empty, unless it lacked credit.
+   * Called after waiting for more messages to compare; {@code drained} says whether the wait ended
+   * because none came. The queue then counts as empty, unless it lacked credit.
    */
   void sampleTaken(boolean drained) {
     sampling = false;
     backlog = !drained || freeReceives < FREE_RECEIVES;
   }
 
-  /** Forgets the message, so that an equal one no longer counts as a repeat. */
+  /** Forgets the message, so that an equal message no longer counts as a repeat. */
   void forget(RecordedMessage message) {
     recent.remove(message.identity, message);
   }

@@ -19,14 +19,15 @@ final class SettledMessages {
   static final Duration UNTIL_DURABLE = Duration.ofSeconds(10);
 
   /**
-   * The most settled messages that an offset names. A RabbitMQ classic queue writes its
-   * acknowledgements to disk after 4,096.
+   * The most settled messages that an offset lists. A RabbitMQ classic queue writes to disk after
+   * 4,096 acknowledgements.
    */
   static final int MAX_NAMED = 5_000;
 
   /**
-   * The messages per second from which offsets name settled messages. Below this rate a transaction
-   * holds only a few messages, and such offsets would be many times the size of their records.
+   * The rate in messages per second from which offsets list settled messages. Below this rate a
+   * transaction holds only a few messages, and such offsets would be many times the size of their
+   * records.
    */
   private static final int BUSY = 500;
 
@@ -37,8 +38,8 @@ final class SettledMessages {
   private long doubtfulFrom;
 
   /**
-   * The time until which offsets name the messages with doubtful acknowledgements; {@link
-   * Long#MAX_VALUE} while there is no connection.
+   * The time until which offsets list the messages whose acknowledgements may have been lost;
+   * {@link Long#MAX_VALUE} while there is no connection.
    */
   private long doubtfulUntil;
 
@@ -108,7 +109,7 @@ final class SettledMessages {
     return now < doubtfulUntil;
   }
 
-  /** Returns the settled messages that an offset should name, oldest first. */
+  /** Returns the settled messages that an offset should list, oldest first. */
   List<RecordedMessage> named(long now) {
     if (areDoubtful(now)) {
       return latest(doubtfulFrom, MAX_NAMED);

@@ -26,7 +26,7 @@ import org.apache.kafka.connect.errors.ConnectException;
  */
 public record StoredOffset(
     long start, long since, Instant written, List<String> messages, Evidence evidence) {
-  /** How many task starts keep their offsets. The next start overwrites the oldest offset. */
+  /** How many task runs keep their offsets. The next run overwrites the oldest offset. */
   static final int STARTS = 50;
 
   private static final String QUEUE = "queue";
@@ -70,8 +70,8 @@ public record StoredOffset(
   }
 
   /**
-   * The key of a start's offset. It has one entry only, since Connect compares keys by their bytes
-   * (CONNECT-16).
+   * Returns the source partition for one task run's offset. The map has one entry only, since
+   * Connect compares keys by their bytes (CONNECT-16).
    *
    * @param queue as {@link Delivery#queue} names it
    */

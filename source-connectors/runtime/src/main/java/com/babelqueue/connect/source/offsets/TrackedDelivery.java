@@ -30,7 +30,7 @@ public abstract class TrackedDelivery {
   }
 
   /**
-   * Whether a stored offset names an equal message, so that the next task could mistake this
+   * Whether a stored offset lists an equal message, so that the next task could mistake this
    * message for a redelivery.
    */
   public final boolean equalsNamedMessage() {
@@ -40,7 +40,7 @@ public abstract class TrackedDelivery {
   /** Whether this delivery has yet to be settled, and still can be. */
   public abstract boolean isOpen();
 
-  /** Whether Connect has taken all of its records. */
+  /** Whether Connect has polled all of the message's records. */
   public abstract boolean isWithConnect();
 
   @Override

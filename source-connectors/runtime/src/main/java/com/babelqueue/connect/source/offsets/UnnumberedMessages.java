@@ -34,7 +34,7 @@ final class UnnumberedMessages {
    */
   private final Set<RecordedMessage> received = new LinkedHashSet<>();
 
-  /** The messages in doubt from earlier starts and connections, earliest first. */
+  /** The messages in doubt from earlier task runs and connections, earliest first. */
   private final List<Doubt> doubts = new ArrayList<>();
 
   /** The priority of the last message; -1 if it had none, null before the first message. */
@@ -58,13 +58,13 @@ final class UnnumberedMessages {
   }
 
   /**
-   * Adds the messages that an earlier start left in doubt. Call it for the earliest start first.
+   * Adds the messages that an earlier task run left in doubt. Call it for the earliest run first.
    *
    * @param now in epoch ms
    */
   void load(StoredOffset offset, List<RecordedMessage> named, long now) {
-    // // The message that followed the offset's messages may be gone if another task start has
-    // written since.
+    // The message that followed the offset's messages may be gone if another task run has written
+    // since.
     boolean followed =
         offset.evidence().followed() && offset.start() + 1 == start && !rules.mayDrop();
     Doubt doubt = Doubt.ofOffset(offset, now, followed);
@@ -106,7 +106,8 @@ final class UnnumberedMessages {
   private RecordedMessage again(Doubt.Match match, String identity) {
     RecordedMessage message = match.message();
     if (message.isDecided()) {
-      // Use a new object, since the old one may be among the settled messages and must not change.
+      // Use a new RecordedMessage, since the matched object may be among the settled messages and
+      // must not change.
       message = new RecordedMessage(identity, start, null);
       message.hasId = match.message().hasId;
     }
@@ -114,7 +115,7 @@ final class UnnumberedMessages {
     return message;
   }
 
-  /** Notes that a record is made of a delivery that was admitted as new. */
+  /** Registers a delivery that matched no message in doubt and becomes a record. */
   void record(RecordedMessage message, Delivery delivery, boolean hasId) {
     message.hasId = hasId;
     if (repeats.add(message)) {
@@ -229,7 +230,7 @@ final class UnnumberedMessages {
   Named named(long position, List<RecordedMessage> settled) {
     dropUnwritten();
     Following following = following(received, message -> message.isWrittenBy(position));
-    // Name a message without an id only if this offset will soon be replaced. Otherwise an equal
+    // List a message without an id only if this offset will soon be replaced. Otherwise an equal
     // message could be skipped, however much later it comes.
     boolean soonReplaced = rules.corrects() || (following.any() && !rules.mayDrop());
     List<String> all = new ArrayList<>();
@@ -284,8 +285,8 @@ final class UnnumberedMessages {
   }
 
   /**
-   * Returns the earliest start that still has a message in doubt, or {@link Long#MAX_VALUE} if
-   * there is none.
+   * Returns the number of the earliest task run that still has a message in doubt, or {@link
+   * Long#MAX_VALUE} if there is none.
    */
   long since() {
     doubts.removeIf(Doubt::isEmpty);

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The settings and defaults of exactly-once. Connect's own key asks for it, and Connect checks
- * whether the worker supports it. Stateless.
+ * The settings and defaults of exactly-once. Connect's own key {@code exactly.once.support} enables
+ * the mode, and Connect checks that the worker supports it. Stateless.
  */
 public final class ExactlyOnceSettings {
   /** Connect's own key that asks for exactly-once. */

@@ -24,7 +24,7 @@ public final class BridgeSourceRecord extends SourceRecord {
   private boolean replaced;
 
   /**
-   * The tracking, if the offset is a position in a stream; otherwise null. Set by the task's
+   * The offset tracking, if the offset is a position in a stream; otherwise null. Set by the task's
    * thread.
    */
   @Nullable DeliveryTracking log;

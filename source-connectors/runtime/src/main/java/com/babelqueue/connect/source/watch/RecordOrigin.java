@@ -7,8 +7,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mapper that made a {@link MessageRecord}, as that record uses it. Called on the task's
- * thread.
+ * The operations that a {@link MessageRecord} needs from the mapper that made it. Called on the
+ * task's thread.
  */
 public interface RecordOrigin {
   boolean hasTransforms();

@@ -7,8 +7,8 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far Connect has got with a record, shared by the copies that transforms make of it
- * (CONNECT-28). Owned by the task's thread; the producer's reads it afterwards.
+ * A record's progress through Connect, shared by the copies that transforms make of the record
+ * (CONNECT-28). Owned by the task's thread; the producer's thread reads it afterwards.
  */
 public final class RecordProgress {
   /** The stage that the record has reached in Connect. */
@@ -16,8 +16,8 @@ public final class RecordProgress {
     /** Connect is not processing this record, or the settings need no watching. */
     UNWATCHED,
     /**
-     * The record is in the transforms. It stays here if one filtered it, failed on it, or built a
-     * record of its own.
+     * The record is in the transforms. It stays at this step if a transform filtered it, failed on
+     * it, or built a new record.
      */
     TRANSFORMS,
     CONVERTERS,
@@ -34,16 +34,16 @@ public final class RecordProgress {
 
   Step step = Step.UNWATCHED;
 
-  /** Whether the value is hidden from the transforms. */
+  /** Whether the transforms are shown a null value in place of the dead letter's body. */
   boolean hides;
 
-  /** The topic of the latest copy; the engine's thread reads it too. */
+  /** The topic of the record's latest copy; the engine's thread reads this field too. */
   volatile String topic = "";
 
   /** Whether the latest copy is a dead letter. */
   boolean letter;
 
-  /** Whether a copy was seen to leave the transforms. */
+  /** Whether a copy of the record was seen to pass all transforms. */
   boolean transformed;
 
   /** Whether the latest copy is a dead letter without a key. */
@@ -58,7 +58,7 @@ public final class RecordProgress {
   /** The length of the last value that was seen if that was a byte array, otherwise -1. */
   private int bytes = -1;
 
-  /** The last value that was seen, if it has fields and no converter was seen to take it. */
+  /** The record's latest value, if it is a Struct or Map and no converter was seen to read it. */
   private @Nullable Object structure;
 
   /** Notes that Connect starts on the record. */

@@ -47,10 +47,13 @@ public final class RecordWatch {
    */
   private final boolean hasExplicitDropPolicy;
 
-  /** Whether the offset of a later record counts a message as written. */
+  /**
+   * Whether a later record's offset would mark an unwritten message as written, as with
+   * exactly-once or streams.
+   */
   private final boolean offsetsPass;
 
-  /** Counts the final failures of transforms and converters. */
+  /** Counts the transform and converter failures that remain after Connect's retries. */
   private final ErrorCounter errors;
 
   /** Counts every failed attempt, including the producer's. */
@@ -59,7 +62,7 @@ public final class RecordWatch {
   private OptionalLong errorsSeen = OptionalLong.empty();
   private OptionalLong failuresSeen = OptionalLong.empty();
 
-  /** The record that Connect is transforming or converting, until it is judged. */
+  /** The record that Connect is transforming or converting, until its outcome is determined. */
   private @Nullable BridgeSourceRecord current;
 
   private @Nullable BridgeSourceRecord replacement;
@@ -95,7 +98,10 @@ public final class RecordWatch {
         new ErrorCounter(config.connectorName(), config.taskId(), "total-record-failures");
   }
 
-  /** Whether the worker may have KAFKA-18073, and no counter that would show a skipped record. */
+  /**
+   * Whether the worker may skip records after a retriable error (KAFKA-18073), and has no error
+   * counter that would show it.
+   */
   private static boolean maySkipUncounted() {
     return WorkerVersion.isBefore42(WorkerVersion.current()) && !ErrorCounter.workerHasJmx();
   }
@@ -107,7 +113,7 @@ public final class RecordWatch {
     }
   }
 
-  /** Wraps the records of a poll, to see when Connect moves from one to the next. */
+  /** Wraps the records of a poll, to see when Connect moves from one record to the next. */
   public List<SourceRecord> watch(List<SourceRecord> records) {
     if (records instanceof AbortedBatch) {
       return records;
@@ -179,8 +185,8 @@ public final class RecordWatch {
   }
 
   /**
-   * Checks from the size in Kafka that the value was not garbled. That is the only evidence for a
-   * transform's own record or an unknown converter.
+   * Checks from the serialized size that the value was not garbled. The size is the only evidence
+   * if a transform built a new record or the converter is unknown.
    */
   private boolean isIntact(BridgeSourceRecord record, int size) {
     if (record.progress().mayBeGarbled(size)) {
@@ -223,7 +229,7 @@ public final class RecordWatch {
     failuresSeen = failures.count();
     boolean failed = !errorsSeen.equals(errorsBefore);
     if (step != Step.TRANSFORMS || failed || (dropped && !failuresSeen.equals(failuresBefore))) {
-      // A converter or Kafka may have an outage, so wait for them if possible instead of
+      // A schema registry or Kafka may have an outage, so retry if possible instead of
       // dead-lettering at once.
       boolean atOnce = offsetsPass || (step == Step.TRANSFORMS && failed);
       if (atOnce && Fate.of(Fate.Cause.REFUSED, drops, false) == Fate.POISON) {

@@ -46,7 +46,7 @@ final class SplitDeadLetter {
     return pastFirst;
   }
 
-  /** Takes the report of a part, and returns whether that was the last. */
+  /** Takes Connect's report of a part, and returns whether all parts are now reported. */
   boolean report(boolean inKafka) {
     if (inKafka) {
       written.incrementAndGet();

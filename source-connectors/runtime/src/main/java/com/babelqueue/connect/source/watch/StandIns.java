@@ -31,7 +31,8 @@ public final class StandIns {
     if (name.equals("ExtractField$Key")) {
       return hasFields(letter.key()) ? null : SchemaAndValue.NULL;
     }
-    // Key transforms expect the keys that ValueToKey makes, and would fail on a generated one.
+    // Key transforms expect the keys that ValueToKey makes, and would fail on a dead letter's
+    // generated key.
     if (name.endsWith("$Key")
         && !name.equals("HoistField$Key")
         && !hasFields(letter.key())

@@ -28,7 +28,7 @@ public abstract class WatchedMessage extends TrackedDelivery {
   /** Why Connect dropped the message's record, if it was dropped. */
   public volatile Drop drop = Drop.FILTERED;
 
-  /** Whether a dead letter took the place of its refused record. */
+  /** Whether a dead letter replaced the message's refused record. */
   public volatile boolean replaced;
 
   /** The progress of the message's latest record that Connect has begun to process. */
@@ -39,7 +39,7 @@ public abstract class WatchedMessage extends TrackedDelivery {
 
   /**
    * How often the message was mapped to records. Written by the engine's thread while Connect has
-   * none.
+   * no record of the message.
    */
   protected int attempt;
 

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryFactory {
   private DeliveryFactory() {}
 
-  /** Creates the delivery of an arrival, whose handle is valid only in the given epoch. */
+  /**
+   * Creates the delivery for a received message. Its handle is valid only in the given connection
+   * epoch.
+   */
   static Delivery of(Arrival arrival, long epoch, int deliveryLimit) {
     ServiceBusReceivedMessage message = arrival.message();
     return Delivery.read(

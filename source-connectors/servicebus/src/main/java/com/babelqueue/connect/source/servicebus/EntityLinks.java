@@ -23,8 +23,8 @@ import java.util.function.LongSupplier;
  */
 final class EntityLinks implements PushReceiver.Session {
   /**
-   * The time allowed for a link to close. The SDK does that in the background, and does not report
-   * when the broker knows.
+   * The time allowed for a link to close. The SDK closes links in the background, and does not
+   * report when the broker has seen the close.
    */
   private static final Duration LINK_CLOSING = Duration.ofSeconds(1);
 
@@ -168,15 +168,15 @@ final class EntityLinks implements PushReceiver.Session {
     advancedAt = ticker.getAsLong() - CHECK_INTERVAL.toNanos();
   }
 
-  /** Takes all that has arrived, without giving credit. */
+  /** Takes all messages that have arrived, without granting credit. */
   List<Arrival> takeLate() {
     sources.forEach(EntitySource::closeWhenQuiet);
     return inbox.take(Integer.MAX_VALUE, Long.MAX_VALUE);
   }
 
   /**
-   * Whether an overflow may be requeued now. Messages in transit would stay locked, and lose their
-   * order.
+   * Whether the messages that exceeded the byte budget may be requeued now. Messages in transit
+   * would stay locked, and lose their order.
    */
   @Override
   public boolean mayRequeueOverflow() {
@@ -193,7 +193,7 @@ final class EntityLinks implements PushReceiver.Session {
     inbox.awaitQuiet(MessageStream.QUIET, wait);
     boolean hadCredit = inbox.hasCreditOut();
     sources.forEach(EntitySource::drain);
-    // A message abandoned sooner may be sent to a closing link, and stay locked.
+    // Waits, since a message abandoned sooner may be sent to a closing link, and stay locked.
     if (!config.sessionsEnabled() && (hadCredit || inbox.hasOverflowed())) {
       Thread.sleep((inbox.hasOverflowed() ? LINK_CLOSING : MessageStream.QUIET).toMillis());
     }

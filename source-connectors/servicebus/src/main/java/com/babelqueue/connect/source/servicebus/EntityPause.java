@@ -24,7 +24,9 @@ final class EntityPause {
   private final Duration linkTimeout;
   private final LongSupplier ticker;
 
-  /** Whether the entity has failed, and has not been read for long enough since. */
+  /**
+   * Whether the entity has failed, and has not been readable for long enough to count as recovered.
+   */
   private boolean refused;
 
   /** The ticker's value at which the entity is tried again; meaningless unless it has failed. */

@@ -16,7 +16,7 @@ interface EntitySource {
     return false;
   }
 
-  /** Revokes unused credit until the next {@link #advance}, where that loses no lock. */
+  /** Revokes unused credit until the next {@link #advance}, unless revoking would lose a lock. */
   void suspend();
 
   /** Closes a link that {@link #suspend} or an overflow has left open for messages in transit. */

@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
  */
 final class Inbox {
   /**
-   * How long refused messages may wait: well within the shortest recommended lock, since their
-   * locks are not renewed.
+   * How long messages that exceeded the byte budget may wait to be requeued: well within the
+   * shortest recommended lock, since their locks are not renewed.
    */
   private static final Duration MAX_OVERFLOW_TIME = Duration.ofSeconds(15);
 
@@ -34,10 +34,13 @@ final class Inbox {
   /** Whether a link has opened or ended, or a session was accepted. */
   private final AtomicBoolean changed = new AtomicBoolean(true);
 
-  /** The locks of refused messages. This field and the following are guarded by this. */
+  /**
+   * The locks of the messages that exceeded the byte budget. This field and the following are
+   * guarded by this.
+   */
   private final List<LockedMessage> refused = new ArrayList<>();
 
-  /** The ticker's value at the first refusal. */
+  /** The ticker's value when the buffer first refused a message. */
   private long refusedAt;
 
   /** The ticker's value until which another message of the recent size may be in transit. */
@@ -65,7 +68,8 @@ final class Inbox {
 
   /**
    * Adds a message, on an SDK thread. A message that a requeue would dead-letter is kept even
-   * beyond the byte budget. Session messages are not, since requeuing them counts no delivery.
+   * beyond the byte budget. Session messages are never kept beyond the budget, since requeuing them
+   * counts no delivery.
    */
   void add(MessageStream stream, ServiceBusReceivedMessage message) {
     int size = size(message);

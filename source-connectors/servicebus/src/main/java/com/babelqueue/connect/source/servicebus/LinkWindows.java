@@ -55,7 +55,10 @@ final class LinkWindows {
     return allocator.hasWaiting();
   }
 
-  /** Makes the next {@link #grant} check a link, which may be a new one without credit. */
+  /**
+   * Makes the next {@link #grant} check a link's credit, since the link may have been reopened
+   * without any.
+   */
   void check(CreditedLink link) {
     if (links.contains(link)) {
       lacking.add(link);

@@ -9,9 +9,9 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * One session from its accept to its release: keeps it locked, and reports when it may yield to
- * another. Closing its link returns the messages that the engine has not seen, in order and without
- * counting a delivery. Owned by the engine's thread.
+ * One session from its accept to its release. Keeps the session locked, and reports when it may
+ * yield to another session. Closing its link returns the messages that the engine has not seen, in
+ * order and without counting a delivery. Owned by the engine's thread.
  */
 final class LockedSession implements CreditedLink {
   /**
@@ -158,7 +158,6 @@ final class LockedSession implements CreditedLink {
     return yieldedAt != null;
   }
 
-  /** Whether it is time for {@link #release}. */
   boolean isOver(long now) {
     return !stream.isOpen()
         || (isYielding() && !stream.isBusy())

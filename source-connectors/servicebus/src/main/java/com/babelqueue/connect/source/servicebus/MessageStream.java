@@ -51,7 +51,10 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   /** The ticker's value at the last request or message. */
   private volatile long lastActivity;
 
-  /** The ticker's value at the last message, or at the request that ended a time without credit. */
+  /**
+   * The ticker's value at the last message, or at the first request after the link ran out of
+   * credit.
+   */
   private volatile long waitingSince;
 
   /** The bytes of the last message. */
@@ -199,7 +202,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     return waiting.get();
   }
 
-  /** Notes a request, and returns how many more messages are outstanding. */
+  /** Records a request for messages, and returns the increase in outstanding messages. */
   int expect(int count, long now) {
     int more = ended ? 0 : count;
     lastActivity = now;

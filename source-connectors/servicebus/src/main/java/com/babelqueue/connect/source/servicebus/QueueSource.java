@@ -88,8 +88,8 @@ final class QueueSource implements EntitySource, CreditedLink {
     }
     long now = ticker.getAsLong();
     if (suspended && now - suspendedAt < MessageStream.QUIET.toNanos()) {
-      // A pause of the JVM suspends the task and looks like silence, with messages unread in the
-      // socket.
+      // The grace period covers a JVM pause, which suspends the task and makes the link look idle
+      // while messages are unread in the socket.
       return;
     }
     if ((stream.isQuiet(now) && !inbox.isConnectionBusy(now)) || inbox.isOverflowOverdue(now)) {

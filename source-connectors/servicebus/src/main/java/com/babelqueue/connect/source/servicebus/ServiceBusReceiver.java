@@ -56,7 +56,10 @@ final class ServiceBusReceiver
   /** The lock durations seen on this connection; owned by the engine's thread. */
   private LockDurations locks;
 
-  /** Whether only settlements follow; written by the engine's thread, read by any. */
+  /**
+   * Whether the receiver has been drained, and now only settles messages; written by the engine's
+   * thread, read by any.
+   */
   private volatile boolean drained;
 
   /** The latest connection's unreadable queues; written by the engine's thread, read by any. */

@@ -41,8 +41,8 @@ final class ServiceBusSettlement {
   private static final int EXTENSIONS = 10;
 
   /**
-   * The pause after throttling. The standard tier grants credits each second, and others may soon
-   * use them up.
+   * The pause after throttling. The standard tier grants throttling credits each second, and other
+   * clients may soon use them up.
    */
   private static final Duration THROTTLED_PAUSE = Duration.ofMillis(200);
 

@@ -111,7 +111,7 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
   @Override
   protected void describeQueues(SourceConfig parsed, QueueSurvey survey) {
     ServiceBusSourceConfig config = (ServiceBusSourceConfig) parsed;
-    // Validation has already confirmed these facts.
+    // Validation has already confirmed that the queues exist, and whether they have sessions.
     config.queues().forEach(name -> survey.add(new QueueFacts(name, QueueFacts.State.EXISTS)));
     if (config.sessionsEnabled()) {
       config.queues().forEach(name -> survey.update(name, queue -> queue.sessions = true));

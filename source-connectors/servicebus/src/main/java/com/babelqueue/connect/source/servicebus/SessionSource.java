@@ -95,7 +95,8 @@ final class SessionSource implements EntitySource {
     for (long excess = inSlots().count() - config.concurrentSessions(); excess > 0; excess--) {
       nextToYield(now).ifPresent(session -> session.yieldSlot(now));
     }
-    // A release waits for a response, so the next accept begins first if it can.
+    // Releasing a session waits for the broker's response, so the next accept starts first if
+    // possible.
     acceptIfWanted(now);
     release(session -> session.isOver(now));
     acceptIfWanted(now);
@@ -128,7 +129,8 @@ final class SessionSource implements EntitySource {
   }
 
   /**
-   * Asks to be polled, since no event signals that a session is quiet, or its last message settled.
+   * Whether {@code advance} must be called again soon, since no event signals that a session is
+   * quiet, or its last message settled.
    */
   @Override
   public boolean isDueSoon() {

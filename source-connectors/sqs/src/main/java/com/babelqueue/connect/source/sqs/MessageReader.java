@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import software.amazon.awssdk.services.sqs.model.Message;
 
 /**
- * Restores messages as they were sent, unwrapping an SNS notification, or the attribute that packs
- * what SQS cannot carry. Thread-safe.
+ * Restores a message as it was sent. Unwraps SNS notifications, and decodes the attribute that
+ * holds what SQS cannot carry natively. Thread-safe.
  */
 final class MessageReader {
   private static final EscapingLogger LOG = EscapingLogger.of(MessageReader.class);

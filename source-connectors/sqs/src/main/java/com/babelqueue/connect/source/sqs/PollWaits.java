@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
  * Decides how long a receive call may wait for messages.
  *
  * <p>A stopping task cannot wait for a long poll to end, and messages that SQS gives to an
- * abandoned call stay invisible until their visibility timeout. That would hit exactly the messages
- * that a stop requeues, so no call waits long while this task holds messages of the queue.
+ * abandoned call stay invisible until their visibility timeout. That delay would hit exactly the
+ * messages that a stop requeues, so no call waits long while this task holds messages of the queue.
  * Otherwise a call waits for at least twice the time between the queue's last two arrivals, since
  * AWS charges for each call. Thread-safe.
  */

@@ -17,8 +17,8 @@ final class Receipt {
   private final long requestedAt;
 
   /**
-   * When the visibility timeout last began. Written by the engine's thread, read by those that
-   * settle.
+   * When the visibility timeout last began. Written by the engine's thread, read by the settling
+   * threads.
    */
   private volatile long renewedAt;
 

@@ -234,7 +234,8 @@ final class ReceiveCalls implements AutoCloseable {
       int fitting = sizes.fitting(queue.name(), Math.min(max, MAX_RECEIVE));
       this.count =
           reservedAhead ? reservation.reserveAhead(fitting, queue.maxMessageBytes()) : fitting;
-      // A long poll is likely to bring nothing for a long time.
+      // A long poll counts as transferring no messages, since it is likely to stay empty for a long
+      // time.
       this.transfer = sizes.begin(queue.name(), blocking ? count : 0);
     }
 

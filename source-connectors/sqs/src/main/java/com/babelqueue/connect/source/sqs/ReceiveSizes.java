@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Decides how many messages a receive may ask for, so that the responses fit the {@link
- * LinkCapacity}. SQS accepts no limit in bytes, so each queue's last response is the estimate. That
- * also limits the calls, since a queue gets more of them only while they return ten messages.
- * Thread-safe.
+ * LinkCapacity}. SQS accepts no limit in bytes, so each queue's last response is the estimate.
+ * Smaller requests also limit concurrency, since a queue gets more parallel calls only while its
+ * calls return ten messages. Thread-safe.
  */
 final class ReceiveSizes {
   /**

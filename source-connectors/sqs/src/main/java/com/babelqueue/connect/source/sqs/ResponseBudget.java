@@ -46,7 +46,8 @@ final class ResponseBudget {
   /**
    * Creates a budget.
    *
-   * @param allowance the {@link ByteBudget#limit} that all sources have beside their limit
+   * @param allowance the {@link ByteBudget#limit}: the bytes that every source may hold beyond
+   *     {@code maxInFlightBytes}
    */
   ResponseBudget(long maxInFlightBytes, long allowance) {
     this.usualBytes = Math.max(allowance, maxInFlightBytes);

@@ -68,7 +68,7 @@ final class SqsQueueListing implements QueueListing {
   public List<String> withoutDeadLetters(
       SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
       throws BrokerException {
-    // The checks run in parallel.
+    // A concurrent map, since the checks run in parallel.
     Map<String, SkipReason> reasons = new ConcurrentHashMap<>();
     try (SqsClients clients = ((SqsSourceConfig) config).open()) {
       List<List<String>> ordinary =

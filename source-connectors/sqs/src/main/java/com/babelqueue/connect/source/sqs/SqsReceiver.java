@@ -45,7 +45,10 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   static final long ONLY_EPOCH = 0;
 
-  /** How long deletions may wait for others of their queue, since AWS charges for each call. */
+  /**
+   * How long a deletion may wait to be batched with other deletions of its queue, since AWS charges
+   * for each call.
+   */
   private static final Duration LINGER = Duration.ofMillis(500);
 
   private static final Duration FIFO_LINGER = Duration.ofMillis(20);
@@ -163,7 +166,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   /**
    * Allows parallel receives from one queue. A standard queue has no order, and a FIFO queue
-   * delivers no message of a group while others of it are in flight.
+   * delivers no message of a group while other messages of that group are in flight.
    */
   @Override
   protected int extraPulls() {
@@ -201,8 +204,8 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   }
 
   /**
-   * Returns how long a deletion may wait for a batch. It is short for FIFO queues, whose groups
-   * continue only after it.
+   * Returns how long a deletion may wait for a batch. The wait is short for FIFO queues, since a
+   * group continues only after the deletion.
    */
   @Override
   public Duration queueLinger(Delivery delivery) {

@@ -131,8 +131,8 @@ public final class SqsSourceConfig extends SourceConfig {
   }
 
   /**
-   * How many settlement calls may run at once. They share with the extra receives the connections
-   * left after one per queue.
+   * How many settlement calls may run at once. Each queue takes one connection; settlements and
+   * extra receives share the remaining connections.
    */
   int settleThreads() {
     return settleThreads(queues().size());

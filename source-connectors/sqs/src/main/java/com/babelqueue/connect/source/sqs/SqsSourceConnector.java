@@ -101,8 +101,8 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
   }
 
   /**
-   * Tests the permission to renew. It only warns, since a source whose Kafka keeps up works without
-   * it.
+   * Tests the permission to renew a visibility timeout. A denial only causes a warning, since no
+   * renewal is needed while Kafka keeps up.
    */
   private static void checkRenewal(
       SqsSourceConfig config, SqsClients clients, ResolvedQueue queue) {
@@ -165,7 +165,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
               .listDeadLetterSourceQueues(request -> request.queueUrl(queue.url()))
               .queueUrls();
     } catch (SdkException e) {
-      // A source needs this permission only for wildcards.
+      // Not an error: a source needs the ListDeadLetterSourceQueues permission only for wildcards.
       return false;
     }
     for (String origin : origins) {

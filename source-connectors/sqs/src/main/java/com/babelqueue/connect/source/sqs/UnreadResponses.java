@@ -9,9 +9,9 @@ import java.util.Map;
 
 /**
  * Tracks the queues with messages in responses that {@link ResponseBudget} left unread. SQS has
- * counted a receive for those, and delivers them again after the visibility timeout. From then
- * until all must have returned, no response of their queue is left unread, so flow control costs a
- * message at most one receive. Outlives connections. Thread-safe.
+ * counted a receive for those messages, and redelivers them after the visibility timeout. From then
+ * until all those messages must have been redelivered, no response of their queue is left unread,
+ * so flow control costs a message at most one receive. Outlives connections. Thread-safe.
  */
 final class UnreadResponses {
   /**

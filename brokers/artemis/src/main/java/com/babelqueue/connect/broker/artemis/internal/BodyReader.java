@@ -127,7 +127,8 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
   }
 
   /**
-   * Writes the tag over the last byte of the prefix, which is not read again. That saves a copy.
+   * Writes the tag over the last byte of the value's prefix, which is not read again, to avoid
+   * copying the value.
    */
   private static Binary tagged(Binary value, int prefix, byte tag) {
     // Throws if the value is truncated within its prefix, since the array ends there.

@@ -59,7 +59,8 @@ public abstract class ConsumerWindows implements JmsPrefetchPolicy {
   /**
    * Stops granting credit to a consumer that is about to close. The client keeps the link open
    * until its messages are settled, and would grant credit with each acknowledgement. Messages sent
-   * then would be stuck there while other consumers get later ones (SOURCE-6).
+   * on that credit would be stuck in the closing consumer while other consumers get later messages
+   * (SOURCE-6).
    */
   public final void withdraw(String address) {
     windows.remove(address);

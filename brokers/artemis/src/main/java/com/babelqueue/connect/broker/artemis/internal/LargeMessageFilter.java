@@ -119,7 +119,10 @@ public final class LargeMessageFilter implements FrameHandler {
 
   private record Link(int channel, UnsignedInteger handle) {}
 
-  /** The frames of a message received so far; only the first once the message is too large. */
+  /**
+   * The frames of a message received so far. Only the first frame is kept once the message is too
+   * large.
+   */
   private final class PartialMessage {
     private final List<Binary> frames = new ArrayList<>();
     private long bytes;

@@ -39,7 +39,7 @@ public final class MessageSections {
     return call(HEADER) instanceof Header header ? header : new Header();
   }
 
-  /** The properties section itself; an empty one where the message has none. */
+  /** The message's properties section, not copied; an empty section if the message has none. */
   public Properties properties() {
     return call(PROPERTIES) instanceof Properties properties ? properties : new Properties();
   }

@@ -69,8 +69,8 @@ public final class OutboundFacade extends AmqpJmsMessageFacade {
 
   @Override
   public ByteBuf encodeMessage() {
-    // Restores the client's id after encoding: it tracks unconfirmed sends by id, and a record's id
-    // may repeat or be missing.
+    // Restores the client's message id after encoding: the client tracks unconfirmed sends by id,
+    // and a record's id may repeat or be missing.
     Object clientId = getProviderMessageIdObject();
     fields.accept(new MessageSections(this).properties());
     ByteBuf encoded = super.encodeMessage();

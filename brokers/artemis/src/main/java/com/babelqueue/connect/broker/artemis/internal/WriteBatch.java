@@ -18,7 +18,7 @@ public final class WriteBatch {
 
   private static final ThreadLocal<WriteBatch> OPEN = new ThreadLocal<>();
 
-  /** How many more messages the broker is known to take from each producer. */
+  /** Each producer's known remaining credit, in messages. */
   private final Map<JmsProducerId, Integer> credit = new HashMap<>();
 
   private List<Runnable> writes = new ArrayList<>();

@@ -32,12 +32,15 @@ public final class WholeCharacters {
             (PrimitiveTypeEncoding<?>) usual,
             Map.of(
                 "readValue", none -> character(decoder.getBuffer().getInt()),
-                // These two make the decoder read an array of chars item by item.
+                // These two replacements make the decoder read a char array item by item.
                 "encodesJavaPrimitive", none -> false,
                 "getTypeClass", none -> Object.class));
   }
 
-  /** Returns the character, or the number if it is no Unicode character, such as a surrogate. */
+  /**
+   * Returns the character, or the code point's number if it is not a Unicode character, as for a
+   * surrogate.
+   */
   private static Object character(int codePoint) {
     if (!Character.isValidCodePoint(codePoint)
         || Character.getType(codePoint) == Character.SURROGATE) {

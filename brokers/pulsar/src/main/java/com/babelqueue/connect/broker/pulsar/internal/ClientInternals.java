@@ -63,8 +63,8 @@ public final class ClientInternals {
   }
 
   /**
-   * Returns the consumers of single topics or partitions that make up a consumer, or the consumer
-   * itself if it has no parts.
+   * Returns the per-topic or per-partition consumers inside a multi-topic consumer. Any other
+   * consumer is returned alone.
    */
   public static List<? extends Consumer<byte[]>> partsOf(Consumer<byte[]> consumer) {
     return consumer instanceof MultiTopicsConsumerImpl<byte[]> several

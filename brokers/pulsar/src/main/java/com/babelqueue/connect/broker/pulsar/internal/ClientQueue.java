@@ -52,7 +52,7 @@ public final class ClientQueue {
     return sizes.reserve();
   }
 
-  /** Returns the part of {@link #reserve} that exceeds the client's minimum. */
+  /** Returns how many messages of {@link #reserve} exceed the client's minimum capacity. */
   public int extra() {
     return sizes.reserve() - ReceiverQueues.least(partitions);
   }

@@ -31,9 +31,9 @@ import org.apache.pulsar.shade.org.apache.commons.lang3.tuple.Pair;
  */
 public final class ExistingTopicsClient extends PulsarClientImpl {
   /**
-   * The time to wait for a possible deletion to finish. A deletion first closes the producers, and
-   * lookups find the topic until it is complete. A client is not notified of that, and cannot
-   * distinguish a deletion from a move to another broker.
+   * The time to wait for a possible topic deletion to finish. A deletion first closes the
+   * producers, and lookups still find the topic until the deletion is complete. A client is not
+   * notified of completion, and cannot distinguish a deletion from a move to another broker.
    */
   private static final Duration DELETION_WAIT = Duration.ofSeconds(2);
 

@@ -32,7 +32,10 @@ public record ReceiverQueues(int size, int reserve) {
     return new ReceiverQueues(size, reserve(size, partitions));
   }
 
-  /** Whether there is a common queue, which only the client's own thread may take from. */
+  /**
+   * Whether a common queue merges the partitions' queues. Only the client's own thread may take
+   * messages from a common queue.
+   */
   boolean hasCommon() {
     return reserve > size;
   }
@@ -42,7 +45,7 @@ public record ReceiverQueues(int size, int reserve) {
     return reserve(1, partitions);
   }
 
-  /** The size of the common queue. */
+  /** The size of the receiver queue that all partitions share. */
   static int common(int size, int partitions) {
     return Math.max(MIN_COMMON_SIZE, Math.max(size, partitions));
   }

@@ -37,7 +37,8 @@ public final class SchemaRegistry {
   public static CompletableFuture<Optional<SchemaInfo>> register(
       PulsarClient client, String topic, SchemaInfo schema) {
     PulsarClientImpl inner = (PulsarClientImpl) client;
-    // Partitions share their schemas, and only a partition has a broker.
+    // Registers through the first partition: partitions share their schemas, and only a partition
+    // has an owning broker.
     return client
         .getPartitionsForTopic(topic, false)
         .thenCompose(partitions -> version(inner, partitions.get(0), schema))

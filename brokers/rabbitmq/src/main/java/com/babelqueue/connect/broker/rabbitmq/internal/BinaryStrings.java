@@ -56,7 +56,7 @@ public final class BinaryStrings {
   /** The field for the encoded headers that need {@link ExactTables}. */
   public static final String NAMED_HEADERS = "binary.headers";
 
-  /** The properties in the order of the wire and of their flags. */
+  /** The basic properties in wire order, which is also the order of their flags. */
   private static final List<String> PROPERTIES =
       List.of(
           CONTENT_TYPE,

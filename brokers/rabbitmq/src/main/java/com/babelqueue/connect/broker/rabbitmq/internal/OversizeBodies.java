@@ -48,7 +48,9 @@ public final class OversizeBodies {
         : OptionalLong.empty();
   }
 
-  /** Makes a content header announce the placeholder where its body is too large. */
+  /**
+   * If the body is too large, replaces the content header's body size with the placeholder's size.
+   */
   void header(int channel, byte[] contentHeader) {
     ByteBuffer header = ByteBuffer.wrap(contentHeader);
     long size = header.getLong(SIZE_AT);

@@ -31,9 +31,9 @@ public final class ReadableHeaders {
   private ReadableHeaders() {}
 
   /**
-   * Changes the types of what the client could not read.
+   * Rewrites, in place, the type codes of values that the client cannot read.
    *
-   * @param contentHeader the payload of a frame; one that is malformed is left to the client
+   * @param contentHeader the payload of a frame; a malformed payload is left to the client
    * @return the headers that need {@link ExactTables}, as they are on the wire
    */
   public static byte[] repair(byte[] contentHeader) {

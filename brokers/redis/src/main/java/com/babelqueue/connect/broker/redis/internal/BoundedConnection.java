@@ -75,7 +75,7 @@ public class BoundedConnection extends Connection {
     largest = Math.max(ALWAYS_READ, bytes);
   }
 
-  /** Reads a response of which only the shape and short values matter. */
+  /** Reads a response, skipping all but its structure and short values. */
   public final @Nullable Object skimOne() {
     Long usual = largest;
     limit(0);

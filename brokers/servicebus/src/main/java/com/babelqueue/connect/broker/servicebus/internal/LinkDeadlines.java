@@ -90,8 +90,8 @@ public final class LinkDeadlines {
   }
 
   /**
-   * Completes when the attach gets a response. A refusal counts as one, since the SDK reports it
-   * itself.
+   * Completes when the attach gets a response. A refusal counts as a response, since the SDK itself
+   * reports refusals.
    */
   private static Mono<AmqpEndpointState> responseTo(ServiceBusReceiveLink link) {
     return link.getEndpointStates()

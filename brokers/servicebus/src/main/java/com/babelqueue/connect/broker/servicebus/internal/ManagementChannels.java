@@ -44,8 +44,8 @@ public final class ManagementChannels {
       if (CACHE.isSet(stack)) {
         return build.get();
       }
-      // The first client creates the connection cache and holds the cache's connection source
-      // before that can be wrapped, so this client is discarded.
+      // The first client is discarded: it creates the connection cache, and captures the cache's
+      // connection source before this class can wrap that source.
       C first = build.get();
       try {
         if (CACHE.isSet(stack)) {

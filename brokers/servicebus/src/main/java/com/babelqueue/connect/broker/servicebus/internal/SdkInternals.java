@@ -66,9 +66,9 @@ public final class SdkInternals {
   }
 
   /**
-   * Makes a message the only one of a batch, whatever its size. A batch keeps 1/64 of the link's
-   * limit in reserve, and so refuses messages that Service Bus takes. Sending still fails for a
-   * message above that limit.
+   * Puts a single message into a batch, bypassing the batch's size check. A batch reserves 1/64 of
+   * the link's size limit, and so refuses messages that Service Bus accepts. Sending still fails
+   * for a message above the link's limit.
    */
   public static void setOnlyMessage(ServiceBusMessageBatch batch, ServiceBusMessage message) {
     BATCHED.set(batch, new ArrayList<>(List.of(message)));

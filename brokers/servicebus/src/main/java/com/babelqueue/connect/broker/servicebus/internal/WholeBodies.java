@@ -42,7 +42,7 @@ import reactor.core.scheduler.Schedulers;
  * replace null with an empty section.
  */
 public final class WholeBodies {
-  /** Stands for a body that is null, which the SDK cannot hold. */
+  /** The placeholder for a null body, which the SDK cannot represent. */
   public static final Object NULL_BODY = new Object();
 
   private static final String HOOK = "babelqueue-whole-bodies";
@@ -212,7 +212,10 @@ public final class WholeBodies {
      */
     private final Function<Binary, V> substitute;
 
-    /** Whether following sections are being read, so that a nested call reads only one. */
+    /**
+     * Whether the body's later sections are being read, so that a nested call reads only one
+     * section.
+     */
     private boolean following;
 
     Sections(

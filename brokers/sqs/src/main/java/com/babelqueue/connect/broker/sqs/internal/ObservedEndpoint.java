@@ -9,8 +9,9 @@ import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
 
 /**
- * Records the endpoint to which the SDK's client sends its requests. Direct calls use the same one,
- * so FIPS, dual-stack, partitions and {@code AWS_ENDPOINT_URL} apply to them too. Thread-safe.
+ * Records the endpoint to which the SDK's client sends its requests. Direct calls use the same
+ * endpoint, so FIPS, dual-stack, partitions and {@code AWS_ENDPOINT_URL} apply to direct calls too.
+ * Thread-safe.
  */
 public final class ObservedEndpoint implements ExecutionInterceptor {
   /**

@@ -33,7 +33,7 @@ final class ConvertedLetter {
   private static final int GLUE_FRAME_BYTES = 18;
 
   /**
-   * The limit on decompression, so that a header alone cannot decide how much heap a value takes.
+   * The limit on decompressed bytes, so that a length in a record header cannot exhaust the heap.
    */
   private static final int MAX_INFLATED_BYTES = 32 << 20;
 

@@ -49,7 +49,9 @@ public final class DeadLetterJoiner {
   private final long maxBytes;
   private final Consumer<StoredDeadLetter> next;
 
-  /** A scanner that accepts an empty list as data, as a sink may have done. */
+  /**
+   * A scanner that accepts an empty list as an envelope's data, since a sink may have accepted one.
+   */
   private final EnvelopeScanner scanner =
       new EnvelopeScanner(EnvelopeScanner.DEFAULT_MAX_DEPTH, true);
 
@@ -308,7 +310,7 @@ public final class DeadLetterJoiner {
     private final List<Long> offsets = new ArrayList<>();
     private final List<byte[]> bodies = new ArrayList<>();
 
-    /** How many parts came without a gap. */
+    /** The number of consecutive parts received, from part 1. */
     private int received;
 
     private long bytes;

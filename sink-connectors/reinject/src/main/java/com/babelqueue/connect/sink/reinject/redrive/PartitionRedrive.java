@@ -51,7 +51,7 @@ public final class PartitionRedrive {
   /** Whether the lock was taken and not released. */
   private boolean locked;
 
-  /** The lowest offset that this run has left for a later redrive. */
+  /** The lowest offset that this run skipped and a later redrive must read. */
   private long firstLeft = Long.MAX_VALUE;
 
   private boolean finished;
@@ -63,7 +63,7 @@ public final class PartitionRedrive {
     DONE,
     /** Kafka has not responded to every write yet. */
     WRITING,
-    /** Another redrive is writing a batch of this partition, or was when it crashed. */
+    /** Another redrive holds this partition's lock, or crashed while holding it. */
     LOCKED
   }
 
@@ -139,7 +139,7 @@ public final class PartitionRedrive {
         .reduce(Math.min(firstLeft, joiner.firstOpenOffset()), Math::min);
   }
 
-  /** Gives up the partition. Its next owner decides again about the pending dead letters. */
+  /** Gives up the partition. Its next owner re-evaluates the pending dead letters. */
   public void abandon() {
     run.unselect(
         (int)
@@ -237,7 +237,7 @@ public final class PartitionRedrive {
   /**
    * Waits for the batch that is being written, if any, and records it in the ledger.
    *
-   * @return false if Kafka has not responded to all of it in time
+   * @return false if Kafka has not responded to every write in time
    * @throws BrokerException when a write failed
    */
   public boolean settle(Duration limit) throws BrokerException, InterruptedException {

@@ -23,8 +23,8 @@ public final class Recipients {
   public static final String ALL = "*";
 
   /**
-   * The most lookups for one sink. Redrives often follow a change of the sink, whose tasks are then
-   * rejoining their group.
+   * The maximum number of consumer group lookups per sink. Redrives often follow a change of the
+   * sink, whose tasks are then rejoining their group.
    */
   private static final int LOOKUPS = 20;
 

@@ -81,8 +81,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   }
 
   /**
-   * The name of a dead-letter topic's ledger. No pattern for a topic's family, such as {@code
-   * orders.*} or {@code .*\.dlq}, matches it.
+   * Returns the name of a dead-letter topic's ledger. Subscription patterns such as {@code
+   * orders.*} or {@code .*\.dlq} do not match that name.
    */
   public static String topicOf(String deadLetterTopic) {
     return "_" + shortened(deadLetterTopic) + SUFFIX;
@@ -137,19 +137,22 @@ public final class TopicLedger implements Ledger, AutoCloseable {
       if (!isForbidden(e)) {
         throw e;
       }
-      // Ignore the denial: where the usual name is legal, nobody grants access to the fallback
-      // topic.
+      // Ignore the denial: on a cluster that allows the usual ledger name, nobody grants access to
+      // the fallback topic.
       return Optional.empty();
     }
   }
 
-  /** Whether a failure says that this user may not have a ledger. */
+  /** Whether a failure says that ACLs or a topic policy deny this user the ledger topic. */
   public static boolean isForbidden(BrokerException failure) {
     return failure.getCause() instanceof AuthorizationException
         || failure.getCause() instanceof PolicyViolationException;
   }
 
-  /** Creates the topic unless it exists, and fails now if it may not be read and written. */
+  /**
+   * Creates the ledger topic if it is missing, and fails early without permission to read and write
+   * it.
+   */
   public void prepare() throws BrokerException, InterruptedException {
     if (tryLock(0)) {
       recordAndUnlock(0, List.of());
@@ -169,7 +172,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
       try {
         create(fallbackTopicOf(range.topic()));
       } catch (BrokerException e) {
-        // A policy's own text explains more than a missing ACL for the fallback.
+        // A topic policy's error explains more than a missing ACL for the fallback topic.
         throw isForbidden(refusal) && !e.isRetriable() ? refusal : e;
       }
     }

@@ -40,8 +40,8 @@ public record TopicRange(String topic, String id, List<Long> starts, List<Long> 
     return Optional.of(
         new TopicRange(
             topic,
-            // In an unshared ledger even an all-zero topic id is unambiguous, and earlier releases
-            // have stored that id.
+            // An all-zero topic id is unambiguous if no other topic shares the ledger, and earlier
+            // releases have stored that id.
             TopicLedger.mayBeShared(topic)
                 ? PartitionIds.ofTopic(description)
                 : description.topicId().toString(),
