@@ -144,7 +144,10 @@ class MeshEventTest extends MeshEventCases {
 
   @Test
   void refusesAValueOfAnotherType() {
-    assertRefused(record(SUBJECT, List.of("canary"), headers), "validate", "has a value of java.");
+    assertRefused(
+        record(SUBJECT, List.of("canary"), headers),
+        "validate",
+        "cannot be read as JSON, of type java.");
     settings.put("behavior", "drop");
     assertThat(apply(record(SUBJECT, 5, headers), "validate")).isNull();
   }

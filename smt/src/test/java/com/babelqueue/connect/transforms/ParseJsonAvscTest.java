@@ -130,7 +130,7 @@ class ParseJsonAvscTest {
       string/uuid                 | 'canary'                    | must be a UUID
       int/date                    | '2026-02-30'                | must be a date
       int/time-millis             | 86400000                    | must be a time of day
-      long/timestamp-millis       | '2026-01-31T08:00:00.0001Z' | is finer than
+      long/timestamp-millis       | '2026-01-31T08:00:00.0001Z' | has a time precision that is finer than
       long/timestamp-millis       | '2026-01-31T08:00:00'       | must be a date-time with an
       long/local-timestamp-millis | '2026-01-31T08:00:00Z'      | must be a date-time without
       long/timestamp-nanos        | '2300-01-01T00:00:00Z'      | is outside the range

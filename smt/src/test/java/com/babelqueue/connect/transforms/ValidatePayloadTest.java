@@ -133,7 +133,7 @@ class ValidatePayloadTest extends TransformContract {
     for (String number : new String[] {"7".repeat(1001), "1e99999999999"}) {
       assertThatThrownBy(() -> apply(data("urn:other", "{'x':" + number + "}")))
           .isInstanceOf(DataException.class)
-          .hasMessageEndingWith("refuses: a number in it is too long")
+          .hasMessageEndingWith("refuses: a number in it is too long to validate")
           .hasMessageNotContaining("777");
       SinkRecord unjudged = data("urn:unknown", "{'x':" + number + "}");
       assertThat(apply(unjudged)).isSameAs(unjudged);
@@ -247,7 +247,7 @@ class ValidatePayloadTest extends TransformContract {
             "{'x':1,'canary':'canary'}",
             "type at /additionalProperties",
             "{'x':1e999999999}",
-            "a number in it is too long",
+            "a number in it is too long to validate",
             "{'x':1,'s':'" + "a".repeat(60) + "b'}",
             "validation could not finish");
     refused.forEach(

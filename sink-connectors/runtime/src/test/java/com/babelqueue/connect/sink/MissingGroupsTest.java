@@ -27,7 +27,7 @@ class MissingGroupsTest {
           ${topic}.${key.id} | s3cret | {} | no value for ${key.id}
           ${key}             | ''     | {} | every record has such a key
           ${body.id}         | 7 | s3cret  | every value has this field
-          ${header.tenant}   | 7 | {}      | Check the name
+          ${header.tenant}   | 7 | {}      | Check the variable's name
           """)
   void warnsOnceForEachSettingAndStillSends(
       String template, String key, String value, String remedy) {

@@ -20,7 +20,7 @@ class ArtemisUriTest {
         "tcp://h:61616 | write amqp://",
         "failover:(amqp://a,tcp://b) | write amqp://",
         "ssl://h:61617 | amqp+ssl://, port 5671",
-        "failover:(amqp://a | close the list",
+        "failover:(amqp://a | close the failover list",
         "amqp://h/orders | path",
         "amqp://u:12#canary@h | %23",
         "amqp://h?jms.connectTimeout | name=value"

@@ -46,7 +46,7 @@ class SettingsValidationTest {
   @CsvSource({
     "retry.tiers, 5, write 5s or 5ms",
     "retry-tiers, 5s, did you mean retry.tiers",
-    "template, orders # the queue, on a line of its own",
+    "template, orders # the queue, to a separate line",
     "template, \"orders\", has quotes",
     "template, ${QUEUE}, write ${env:NAME}",
     "template, amqp://me:$RABBIT_PASSWORD@host, write ${env:NAME}",

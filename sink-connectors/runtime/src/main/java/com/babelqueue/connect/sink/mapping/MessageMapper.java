@@ -244,7 +244,7 @@ public final class MessageMapper {
               "the record's destination is not in "
                   + destinationSetting
                   + AllowedNames.SUFFIX
-                  + ", or is never allowed (a reserved or too long name)");
+                  + ", or is never allowed (a system name, or one that is too long)");
       return new MessageMappingResult.Errant(error, envelope, attempts);
     }
     String set = delayTemplate == null ? null : delayTemplate.render(variables);
