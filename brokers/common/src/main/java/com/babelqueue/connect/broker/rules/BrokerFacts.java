@@ -384,6 +384,17 @@ public record BrokerFacts(
     return sink.has(Keys.DELIVERY) && sink.is(Keys.DELIVERY, get(OFFSET_GUARANTEE));
   }
 
+  /** Compares by identity, as the released class did. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other;
+  }
+
+  @Override
+  public int hashCode() {
+    return System.identityHashCode(this);
+  }
+
   @Override
   public String toString() {
     return prefix();
