@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.apache.pulsar.client.api.PulsarClient;
@@ -35,7 +36,8 @@ class FailoverLookupTest {
   /** Starts a web service whose namespace has this one topic. */
   private static HttpServer listing(String topic) throws IOException {
     byte[] body = ("[\"" + TOPIC + topic + "\"]").getBytes(UTF_8);
-    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
         exchange -> {
