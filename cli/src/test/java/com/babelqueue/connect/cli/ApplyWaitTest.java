@@ -82,7 +82,8 @@ class ApplyWaitTest {
     }
 
     assertThat(apply("1s").exits(exit).out())
-        .contains("in: " + change, exit == 0 ? "running" : "stalled: its task failed; fix it.");
+        .contains(
+            "in: " + change + (exit == 0 ? ", running" : ", stalled"), "task failed; fix it.");
   }
 
   @Test

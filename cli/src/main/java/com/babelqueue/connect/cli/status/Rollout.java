@@ -45,24 +45,27 @@ final class Rollout {
   /** Judges the connector by a new status, and returns whether its wait has ended. */
   boolean update(BridgeStatus status, ConnectorState connector) {
     boolean unchanged = change.equals("unchanged");
-    // A plugin before 1.7.0 reports no progress, and an unchanged connector's progress may be days
-    // old.
+    // A plugin before 1.7.0 reports no progress.
     TaskProgress progress =
         status
             .progress(connector)
-            .filter(ignored -> !unchanged && connector.isActive())
+            .filter(ignored -> connector.isActive())
             .orElse(new TaskProgress(Stage.DELIVERED, ""));
     Stage stage = progress.stage();
     // Under exactly-once, a message that a filter has dropped stays in flight (CONNECT-15).
     boolean pending =
-        stage == Stage.PENDING && !(connector.isSource() && connector.mayAwaitTransaction());
+        stage == Stage.PENDING
+            && !unchanged
+            && !(connector.isSource() && connector.mayAwaitTransaction());
     pendingPolls = pending ? pendingPolls + 1 : 0;
     Flow seen = status.flow(connector);
+    boolean deadLettered = stage == Stage.DEAD_LETTERED;
     if (!seen.isStalled()
-        && (stage == Stage.REFUSED
-            || pendingPolls >= PENDING_POLLS
-            || (stage == Stage.DEAD_LETTERED && change.equals("created")))) {
-      seen = Flow.stalled(Remedy.after("its task " + progress.text()));
+        && (stage == Stage.REFUSED || deadLettered || pendingPolls >= PENDING_POLLS)) {
+      String cause = Remedy.after("task " + progress.text());
+      // What may have happened before this command is only a warning.
+      boolean earlier = unchanged || (deadLettered && !change.equals("created"));
+      seen = earlier ? seen.adding(cause) : Flow.stalled("its " + cause);
     }
     flow =
         new Flow(
@@ -73,7 +76,7 @@ final class Rollout {
                 .orElse(secrets.mask(seen.detail())));
     // An unknown flow is printed, and is no reason to wait once the tasks run.
     healthy = flow.kind() == Flow.Kind.PAUSED || (connector.isRunning() && !flow.isStalled());
-    boolean backlog = stage == Stage.NO_MESSAGE && status.mayHaveBacklog(connector);
+    boolean backlog = !unchanged && stage == Stage.NO_MESSAGE && status.mayHaveBacklog(connector);
     healthyPolls = healthy && !(backlog && status.isUnassigned(connector)) ? healthyPolls + 1 : 0;
     failedPolls = connector.hasFailed() ? failedPolls + 1 : 0;
     int needed = unchanged ? 1 : backlog ? BACKLOG_POLLS : HEALTHY_POLLS;

@@ -50,10 +50,11 @@ public final class SettingRules {
       }
     }
     if (ConverterRules.lackingFormat(settings).isPresent()) {
+      // Keeps the released wording, so that check prints it once with another release's plugin.
       found.add(
           Finding.warning(
               MessageFormat.SETTING.key(),
-              "message.format is not set, so every message that is not a BabelQueue envelope is poison",
+              "message.format is not set, so every message that is no BabelQueue envelope is poison",
               "Set raw for ordinary messages, babelqueue for envelopes, or auto for both."));
     }
     if (settings.is(Keys.DELIVERY, "effectively-once")

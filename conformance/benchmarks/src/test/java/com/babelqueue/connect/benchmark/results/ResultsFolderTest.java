@@ -75,7 +75,7 @@ class ResultsFolderTest {
     Files.writeString(
         folder.resolve("benchmarks.json"),
         """
-        {"%s": {"sqs": {"results": [], "machine": {"release": "1.2.3", "commit": "0123abcd", "processor": "Z80", "cores": 2, "java": "17", "os": "Linux"}}}}
+        {"%s": {"sqs": {"results": [{"subject": "sqs source", "value": 1}], "machine": {"release": "1.2.3", "commit": "0123abcd", "processor": "Z80", "cores": 2, "java": "17", "os": "Linux"}}}}
         """
             .formatted(Question.PLAN.id()));
     new ResultsFolder(folder).write(Question.SINKS, "sqs", List.of(), List.of(result(1, null)));
