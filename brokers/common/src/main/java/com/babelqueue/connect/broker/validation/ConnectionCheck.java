@@ -233,8 +233,8 @@ public final class ConnectionCheck {
   }
 
   /**
-   * Whether a failure may be a timeout, which clients report in many ways. A refusal is final, so
-   * no password is resent.
+   * Whether a failure may be a timeout, so that the check is retried. Clients report timeouts in
+   * many ways. A refusal is not retried, so a wrong password is not sent again.
    */
   private static boolean mayBeDueToSlowness(Throwable failure) {
     return EnvironmentFault.in(failure).isEmpty()

@@ -114,7 +114,10 @@ final class Fence {
    */
   private final AtomicLong settlements = new AtomicLong();
 
-  /** The last settlement that may have been executed, as of the last claim. */
+  /**
+   * The sequence number of the last settlement that Redis may have executed before this task last
+   * claimed the queue.
+   */
   private volatile long lastSettled;
 
   /**
@@ -234,7 +237,10 @@ final class Fence {
     return lastSettled;
   }
 
-  /** Whether commands are guarded. If not, the user may not be allowed to run scripts at all. */
+  /**
+   * Whether changes to the queue run in the fencing script. False if Redis refused the claim,
+   * possibly because the user has no permission to run scripts.
+   */
   boolean isActive() {
     return active;
   }

@@ -7,10 +7,10 @@ import java.util.function.DoubleSupplier;
  * Decides how far a task reads ahead of Kafka, within its limits (SOURCE-3). Owned by the engine's
  * thread.
  *
- * <p>Bodies that only wait for Kafka gain nothing, and the garbage collector copies them
- * repeatedly. So a task begins with a part of {@code max.in.flight.bytes}, and measures where those
- * bytes spend their time. If mostly in round trips, to the broker or to Kafka, the read-ahead
- * doubles; if mostly queued behind the producer's requests, it shrinks by a quarter.
+ * <p>Reading more than Kafka can take adds no throughput, and the garbage collector copies the
+ * waiting bodies repeatedly. So a task begins with a part of {@code max.in.flight.bytes}, and
+ * measures where those bytes spend their time. If mostly in round trips, to the broker or to Kafka,
+ * the read-ahead doubles; if mostly queued behind the producer's requests, it shrinks by a quarter.
  */
 final class ReadAhead {
   /** The measuring period, which covers several round trips to a distant broker. */

@@ -76,8 +76,8 @@ final class Windows<Q> {
   }
 
   /**
-   * Whether there are so many queues that each queue's first credit does not count against the
-   * capacity.
+   * Whether the task reads at least {@code MANY} queues. Then one message of each queue's credit
+   * does not count against the capacity.
    */
   boolean isMany() {
     return count() >= MANY;

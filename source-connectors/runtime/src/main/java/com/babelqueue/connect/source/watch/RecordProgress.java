@@ -81,8 +81,8 @@ public final class RecordProgress {
   }
 
   /**
-   * Whether a value of this size in Kafka may be the {@code toString()} of the last value that was
-   * seen.
+   * Whether a converter may have written the {@code toString()} of the record's latest byte array,
+   * Struct or Map instead of its content, judging by the value's size in Kafka.
    */
   public boolean mayBeGarbled(int size) {
     return structure != null

@@ -40,7 +40,10 @@ import java.util.stream.Collectors;
  */
 final class ServiceBusReceiver
     extends PushReceiver<ServiceBusSourceConfig, CreditedLink, EntityLinks> {
-  /** The reason of a native dead letter (ASB-4, GATE-7); the engine's code is its description. */
+  /**
+   * The dead-letter reason of a message that the source rejects to Service Bus's dead-letter queue
+   * (ASB-4, GATE-7). The specific reason code goes into the error description.
+   */
   private static final String POISON = "poison";
 
   /**

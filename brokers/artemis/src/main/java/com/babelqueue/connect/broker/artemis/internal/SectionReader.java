@@ -29,7 +29,7 @@ import org.apache.qpid.proton.codec.messaging.FastPathPropertiesType;
  * decoding fails. The client would silently return an undecodable message as undeliverable, or
  * close the connection.
  *
- * <p>For the thread of its decoder.
+ * <p>Used only by the thread that runs the client's decoder.
  *
  * @param <V> the section's type
  */

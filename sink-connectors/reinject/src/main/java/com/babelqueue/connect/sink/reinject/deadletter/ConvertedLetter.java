@@ -155,7 +155,10 @@ final class ConvertedLetter {
     return null;
   }
 
-  /** Returns the last string in a value, Base64-decoded; null if there is no such string. */
+  /**
+   * Returns the last quoted string in a value, Base64-decoded; null if there is none or it is not
+   * valid Base64.
+   */
   private static byte @Nullable [] base64(byte[] value) {
     String text = new String(value, ISO_8859_1);
     int end = text.lastIndexOf('"');
