@@ -61,7 +61,7 @@ public final class PulsarSinkConfig extends SinkConfig {
       Setting.flag("pulsar.schema.validation", false)
           .medium(
               "Write under the topic's schema",
-              "Whether each body is validated against its Pulsar schema, and sent unchanged under that schema: the one in the header pulsar.schema, or else the Pulsar topic's latest. "
+              "Whether each body is validated against its Pulsar schema, and a record without the header pulsar.schema is sent under the topic's latest schema. A schema in that header is always used. Bodies are sent unchanged. "
                   + "Needed where the namespace enforces schema validation. A record that does not match is dead-lettered.");
 
   static final Setting<BatchingMode> BATCHING =
