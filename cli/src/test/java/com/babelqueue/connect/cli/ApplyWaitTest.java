@@ -39,7 +39,9 @@ class ApplyWaitTest {
 
   // Shared with the server's thread.
   private final Map<String, String> configs = new ConcurrentHashMap<>();
-  private final AtomicInteger polls = new AtomicInteger();
+
+  /** The first listing is no poll: it finds the deployed connectors. */
+  private final AtomicInteger polls = new AtomicInteger(-1);
 
   /** The task's stage at each poll; the last one lasts. */
   private volatile List<String> stages = List.of("NO_MESSAGE");

@@ -249,7 +249,7 @@ class ValidatePayloadTest extends TransformContract {
             "{'x':1e999999999}",
             "a number in it is too long to validate",
             "{'x':1,'s':'" + "a".repeat(60) + "b'}",
-            "validation could not finish");
+            "validation could not finish (a pattern takes too long, or a $ref recurses too deeply)");
     refused.forEach(
         (data, violation) ->
             assertThatThrownBy(() -> transform.apply(data("urn:a", data)))
