@@ -247,7 +247,7 @@ class WorkerCommandsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "a.properties|redis.queues=orders # the queue|1|a separate line",
+        "a.properties|redis.queues=orders # the queue|1|a line of its own",
         "a.properties|redis.queues=\"orders\"|1|has quotes",
         "a.properties|redis.password=hunter2 #1|0|2 warnings",
         "a.properties|redis.password=${REDIS_PASSWORD}|0|${env:REDIS_PASSWORD}",
