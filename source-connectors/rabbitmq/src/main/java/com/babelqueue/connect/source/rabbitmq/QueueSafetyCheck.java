@@ -28,7 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,12 +147,8 @@ final class QueueSafetyCheck {
 
   /** Notes in the survey which properties of these existing queues the broker does not reveal. */
   void describe(List<String> queues, QueueSurvey survey) throws BrokerException {
-    List<Boolean> seen =
-        ask(queues, queue -> QueueProperties.of(queue, false, connection, failures).isPresent());
-    List<String> unseen =
-        IntStream.range(0, queues.size()).filter(i -> !seen.get(i)).mapToObj(queues::get).toList();
-    if (!unseen.isEmpty()) {
-      List<Kind> kinds = ask(unseen, this::requireReadable);
+    List<Kind> kinds = ask(queues, this::kindIfHidden).stream().flatMap(Optional::stream).toList();
+    if (!kinds.isEmpty()) {
       survey.unseen(
           "whether a queue has a single active consumer"
               + (drops() || kinds.contains(Kind.QUORUM)
@@ -163,6 +158,24 @@ final class QueueSafetyCheck {
                   ? ", or is auto-delete, so that stopping the connector deletes the queue with its messages"
                   : "")
               + " (needs RabbitMQ's configure permission)");
+    }
+  }
+
+  /**
+   * Returns a queue's kind if its properties are hidden; empty if they are not, or it is skipped.
+   */
+  private Optional<Kind> kindIfHidden(String queue) throws BrokerException {
+    if (QueueProperties.of(queue, false, connection, failures).isPresent()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(requireReadable(queue));
+    } catch (BrokerException e) {
+      if (e.isRetriable()) {
+        throw e;
+      }
+      // A wildcard may match a stream or a forbidden queue, which the task skips.
+      return Optional.empty();
     }
   }
 

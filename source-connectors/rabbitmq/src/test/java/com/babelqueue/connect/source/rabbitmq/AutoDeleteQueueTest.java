@@ -132,6 +132,16 @@ class AutoDeleteQueueTest extends ReceiverFixture {
         .contains("dead-letter exchange", "configure");
   }
 
+  @Test
+  void aStreamAmongTheMatchesDoesNotEndTheDescription() throws Exception {
+    broker.createQueue(queue + "-log", Map.of("x-queue-type", "stream"));
+
+    assertThat(unseen(reader(List.of(queue + "-log", queue))))
+        .singleElement()
+        .asString()
+        .contains("single active consumer");
+  }
+
   private List<String> unseen(Map<String, String> settings) throws Exception {
     QueueSurvey survey = new QueueSurvey();
     new RabbitMqSourceConnector().describeQueues(config(settings), survey);
