@@ -134,6 +134,7 @@ class AutoDeleteQueueTest extends ReceiverFixture {
 
   @Test
   void aStreamAmongTheMatchesDoesNotEndTheDescription() throws Exception {
+    declare("quorum");
     broker.createQueue(queue + "-log", Map.of("x-queue-type", "stream"));
 
     assertThat(unseen(reader(List.of(queue + "-log", queue))))
