@@ -132,8 +132,7 @@ class DescriptionsIT {
           .contains(
               "The bound queue shop-us stays", "rabbitmqctl delete_queue --vhost=/ -- shop-us\n");
       assertThat(site.plan(with(declaring, "name", "named", "rabbitmq.queues", "shop-us")).err())
-          .contains(
-              "--source=amq.topic --destination-type=queue --destination=shop-us '--routing-key=us.#'\n");
+          .contains("/api/bindings/%2F/e/amq.topic/q/shop-us/us.%2523'\n");
       assertThat(rabbit.ready("shop-eu")).isEqualTo(120);
       rabbit.channel().basicConsume("shop-us", true, (any, message) -> {}, any -> {});
       assertThat(site.plan(with(declaring, "name", "named", "rabbitmq.queues", "shop-eu")).err())
