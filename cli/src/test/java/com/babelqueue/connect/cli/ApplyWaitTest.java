@@ -88,6 +88,24 @@ class ApplyWaitTest {
             "in: " + change + (exit == 0 ? ", running" : ", stalled"), "task failed; fix it.");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "errors.tolerance, all, 4",
+    "transforms.t.type, org.apache.kafka.connect.transforms.Filter, 4",
+    "transaction.boundary, interval, 2"
+  })
+  void onlyATransactionIntervalExcusesAPendingMessage(String key, String value, int expectedPolls)
+      throws IOException {
+    stages = List.of("PENDING", "PENDING", "PENDING", "DELIVERED");
+    Files.writeString(
+        folder.resolve("in.json"),
+        CONFIG.formatted("in").replace("}", ",\"%s\":\"%s\"}".formatted(key, value)));
+
+    apply("5m").exits(0);
+
+    assertThat(polls).hasValue(expectedPolls);
+  }
+
   @Test
   void aFirstMessageWithoutAnOutcomeFailsAtTheEndOfTheWait() throws IOException {
     stages = List.of("PENDING");

@@ -227,12 +227,17 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return address;
   }
 
+  /** Whether an exactly-once worker confirms this source's records only at each offset commit. */
+  public boolean commitsByInterval() {
+    return view.is(Keys.BOUNDARY, "interval");
+  }
+
   /**
    * Whether a healthy source may wait long for Connect to confirm a record. An exactly-once worker
    * confirms at the end of a transaction, and a dropped record begins no transaction (CONNECT-15).
    */
   public boolean mayAwaitTransaction() {
-    return view.is(Keys.BOUNDARY, "interval")
+    return commitsByInterval()
         || (!view.is(Keys.BOUNDARY, "connector")
             && config().keySet().stream()
                 .anyMatch(key -> DROPPING.matcher(key + "=" + setting(key)).matches()));

@@ -52,11 +52,7 @@ final class Rollout {
             .filter(ignored -> connector.isActive())
             .orElse(new TaskProgress(Stage.DELIVERED, ""));
     Stage stage = progress.stage();
-    // Under exactly-once, a message that a filter has dropped stays in flight (CONNECT-15).
-    boolean pending =
-        stage == Stage.PENDING
-            && !unchanged
-            && !(connector.isSource() && connector.mayAwaitTransaction());
+    boolean pending = stage == Stage.PENDING && !unchanged && !connector.commitsByInterval();
     pendingPolls = pending ? pendingPolls + 1 : 0;
     Flow seen = status.flow(connector);
     boolean deadLettered = stage == Stage.DEAD_LETTERED;

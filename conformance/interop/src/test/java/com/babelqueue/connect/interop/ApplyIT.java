@@ -9,6 +9,7 @@ import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
+import com.babelqueue.connect.harness.WorkerSettings;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
@@ -153,15 +154,36 @@ class ApplyIT {
     site.post(source);
     assertThat(site.records("again.dlq", 2)).hasSize(2);
     deleteConnectors();
-    Map<String, String> filtering = source(rabbit, "filtered", 5);
-    filtering.put("transforms", "all");
-    filtering.put("transforms.all.type", "org.apache.kafka.connect.transforms.Filter");
-    save("quiet", source, filtering);
+    save("quiet", source, filteringSource("filtered"));
 
     JsonNode result = run("apply quiet").exits(0).json();
 
     assertThat(result.findValuesAsText("flow")).containsExactly("idle", "idle");
     assertThat(rabbit.ready("filtered")).isZero();
+  }
+
+  /** CONNECT-15: such a worker does not report the dropped records. */
+  @Test
+  void aFilterFailsNothingOnAnExactlyOnceWorker() throws Exception {
+    Map<String, String> required = filteringSource("required");
+    required.put("exactly.once.support", "required");
+    Map<String, String> ownBoundary = filteringSource("own-boundary");
+    ownBoundary.put("transaction.boundary", "connector");
+    save("once", filteringSource("unaware"), required, ownBoundary);
+
+    try (ProductionSite transactional = new ProductionSite(WorkerSettings::withExactlyOnce)) {
+      JsonNode result = run(transactional, "apply once").exits(0).json();
+
+      assertThat(result.findValuesAsText("flow")).containsExactly("idle", "idle", "idle");
+    }
+  }
+
+  /** Returns a source whose filter drops all five messages of its queue. */
+  private static Map<String, String> filteringSource(String name) throws Exception {
+    Map<String, String> source = source(rabbit, name, 5);
+    source.put("transforms", "all");
+    source.put("transforms.all.type", "org.apache.kafka.connect.transforms.Filter");
+    return source;
   }
 
   /** Makes the broker refuse a sink in a way that its validation misses, and returns the cause. */
@@ -222,13 +244,16 @@ class ApplyIT {
   }
 
   private OfflineCommand.Result run(String command) throws Exception {
+    return run(site, command);
+  }
+
+  private OfflineCommand.Result run(ProductionSite on, String command) throws Exception {
     long start = System.nanoTime();
     OfflineCommand.Result result =
         new OfflineCommand(folder)
             .run(
                 "%s --json --timeout=60s --worker=%s --bootstrap-server=%s"
-                    .formatted(
-                        command, site.worker.rest().address(), site.kafka.bootstrapServers()));
+                    .formatted(command, on.worker.rest().address(), on.kafka.bootstrapServers()));
     System.out.printf(
         "%s took %s: %s%n", command, Duration.ofNanos(System.nanoTime() - start), result);
     return result;
