@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 
-/** Parses the arguments, runs one command, and turns every failure into one line. */
+/** Parses the arguments, runs one command, and reports every failure as one error line. */
 @Command(
     name = "babelqueue-connect",
     description = "Sets up, checks and repairs a bridge between queues and Kafka.",
@@ -50,8 +50,8 @@ import picocli.CommandLine.ScopeType;
     })
 public final class Main {
   /**
-   * The environment variable that gives each option its default. The address options are absent,
-   * since they resolve their defaults from several sources.
+   * The environment variable that gives each option its default. --worker and --bootstrap-server
+   * are absent, since they resolve their own defaults.
    */
   private static final Map<String, String> VARIABLES =
       Map.of(

@@ -46,7 +46,7 @@ final class Acls {
     }
   }
 
-  /** Returns the arguments of each call of {@code kafka-acls}. */
+  /** Returns the {@code kafka-acls} arguments of each grant. */
   Set<List<String>> grants() {
     return grants;
   }
@@ -77,7 +77,8 @@ final class Acls {
         allow(user("admin.override.", "WORKER"), TOPIC, name, "Create", "Describe");
       }
       if (connector.hasOwnClients()) {
-        // With its own clients, the source checks its Write permission and reads the topic's
+        // With kafka.bootstrap.servers, the source checks its Write permission and reads the
+        // topic's
         // settings.
         allowOwn(name, "Write", CONFIGS);
         if (connector.createsTopics()) {
@@ -95,8 +96,8 @@ final class Acls {
   }
 
   /**
-   * Returns the topics that the source writes for a queue. Names not known in advance stay
-   * templates.
+   * Returns the topics that the source writes for a queue. A name that is unknown in advance keeps
+   * its variables.
    */
   private List<String> topicsOf(String queue) {
     SourceTopics source = new SourceTopics(connector.view());
@@ -232,8 +233,8 @@ final class Acls {
     String prefix = name.replaceFirst("(\\*|\\$\\{).*", "");
     String resource = kind.equals(GROUP) ? "group" : "topic";
     if (prefix.isEmpty() || PLACEHOLDER.matcher(name).find()) {
-      // Such a grant would cover all topics, or all environments' topics, so the decision is left
-      // to the user.
+      // A prefixed grant would cover all topics, or those of every environment, so the user
+      // decides.
       notes.add(
           "Also grant %s to %s on the %ss that %s stands for."
               .formatted(

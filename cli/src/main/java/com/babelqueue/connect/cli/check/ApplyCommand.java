@@ -252,8 +252,8 @@ public final class ApplyCommand implements Callable<Integer> {
   }
 
   /**
-   * Warns if the connector is paused. Connect generates new task settings only after a resume, when
-   * the old tasks already run again.
+   * Warns if the connector is paused. On a resume, the tasks start with the old settings, since
+   * Connect generates the new task settings only afterwards.
    */
   private void warnIfPaused(Worker worker, String name) throws InterruptedException {
     String path = Worker.connector(name);

@@ -28,9 +28,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what an update of a connector drops, or leaves behind in the broker. For one thread. */
+/**
+ * Finds the queues that a connector update stops using, and the subscriptions and bindings that it
+ * leaves in the broker. For one thread.
+ */
 final class ChangeRules {
-  /** The settings whose queues are known only to the broker: a topic pattern and a routing key. */
+  /**
+   * The settings that only the broker can resolve to queues: Pulsar's topic pattern and RabbitMQ's
+   * routing key.
+   */
   private static final Set<String> BROKER_RESOLVED_KEYS =
       Set.of(BrokerFacts.PULSAR.get(PATTERN_KEY), BrokerFacts.RABBITMQ.get(ROUTING_KEY));
 
@@ -114,8 +120,8 @@ final class ChangeRules {
   }
 
   /**
-   * Returns the queues that replace an old setting's queues. The old setting may belong to another
-   * project's connector.
+   * Returns the queues that a setting names after the update. A third-party connector's key is
+   * first translated to ours.
    */
   private Stream<String> successors(String key) {
     if (before.isOurs()) {
@@ -149,7 +155,7 @@ final class ChangeRules {
                 queue.state != State.MISSING
                     && queue.state != State.CREATED
                     && !queue.name.matches("(?s).*(\\*|\\$\\{).*"))
-        // If the broker described nothing, the name may be the pattern itself.
+        // Without a state from the broker, the name may be a topic pattern and not a queue.
         .filter(queue -> queue.state != null || before.setting(PATTERN_KEY).isEmpty())
         .filter(queue -> queue.ours().filter(own -> own.state == State.CREATED).isEmpty())
         .flatMap(

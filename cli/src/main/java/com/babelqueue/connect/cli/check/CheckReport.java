@@ -34,8 +34,8 @@ final class CheckReport {
   private final boolean alone;
 
   /**
-   * The findings by connector name, as sets, since the command and the worker may report the same
-   * finding.
+   * The findings by connector name, without duplicates, since the command and the worker may report
+   * the same finding.
    */
   private final Map<String, Set<Finding>> findings = new LinkedHashMap<>();
 

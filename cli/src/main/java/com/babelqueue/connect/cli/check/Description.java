@@ -31,7 +31,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
   /** The number of queues above which a summary replaces the list. */
   private static final int MAX_ROWS = 10;
 
-  /** The limit on the listed subscriptions of a queue, and on the queues in a summary. */
+  /** The maximum number of subscriptions listed per queue, and of queues named in a summary. */
   private static final int MAX_NAMED = 5;
 
   private static final String EMPTY_LIST = "empty or missing";
@@ -161,7 +161,8 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
   }
 
   /**
-   * Formats the sum of the known backlogs. The sum is a minimum if a queue's backlog is unknown.
+   * Formats the sum of the known backlogs. The sum is a lower bound if a queue's backlog is
+   * unknown.
    */
   private static Optional<String> waiting(List<QueueFacts> queues, long count) {
     List<QueueFacts> known = queues.stream().filter(queue -> waiting(queue) != null).toList();
@@ -237,7 +238,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
     }
   }
 
-  /** Returns the word for the queue's subscriptions. */
+  /** Returns the display term for a subscription: "group" on a stream, else "subscription". */
   static String noun(QueueFacts queue) {
     return "stream".equals(queue.kind) ? "group" : "subscription";
   }

@@ -41,7 +41,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a saved file: its text, the worker's validation, and its topics. For one thread. */
+/**
+ * Checks one connector file by local rules, by the worker's validation, and against Kafka's topics.
+ * For one thread.
+ */
 final class FileFindings {
 
   private final Terminal terminal;
@@ -184,7 +187,7 @@ final class FileFindings {
     }
   }
 
-  /** Checks the topics, or returns why that was not possible. */
+  /** Checks the topics in Kafka. Returns the reason if they could not be checked. */
   private Optional<String> checkKafka(
       Inspection servers,
       List<ConnectorState> connectors,
@@ -287,7 +290,7 @@ final class FileFindings {
         .toList();
   }
 
-  /** The transform or predicate that a finding is about, or else its setting. */
+  /** Returns the transform or predicate that a finding is about, or else the finding's setting. */
   private static String part(Finding finding) {
     return finding.setting().replaceFirst("^((transforms|predicates)\\.[^.]+)\\..*", "$1");
   }

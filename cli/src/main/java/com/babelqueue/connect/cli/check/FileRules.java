@@ -83,7 +83,8 @@ final class FileRules {
     Optional<String> variable = MisreadValues.shellVariable(value);
     if (variable.isPresent()) {
       // Only a warning, since files are often checked before a deployment fills in their variables.
-      // A $NAME without braces may be a real password, also in a URI, and is then hidden.
+      // In a secret or a URI, $NAME without braces may be a real password, so the name is not
+      // printed.
       boolean hidden =
           (Secrets.isSecret(key)
                   || Secrets.holdsHeaderValue(key, connector.config())

@@ -171,7 +171,9 @@ final class FileSet {
     return files.stream().map(FileFindings::report);
   }
 
-  /** Prints the reports, with the findings and the verdict last, where they are seen. */
+  /**
+   * Prints the reports, with the findings and the verdict last, so that they do not scroll away.
+   */
   void print(boolean json) {
     if (json) {
       ObjectNode result = JsonNodeFactory.instance.objectNode().put("valid", isValid());

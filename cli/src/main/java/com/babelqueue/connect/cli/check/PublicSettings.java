@@ -14,11 +14,13 @@ import org.apache.kafka.common.config.ConfigDef;
 
 /**
  * Decides which of a connector's values are safe to print. A plugin or Kafka must declare the
- * setting, and not as a password. The value must not be a header's constant or an address with
- * credentials. Immutable.
+ * setting with a type other than PASSWORD. The value must not be a fixed header value or an address
+ * with credentials. Immutable.
  */
 final class PublicSettings {
-  /** Settings that hold a constant for a header, or that plugins often declare as mere strings. */
+  /**
+   * Matches the keys of fixed header values, and of secrets that plugins often declare as STRING.
+   */
   private static final Pattern RISKY_KEY =
       Pattern.compile(
           "(?i)header(?!s\\.(include|exclude|format|metadata|rename|types)$)"
@@ -78,7 +80,7 @@ final class PublicSettings {
     if (type.equals("PASSWORD") || Secrets.isSecret(key) || !secrets.mask(value).equals(value)) {
       return false;
     }
-    // A header transform may give its constant's setting any name.
+    // Any setting of a header transform may hold a header value, such as a token.
     boolean ofHeader =
         key.matches("transforms\\.[^.]+\\.(?!predicate$).*")
             && settings.text(key.replaceFirst("^([^.]+\\.[^.]+).*", "$1.type")).contains("Header");

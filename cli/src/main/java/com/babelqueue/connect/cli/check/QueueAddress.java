@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The location of a connector's queue, in a form that can be compared with another connector's. It
- * holds no credentials, and a config provider's placeholder equals only itself.
+ * holds no credentials. Config provider placeholders are compared as text.
  *
  * @param servers the broker's nodes; on AWS the region
  * @param scope the virtual host, database or AWS account; empty if there is none, or it is unknown

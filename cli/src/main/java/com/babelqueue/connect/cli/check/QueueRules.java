@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules that derive warnings from the description of a connector's queues. For one thread. */
 final class QueueRules {
-  /** The limit on warnings of one kind; the description shows the other queues. */
+  /**
+   * The maximum number of warnings per rule. Further queues appear only in the {@link Description}.
+   */
   private static final int MAX_PER_KIND = 5;
 
-  /** The schema types against which Pulsar validates nothing. */
+  /** The Pulsar schema types that accept any message body. */
   private static final Set<String> UNTYPED = Set.of("NONE", "BYTES", "STRING");
 
   private final ConnectorState connector;
@@ -49,7 +51,10 @@ final class QueueRules {
         .toList();
   }
 
-  /** Warns of the consumers of a source's queues, unless they may be this cluster's own tasks. */
+  /**
+   * Warns that a source's queues already have consumers, unless those may be tasks of this Connect
+   * cluster.
+   */
   List<Finding> otherConsumers() {
     List<String> counts =
         queues
@@ -101,8 +106,8 @@ final class QueueRules {
   }
 
   /**
-   * Warns of a missing queue that resembles an existing one. A name that a connector already uses
-   * is exempt, since an empty Redis list is missing too.
+   * Warns of a missing queue whose name resembles an existing queue's. Names that another connector
+   * uses are exempt, since Redis reports an empty list as missing.
    */
   private Optional<Finding> misspelt(QueueFacts queue) {
     return queue.similar == null || topology.isNamedElsewhere(connector, queue.name)

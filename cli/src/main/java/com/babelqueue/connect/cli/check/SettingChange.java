@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A setting that {@code apply} changes. The old and new values are masked unless both are safe to
  * print.
  *
- * @param from null if it was not set
- * @param to null if it is removed
+ * @param from the old value; null if there was none
+ * @param to the new value; null if the setting is removed
  */
 record SettingChange(String key, @Nullable String from, @Nullable String to) {
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * A queue, or a pattern of queues, that one of our sources reads.
  *
- * @param setting the key that names it
+ * @param setting the key that names the queue
  */
 record SourceQueue(ConnectorState source, String setting, QueueAddress address) {
 
@@ -46,7 +46,9 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
         && (matches(destination) || parent.equals(destination.name()));
   }
 
-  /** Whether each message goes to only one of the two sources. */
+  /**
+   * Whether the two sources are competing consumers, so that each message reaches only one of them.
+   */
   boolean competesWith(SourceQueue other) {
     String selector = source.setting(SELECTOR_KEY);
     String otherSelector = other.source.setting(SELECTOR_KEY);
@@ -81,8 +83,8 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
   }
 
   /**
-   * Whether the settings show that a wildcard skips a queue. Only the broker knows the other
-   * dead-letter queues.
+   * Whether the settings make the wildcard skip a queue. Dead-letter queues configured only in the
+   * broker are not detected.
    */
   private boolean isSkipped(QueueAddress queue) {
     ConnectorSettings view = source.view();
@@ -124,7 +126,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
 
   private boolean matchesName(QueueAddress queue) {
     if (!setting.equals(REGEX)) {
-      // An Artemis wildcard also matches a queue together with its address.
+      // An Artemis wildcard may match the queue's name or the full address::queue.
       return new WildcardPattern(queueName(address)).matches(queueName(queue))
           || new WildcardPattern(address.name()).matches(queue.name());
     }

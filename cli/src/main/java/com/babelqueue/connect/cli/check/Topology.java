@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds loops among our connectors, and sources that compete for a queue. Uses only the settings,
- * so it misses bindings in a broker, and destinations that a message or a transform chooses. For
- * one thread.
+ * Finds message loops among our connectors, and sources that compete for a queue. Uses only the
+ * settings, so it misses bindings in a broker, and destinations that a message or a transform
+ * chooses. For one thread.
  */
 final class Topology {
   private final List<ConnectorState> sinks = new ArrayList<>();
@@ -44,7 +44,10 @@ final class Topology {
   /** The deployed connectors, followed by the planned ones. */
   private final List<ConnectorState> all;
 
-  /** The wildcard matches that the broker reported as skipped, by source name. */
+  /**
+   * The queues that match a source's wildcard but that validation reported as skipped, by source
+   * name.
+   */
   private final Map<String, Set<String>> skipped = new HashMap<>();
 
   /** A path from one Kafka topic through a queue to another topic. */
@@ -110,8 +113,8 @@ final class Topology {
   }
 
   /**
-   * Returns a connector's loops and competing sources. They are only warnings, since a filter may
-   * end a loop, and a queue may be shared on purpose.
+   * Returns warnings about a connector's message loops and competing sources. Neither is an error,
+   * since a filter may end a loop, and a queue may be shared on purpose.
    */
   List<Finding> warnings(ConnectorState connector) {
     String name = connector.name();
@@ -158,7 +161,7 @@ final class Topology {
   /**
    * Whether a source may be meant to replace an earlier source that used this subscription.
    *
-   * @param ofSource whether the broker shows that there was such a source
+   * @param ofSource whether the broker shows that a source has used the subscription
    */
   boolean mayReplace(ConnectorState source, String queue, String subscription, boolean ofSource) {
     QueueAddress address = QueueAddress.of(source, queue);
@@ -236,8 +239,8 @@ final class Topology {
     if (!deployed.name().equals(planned.name())) {
       return deployed.isOurs() && SourceQueue.allOf(deployed).anyMatch(wanted::competesWith);
     }
-    // The update replaces this connector, whose address may be spelled differently and whose queues
-    // may be unknown.
+    // The update replaces the deployed connector, so broker addresses are not compared: their
+    // spelling may differ. Unknown queues count as a match.
     return !deployed.isOurs()
         || deployed.view().isUnknown(deployed.broker().queuesKey())
         || SourceQueue.allOf(deployed).anyMatch(old -> old.matches(wanted.address()));

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * of those topics and of its consumer group. For one thread.
  */
 final class BacklogRules {
-  /** The age from which unsent records are reported as history rather than an ordinary backlog. */
+  /** The age of the oldest record from which a new sink's backlog causes a warning. */
   private static final Duration HISTORY_AGE = Duration.ofHours(1);
 
   /**
@@ -45,7 +45,7 @@ final class BacklogRules {
 
   private static final int MAX_NAMED = 3;
 
-  /** The setting without which an element of a Redis list has no headers. */
+  /** The setting that lets elements of a Redis list carry headers. */
   private static final String REDIS_FRAME = BrokerFacts.REDIS.get(FRAME_KEY);
 
   private final KafkaSession kafka;
@@ -88,7 +88,8 @@ final class BacklogRules {
     if (!sink.view().has(Keys.OFFSET_RESET) || sink.view().is(Keys.OFFSET_RESET, "earliest")) {
       fromStart.addAll(topics);
       fromStart.removeAll(committed);
-      // A sink that has just started has not committed yet.
+      // Excludes the running sink's topics, which may lack offsets only because it has just
+      // started.
       member.ifPresent(old -> fromStart.removeAll(old.topicsRead(topics)));
     }
     Map<TopicPartition, Long> unread = new HashMap<>(offsets.unread(sink.group(), fromStart));

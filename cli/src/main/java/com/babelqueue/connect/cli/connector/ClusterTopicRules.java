@@ -39,7 +39,7 @@ public final class ClusterTopicRules {
   private final OffsetSnapshot topics;
 
   /**
-   * Whether the brokers create topics automatically; empty if this user may not read their
+   * Whether Kafka creates topics automatically; empty if the Kafka user may not read the broker
    * settings.
    */
   private final Optional<Boolean> brokersCreate;
@@ -61,7 +61,8 @@ public final class ClusterTopicRules {
   /**
    * Collects the topics that our sources write.
    *
-   * @param topics has the {@link ConnectorState#namedTopics} of the connectors to check
+   * @param topics a snapshot that covers each checked connector's {@link
+   *     ConnectorState#namedTopics}
    * @param neighbours all connectors of the worker
    */
   public ClusterTopicRules(
@@ -174,7 +175,10 @@ public final class ClusterTopicRules {
                 .ofMessageGroups(entity, isFed(sink, fedWithGroups)));
   }
 
-  /** Runs an optional lookup. Its failure is ignored, so that problems are still reported. */
+  /**
+   * Runs a lookup for warnings. Its failure is ignored, so that the other findings are still
+   * reported.
+   */
   private static List<Finding> observe(ConnectorState connector, Observation observation)
       throws InterruptedException {
     if (!connector.isBridge() || connector.mayUseAnotherCluster()) {
@@ -238,7 +242,7 @@ public final class ClusterTopicRules {
     return existing;
   }
 
-  /** Whether a topic that is missing is known to be created when it is used. */
+  /** Whether Connect or Kafka is known to create a missing topic on first use. */
   boolean isCreated(ConnectorState connector, String topic) {
     return connector.createsTopics() || brokersCreate.orElse(false) || toBeCreated.contains(topic);
   }
@@ -299,7 +303,8 @@ public final class ClusterTopicRules {
           sink.mayUseAnotherCluster() || (brokersCreate.orElse(false) && typo.isEmpty());
       return Optional.of(TopicRules.ofMissingInput(topic, others).warningIf(works));
     }
-    // Retry and dead-letter topics resemble each other, and are often empty.
+    // Retry and dead-letter topics are exempt from the typo warning: they have similar names, and
+    // are often empty.
     return RetryTopic.isParked(topic) || topics.written(Set.of(topic)) > 0
         ? Optional.empty()
         : typo.map(

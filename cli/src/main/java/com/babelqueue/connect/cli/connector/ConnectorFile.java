@@ -38,12 +38,13 @@ public final class ConnectorFile {
   private static final Pattern RESOURCE = Pattern.compile("(?m)^(apiVersion|kind): ");
 
   /**
-   * Matches the keys that users write as comments, which JSON lacks. Such keys may be duplicated.
+   * Matches the keys that users write in place of JSON comments. Duplicates of such keys are
+   * allowed.
    */
   private static final Pattern COMMENT =
       Pattern.compile("(?is)(\\P{Alpha}.*)?|.*comment.*|(note|description|doc|todo)s?\\d*");
 
-  /** Matches text that marks an unparsable file as a connector's. */
+  /** Matches text that identifies an unparsable file as a connector file. */
   private static final Pattern CONNECTOR_HINTS =
       Pattern.compile("connector\\.class|KafkaConnector\\b|(Source|Sink)Connector|tasks\\.max");
 
@@ -53,7 +54,7 @@ public final class ConnectorFile {
   /** The format of a file. */
   public enum Form {
     JSON,
-    /** JSON with {@code config}, but without the {@code name} that belongs beside it. */
+    /** JSON with {@code config}, but without the required top-level {@code name}. */
     UNNAMED_REQUEST,
     PROPERTIES,
     RESOURCE
@@ -75,7 +76,8 @@ public final class ConnectorFile {
   /** Returns the settings of each connector, with a name and a class. */
   public static List<Entry> read(TextFile saved) {
     List<Entry> connectors = parse(saved);
-    // Defaults to the file's name, since the body of PUT /connectors/<name>/config need not have a
+    // The connector's name defaults to the file's name, since the body of PUT
+    // /connectors/<name>/config need not have a
     // name.
     String name = String.valueOf(saved.file().getFileName()).replaceFirst("(?<=.)\\.[^.]*$", "");
     connectors.forEach(entry -> entry.settings().putIfAbsent("name", name));

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
-/** One connector as its worker reports it: its state, its settings and what follows from them. */
+/** One connector as its worker reports it: its state, its settings, and facts derived from both. */
 public record ConnectorState(String name, JsonNode status, ConnectorSettings view) {
   static final String FAILED = "FAILED";
 
@@ -42,7 +42,10 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
               + "|Unrecoverable exception (from producer send callback|trying to send).*"
               + "|Failed to (start|construct|create) .*|([\\w$]+\\.)+[\\w$]+(Exception|Error)\\b.*");
 
-  /** Matches a setting with which a transform filters records, or Connect drops failed ones. */
+  /**
+   * Matches a key=value setting that can drop records: a filtering transform, or
+   * errors.tolerance=all.
+   */
   private static final Pattern DROPPING =
       Pattern.compile("(?is)transforms\\..*=.*(filter|drop).*|errors\\.tolerance=\\s*all\\s*");
 
@@ -149,7 +152,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return connectorOrTask.path("state").asText();
   }
 
-  /** Returns the first message of a stack trace that is not a mere wrapper. */
+  /** Returns a stack trace's first exception message, skipping generic wrapper exceptions. */
   public static String cause(String unmasked, Secrets secrets) {
     // The trace is masked before it is split, since a secret may have several lines.
     String trace = secrets.mask(unmasked);
@@ -180,8 +183,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   /**
-   * Whether the group's lag is meaningful. A redrive's offset stays at the first dead letter that
-   * it left in the topic.
+   * Whether the consumer group's lag is meaningful. It is not for a redrive connector, whose offset
+   * stays at the first dead letter that it skipped.
    */
   public boolean hasLag() {
     return type().equals("sink") && !isRedrive();
@@ -234,7 +237,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
 
   /**
    * Whether a healthy source may wait long for Connect to confirm a record. An exactly-once worker
-   * confirms at the end of a transaction, and a dropped record begins no transaction (CONNECT-15).
+   * confirms records only when a transaction commits. A dropped record starts no transaction, so it
+   * waits for a later record's (CONNECT-15).
    */
   public boolean mayAwaitTransaction() {
     return commitsByInterval()
@@ -244,8 +248,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   /**
-   * Returns the topics that Connect's own clients certainly use, each with the setting that names
-   * the topic.
+   * Returns the topics with fixed names that Connect reads or writes for this connector, each
+   * mapped to its setting.
    */
   public Map<String, String> namedTopics() {
     Map<String, String> topics = new TreeMap<>();
@@ -298,7 +302,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return read;
   }
 
-  /** Whether only the worker knows all the topics that a source writes. */
+  /** Whether a source chooses topics at runtime, so that only the worker can list them. */
   public boolean hasDynamicTopics() {
     return isSource()
         && (!namedTopics().containsValue(Keys.KAFKA_TOPIC) || hasDynamicDeadLetters());
@@ -356,7 +360,10 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return view.number(Keys.CONSUMERS_PER_QUEUE, 1).orElse(2) > 1;
   }
 
-  /** Returns the dead-letter topics that have a fixed name, whether or not Kafka shows them. */
+  /**
+   * Returns the dead-letter topics that have a fixed name, even if they are missing or
+   * inaccessible.
+   */
   public List<String> namedDeadLetterTopics(Set<String> existing) {
     return Stream.concat(
             Stream.of(setting(Keys.ERRORS_TOPIC)), deadLetterTemplates(existing).stream())

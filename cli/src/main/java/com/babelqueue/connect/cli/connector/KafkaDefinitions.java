@@ -23,8 +23,8 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
  * Kafka's own definitions of a connector's settings, from the Kafka version that the command line
- * bundles. Only this class may use Kafka's internals, which is safe because they are bundled.
- * Stateless.
+ * bundles. Only this class may use Kafka's internal APIs, which cannot change at runtime because
+ * they are bundled. Stateless.
  */
 public final class KafkaDefinitions {
   public static final String PRODUCER = "producer.override.";
@@ -59,7 +59,7 @@ public final class KafkaDefinitions {
     return groups;
   }
 
-  /** Returns the settings of a topic, which a creation group passes to the brokers. */
+  /** Returns Kafka's topic-level settings, which a {@code topic.creation} group may set. */
   public static ConfigDef ofTopic() {
     ConfigDef topic = new ConfigDef();
     LogConfig.configKeys().values().forEach(topic::define);
@@ -67,8 +67,8 @@ public final class KafkaDefinitions {
   }
 
   /**
-   * Finds values that a client's definition accepts but its constructor refuses. It resolves no
-   * host.
+   * Finds values that a Kafka client's ConfigDef accepts but its constructor rejects. Makes no DNS
+   * lookup.
    */
   static List<Finding> refusedByClient(ConnectorSettings settings, String prefix) {
     List<Finding> found = new ArrayList<>();
@@ -93,8 +93,8 @@ public final class KafkaDefinitions {
   }
 
   /**
-   * Finds the values below a prefix that a definition refuses. It ignores unknown keys and classes,
-   * since the worker may be newer and has other plugins.
+   * Validates the settings under a prefix against a ConfigDef. Unknown keys and class names are
+   * ignored, since the worker may be newer and has other plugins.
    */
   public static List<Finding> refused(ConnectorSettings settings, String prefix, ConfigDef def) {
     List<Finding> found = new ArrayList<>();
@@ -115,7 +115,10 @@ public final class KafkaDefinitions {
     return found;
   }
 
-  /** Finds what a worker refuses in the combination of a sink's topics and dead-letter topic. */
+  /**
+   * Runs Connect's cross-check of a sink's topics and dead-letter topic, and returns the first
+   * error.
+   */
   public static Optional<Finding> refusedSubscription(Map<String, String> sink) {
     Map<String, ConfigValue> errors = new LinkedHashMap<>();
     SinkConnectorConfig.validate(sink, errors);

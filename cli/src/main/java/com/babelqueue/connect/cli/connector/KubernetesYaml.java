@@ -38,7 +38,7 @@ final class KubernetesYaml {
   private static final Pattern WITH_RADIX =
       Pattern.compile("([-+]?)0(?:[xX](\\p{XDigit}+)|[bB]([01]+)|[oO]?([0-7]+))");
 
-  /** The nodes converted so far, so that nested aliases take no more memory than their text. */
+  /** The nodes converted so far, reused so that nested aliases cannot expand and exhaust memory. */
   private final IdentityHashMap<Node, JsonNode> converted = new IdentityHashMap<>();
 
   /** Reports a key that a mapping has twice. {@code getProblem()} returns the key. */

@@ -19,10 +19,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link ProducerSettings} of a source or the {@link ConsumerSettings} of a sink, as {@code
- * check} and {@code status} print them.
+ * Tuning advice that {@code check} and {@code status} print: a source's {@link ProducerSettings} or
+ * a sink's {@link ConsumerSettings}.
  *
- * @param settings only those that would make the connector faster
+ * @param settings the overrides that would make the connector faster
  */
 public record ProducerTip(Map<String, String> settings, String remark) {
 
@@ -81,7 +81,7 @@ public record ProducerTip(Map<String, String> settings, String remark) {
    * connector faster.
    *
    * @param kafka null if the topics cannot be looked up
-   * @param findings receives the faults of the connector's own settings
+   * @param findings receives problems with the connector's current producer settings
    */
   public static Optional<ProducerTip> ofFile(
       ConnectorState connector, @Nullable KafkaSession kafka, Consumer<Finding> findings)

@@ -46,8 +46,8 @@ public final class StartRules {
   /**
    * Returns the problems, and warnings where the connector may still start.
    *
-   * @param settings without placeholders
-   * @param standIns the keys whose values stand for those of a config provider
+   * @param settings the settings, with placeholders replaced
+   * @param standIns the keys whose config provider placeholders got made-up values
    */
   public static List<Finding> of(ConnectorSettings settings, boolean source, Set<String> standIns) {
     StartRules rules = new StartRules(settings, standIns);
@@ -174,7 +174,7 @@ public final class StartRules {
         .forEach((prefix, def) -> checkClient(prefix, def, used.getOrDefault(prefix, false)));
   }
 
-  /** Checks what the client's definition does not validate. */
+  /** Checks the client overrides for mistakes that Kafka's ConfigDef misses. */
   private void checkClient(String prefix, ConfigDef def, boolean used) {
     List<Finding> own = new ArrayList<>(KafkaDefinitions.refusedByClient(settings, prefix));
     for (String name : settings.withPrefix(prefix).keySet()) {
@@ -202,8 +202,8 @@ public final class StartRules {
   }
 
   /**
-   * Whether a class name lacks its package, or names a Kafka class that does not exist. Only a
-   * worker knows the classes of other projects, and the worker may have a newer Kafka.
+   * Whether a class name lacks its package, or names a Kafka class that does not exist. Third-party
+   * classes are assumed to exist. A worker with a newer Kafka may still have the class.
    */
   private static boolean isMissingClass(String type) {
     return type.startsWith("org.apache.kafka.")
@@ -272,8 +272,8 @@ public final class StartRules {
   }
 
   /**
-   * Lets a client's config class parse the matching keys. Other keys are withheld, since the class
-   * would run config providers.
+   * Validates the matching overrides together, with ProducerConfig or ConsumerConfig. Other keys
+   * are left out, since they could make those classes run config providers.
    */
   private void checkTogether(
       String blamed, String prefix, String keys, Consumer<Map<String, Object>> parser) {

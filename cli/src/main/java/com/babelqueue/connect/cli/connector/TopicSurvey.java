@@ -69,7 +69,7 @@ public final class TopicSurvey {
     return survey.result();
   }
 
-  /** Describes the topics with the facts that Kafka shows this user. */
+  /** Describes the topics with their state, partitions and backlog, as far as ACLs allow. */
   public static SurveyResult inKafka(
       ConnectorState connector, SurveyResult queues, KafkaSession kafka, ClusterTopicRules rules)
       throws InterruptedException {

@@ -75,10 +75,11 @@ public final class ValidationFindings {
   }
 
   /**
-   * Turns the result of a worker's {@link ClusterCheck} into a finding. It is a problem only where
-   * the tasks are sure to fail: the sink skips by offset, and its own override names the cluster
-   * that it reads. The REST API does not show a worker's {@code consumer.bootstrap.servers}, and
-   * other connectors may use two clusters on purpose.
+   * Turns the result of a worker's {@link ClusterCheck} into a finding. A mismatch is a problem
+   * only if the tasks must fail: the sink deduplicates by offset, and sets {@code
+   * consumer.override.bootstrap.servers}. Otherwise it is a warning, since the REST API hides the
+   * worker's {@code consumer.bootstrap.servers}, and other connectors may use two clusters on
+   * purpose.
    *
    * @param result a validation's entry for each setting
    */
@@ -111,8 +112,8 @@ public final class ValidationFindings {
   }
 
   /**
-   * Suggests an existing queue for a misspelt name. A source that refuses a queue lists the
-   * broker's queues as recommended values.
+   * Suggests an existing queue for a misspelt name. When a source's validation rejects a queue, it
+   * returns the broker's queues as recommended values.
    */
   private static Optional<String> similarQueue(ConfigValue refused, ConnectorState connector) {
     Set<String> others =

@@ -8,7 +8,10 @@ public final class CommonOptions {
   @Option(names = "--json", order = 90, description = "Print JSON instead of text.")
   boolean json;
 
-  /** The timeout. By default an unreachable server is reported within 10 s, JVM start included. */
+  /**
+   * How long to wait for a server. The default reports an unreachable server within 10 s, JVM start
+   * included.
+   */
   @Option(
       names = "--timeout",
       order = 91,

@@ -23,7 +23,7 @@ public final class Secrets {
           "(?i)password|passwd|passphrase|secret|token|credential|authorization|cookie|jaas"
               + "|connection.string|(api|access|private|keystore).?key|auth.params|user.info|sas.key$");
 
-  /** Matches names that only say where a secret is, or how it is used. */
+  /** Matches setting names that only describe a secret, such as its file or type. */
   private static final Pattern ABOUT_SECRET =
       Pattern.compile("(?i)[._-](url|endpoint|file|location|provider|class|type|method|ms)$");
 
@@ -37,8 +37,8 @@ public final class Secrets {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*:[^}]*}");
 
   /**
-   * Matches settings whose values appear in the output as names. Masking such a value would reveal
-   * that a password equals it.
+   * Matches settings that hold a name, such as a queue or user. If a password equals such a name,
+   * masking the name would reveal the password.
    */
   private static final Pattern NAMING =
       Pattern.compile("(.*\\.)?(name|topics?|queues?|exchange|entity|group|host|user|username)");
@@ -57,7 +57,7 @@ public final class Secrets {
    */
   private final Set<String> headerValueKeys = new HashSet<>();
 
-  /** The secrets, longest first, so that none is masked only in part. */
+  /** The secrets, longest first, so that a secret that contains another is masked whole. */
   private final Set<String> known =
       new TreeSet<>(Comparator.comparingInt((String s) -> -s.length()).thenComparing(s -> s));
 
@@ -66,7 +66,7 @@ public final class Secrets {
     return NAME.matcher(name).find() && !ABOUT_SECRET.matcher(name).find();
   }
 
-  /** Whether a setting holds what a header is set to or compared with, which may be a token. */
+  /** Whether a setting holds a header value to set or match. Such a value may be a token. */
   public static boolean holdsHeaderValue(String key, Map<String, String> settings) {
     String content = settings.get(key.replaceFirst("values$", "content"));
     return key.equals("headers.set")
@@ -133,7 +133,10 @@ public final class Secrets {
     return masked;
   }
 
-  /** Returns a regex for a secret. It skips places where the same text serves as a word or name. */
+  /**
+   * Returns a regex that matches a secret, except inside a longer word or where the same text is a
+   * name.
+   */
   private String occurrenceOf(String secret) {
     // Matches whole words only, since a short password occurs inside many words.
     String alone = "(?<!\\p{Alnum})" + Pattern.quote(secret) + "(?!\\p{Alnum})";

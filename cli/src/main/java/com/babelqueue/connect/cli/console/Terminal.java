@@ -23,17 +23,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Standard output and standard error. Every method but {@link #bytes} escapes control characters,
- * and the methods for prose mask secrets. Colour, wrapping and the progress bar are for a terminal
- * only. For one thread.
+ * Writes to standard output and standard error. Every method but {@link #bytes} escapes control
+ * characters, and those that print sentences mask secrets. Colour, wrapping and the progress bar
+ * are for a terminal only. For one thread.
  */
 public final class Terminal {
   private static final int DEFAULT_COLUMNS = 80;
   private static final int MIN_COLUMNS = 40;
 
   /**
-   * The characters escaped at a time. Escaping can turn one character into six, and PrintableText
-   * cuts at 2,000.
+   * The number of characters escaped at a time. It must be small, since escaping can turn one
+   * character into six, and PrintableText truncates at 2,000.
    */
   private static final int ESCAPE_CHUNK_SIZE = 150;
 
@@ -94,8 +94,8 @@ public final class Terminal {
   }
 
   /**
-   * Whether standard output is a terminal. Java 17 cannot tell, so this checks the launcher's
-   * system property, then Linux's /proc, then the console.
+   * Whether standard output is a terminal. Java 17 has no API for that, so this method checks the
+   * launcher's system property, then Linux's /proc, then the console.
    */
   @SuppressWarnings("SystemConsoleNull")
   private static boolean outputIsTerminal() {
@@ -234,7 +234,7 @@ public final class Terminal {
     collected = list;
   }
 
-  /** Prints JSON in ASCII, which is safe whatever its strings hold. */
+  /** Prints JSON with non-ASCII characters escaped, so that no string can control the terminal. */
   public void json(JsonNode value, boolean oneLine) {
     if (collected != null) {
       collected.add(value);

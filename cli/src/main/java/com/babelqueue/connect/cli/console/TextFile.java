@@ -16,7 +16,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * A small text file, as an editor saved it.
+ * A small text file, decoded from the encoding in which it was saved.
  *
  * @param portable false if it has a byte order mark, or more than one byte for an ASCII character
  */

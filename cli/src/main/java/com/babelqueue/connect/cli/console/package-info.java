@@ -1,7 +1,6 @@
 /**
  * Output, files, options and failures that all commands share. Start with {@link
- * com.babelqueue.connect.cli.console.Terminal}, which escapes all text, so that no text can control
- * a terminal.
+ * com.babelqueue.connect.cli.console.Terminal}, which escapes control characters in all output.
  */
 @NullMarked
 package com.babelqueue.connect.cli.console;

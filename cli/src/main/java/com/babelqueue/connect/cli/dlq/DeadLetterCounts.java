@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Counts dead letters by reason, origin and age, in bounded memory. For one thread. */
 final class DeadLetterCounts {
   /**
-   * The limit on groups. Reasons and origins are untrusted, so each record could form a new group.
+   * The maximum number of (reason, origin) groups. Both values are untrusted input, so each record
+   * could form a new group.
    */
   private static final int MAX_GROUPS = 1_000;
 

@@ -35,7 +35,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code dlq redrive}: runs the connector's redrive over a topic, in this process. */
+/**
+ * The command {@code dlq redrive}: runs the redrive connector's logic on one topic, in this
+ * process.
+ */
 @Command(
     name = "redrive",
     description = "Return dead letters to their topic, each once. A dry run unless --yes.",
@@ -49,7 +52,7 @@ import picocli.CommandLine.Option;
 final class RedriveCommand extends TopicCommand {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** The minimum wait for a write, long enough for a leader change. */
+  /** The minimum timeout for a write, long enough for a partition leader change. */
   private static final Duration MIN_WRITE_WAIT = Duration.ofSeconds(30);
 
   /** The values of {@code --timestamp}, in lower case for the help. */
@@ -226,8 +229,8 @@ final class RedriveCommand extends TopicCommand {
                 + " that are not accounted for.");
       }
     }
-    // Offsets without a ledger may also belong to a sink that forwards dead letters, so the user
-    // decides.
+    // A group with offsets but no redrive ledger may be an earlier redrive, or a sink that forwards
+    // dead letters, so only a hint is printed.
     try {
       for (String id : kafka.admin().groups()) {
         if (id.startsWith("connect-") && !ledger.offsetsWithoutLedger(id).isEmpty()) {

@@ -31,7 +31,10 @@ import picocli.CommandLine.Parameters;
 final class ShowCommand extends TopicCommand {
   private static final Pattern POSITION = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
 
-  /** The factor by which each search for a split dead letter's first record goes farther back. */
+  /**
+   * The factor by which the look-back distance grows while searching for a split dead letter's
+   * first record.
+   */
   private static final int LOOKBACK_FACTOR = 64;
 
   @Parameters(
@@ -107,7 +110,8 @@ final class ShowCommand extends TopicCommand {
       KafkaSession kafka, TopicPartition partition, long from, long offset, long end)
       throws BrokerException, InterruptedException {
     List<StoredDeadLetter> found = new ArrayList<>();
-    // Parts, the joined body and its text are in memory at once.
+    // Limits the body to a fifth of the heap, since its parts, the joined body and its text are in
+    // memory at once.
     long largest = Math.min(Integer.MAX_VALUE / 2, Runtime.getRuntime().maxMemory() / 5);
     DeadLetterJoiner joiner =
         new DeadLetterJoiner(

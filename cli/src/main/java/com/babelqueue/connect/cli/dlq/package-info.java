@@ -1,6 +1,7 @@
 /**
- * The commands for dead letters. Start with {@link com.babelqueue.connect.cli.dlq.DlqCommand}. They
- * only read options and print; the redrive connector's code parses and redrives dead letters.
+ * The commands for dead letters. Start with {@link com.babelqueue.connect.cli.dlq.DlqCommand}. The
+ * commands only parse options and print results; parsing and redriving dead letters is done by the
+ * redrive connector's code.
  */
 @NullMarked
 package com.babelqueue.connect.cli.dlq;

@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The file formats of a connector, in lower case for the help. */
+/** The file formats of a connector. The constants are lower case because --help prints them. */
 enum ConfigFormat {
   /** The body of a REST request. */
   json,
@@ -36,7 +36,7 @@ enum ConfigFormat {
   }
 
   /**
-   * @param state the initial state, such as PAUSED; empty for none. Properties cannot hold it
+   * @param state the initial state, such as PAUSED; empty for none. The properties format omits it
    */
   String write(String name, Map<String, String> config, String cluster, String state)
       throws IOException {

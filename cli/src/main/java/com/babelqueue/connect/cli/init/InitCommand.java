@@ -47,7 +47,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** The command {@code init}: fills the user's names into an example configuration. */
+/**
+ * The command {@code init}: generates a connector file from a bundled example, or converts a
+ * third-party connector's file.
+ */
 @Command(
     name = "init",
     description = "Write the complete configuration of a source or a sink.",
@@ -70,13 +73,19 @@ public final class InitCommand implements Callable<Integer> {
 
   private static final Pattern REGION = Pattern.compile("[.:/]([a-z]{2,4}(?:-[a-z]+)+-\\d)[.:]");
 
-  /** The connector's direction, in lower case for the help and shell completion. */
+  /**
+   * The connector's direction. The constants are lower case because --help and shell completion
+   * print them.
+   */
   enum Direction {
     source,
     sink
   }
 
-  /** The brokers by their prefixes, which picocli offers and reads like an enum's constants. */
+  /**
+   * Completes and parses the BROKER argument for picocli. The values are setting prefixes, such as
+   * sqs.
+   */
   static final class Brokers implements Iterable<String>, ITypeConverter<BrokerFacts> {
     @Override
     public Iterator<String> iterator() {
@@ -287,7 +296,8 @@ public final class InitCommand implements Callable<Integer> {
         && broker.equals(BrokerFacts.REDIS)
         && broker.readsStreams(view)
         && !settings.containsKey(broker.subscriptionKey())) {
-      // The default consumer group is named after the connector, so a renamed source would read the
+      // Sets the consumer group explicitly. The default group is named after the connector, so a
+      // renamed source would read the
       // whole stream again.
       config.put(broker.subscriptionKey(), config.getOrDefault("name", connector));
     }
@@ -423,8 +433,8 @@ public final class InitCommand implements Callable<Integer> {
     }
     config.putAll(settings);
     ConnectorSettings view = new ConnectorSettings(config);
-    // Keying by group is harmless: a message without a group gets no key. Validation refuses a key
-    // without a key converter.
+    // Using the message group as the key is harmless: a message without a group gets no key. A key
+    // converter must be set, or validation rejects kafka.key.
     boolean mayLackKey =
         direction == Direction.source
             && broker.hasOptionalGroups()
@@ -461,7 +471,8 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   /**
-   * @param confidential whether a file is for its owner only, even if no setting holds a secret
+   * @param confidential whether to make the file readable only by its owner, even if no setting
+   *     holds a secret
    */
   private void write(Map<String, String> config, boolean confidential, Layout layout)
       throws IOException {

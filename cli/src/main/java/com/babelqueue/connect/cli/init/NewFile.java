@@ -19,7 +19,7 @@ import java.util.List;
 public final class NewFile {
   private NewFile() {}
 
-  /** Whether every user may read the file. False on Windows, where no mode says so. */
+  /** Whether every user may read the file. False on Windows, which lacks POSIX permissions. */
   static boolean isPublic(Path file) throws IOException {
     return hasMode(file)
         && Files.getPosixFilePermissions(file)

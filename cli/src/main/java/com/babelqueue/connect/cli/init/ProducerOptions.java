@@ -32,8 +32,8 @@ final class ProducerOptions {
   private static final String ALLOWLIST = "connector.client.config.override.allowlist";
 
   /**
-   * Kafka's address. It has no environment default, since scripts that export the variable rely on
-   * init contacting no server.
+   * Kafka's address. BABELQUEUE_BOOTSTRAP_SERVER is ignored, since scripts that export it expect
+   * init to contact no server.
    */
   @Option(
       names = "--bootstrap-server",

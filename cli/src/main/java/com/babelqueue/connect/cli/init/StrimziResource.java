@@ -23,8 +23,8 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 
 /**
- * Edits the KafkaConnector in a file's text, so that all else stays as it is: other fields and
- * resources, comments and line endings. Used once.
+ * Edits the KafkaConnector resource in a file's text, preserving other fields and resources,
+ * comments and line endings. Call {@link #with} only once.
  */
 final class StrimziResource {
   private record Edit(int start, int end, String text) {}
@@ -80,8 +80,8 @@ final class StrimziResource {
   }
 
   /**
-   * Cuts the result of {@link #with} down to the KafkaConnector. Other resources and lines that are
-   * commented out can hold secrets under any name.
+   * Extracts the KafkaConnector from the result of {@link #with}. Other resources and comment lines
+   * are dropped, since they may hold secrets that cannot be recognized.
    */
   String connectorIn(String edited) {
     int end = edited.length() - (text.length() - offset(resource.getEndMark()));
@@ -110,7 +110,7 @@ final class StrimziResource {
   }
 
   /**
-   * Returns the file's text with another connector in it.
+   * Returns the file's text with the connector's name, class and settings replaced.
    *
    * @param cluster null keeps the file's cluster
    */

@@ -19,7 +19,9 @@ public record DeadLetterBacklog(
   /** The most offsets to read from a partition, since the status command must be quick. */
   private static final long MAX_READ = 20_000;
 
-  /** The offsets to read at either end of a longer partition, for their timestamps. */
+  /**
+   * The number of offsets read for timestamps at each end of a partition above {@link #MAX_READ}.
+   */
   private static final long SAMPLE = 100;
 
   public static DeadLetterBacklog of(KafkaSession kafka, String topic)

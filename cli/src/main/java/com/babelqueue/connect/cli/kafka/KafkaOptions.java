@@ -39,7 +39,7 @@ public final class KafkaOptions {
           "Properties of Kafka's clients, such as TLS and SASL. Default: $BABELQUEUE_COMMAND_CONFIG.")
   @Nullable Path file;
 
-  /** Creates the options for a command that declares them itself. */
+  /** Creates an instance for a command that declares its own Kafka options. */
   public static KafkaOptions of(String servers, @Nullable Path file) {
     KafkaOptions options = new KafkaOptions();
     options.servers = servers;

@@ -136,7 +136,10 @@ public final class KafkaSession implements AutoCloseable {
     return range.get();
   }
 
-  /** Reads a topic's redrive ledger. If access is denied, it warns and returns an empty one. */
+  /**
+   * Reads the ledger of a topic's redriven dead letters. If access is denied, warns and returns an
+   * empty ledger.
+   */
   public Ledger redriven(TopicRange range) throws BrokerException, InterruptedException {
     try (TopicLedger ledger = TopicLedger.read(admin(), writer(), range, context.clock())) {
       return ledger;
@@ -189,7 +192,7 @@ public final class KafkaSession implements AutoCloseable {
   }
 
   /**
-   * Reads a partition's records into a joiner of dead letters.
+   * Passes a partition's records to a joiner, which reassembles split dead letters.
    *
    * @param proceed gets each record's offset after the joiner, and returns whether to continue
    */
@@ -217,7 +220,7 @@ public final class KafkaSession implements AutoCloseable {
     return CarriedRecord.of(record.key(), record.value(), record.headers());
   }
 
-  /** Explains a failure in one line that names options instead of a connector's settings. */
+  /** Returns a one-line error that names command-line options instead of connector settings. */
   public String explain(BrokerException failure) {
     return CommandFailure.ofEnvironment(failure).orElseGet(() -> explainKafka(failure));
   }

@@ -29,11 +29,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The end offsets of topics and committed offsets of groups at one moment. The requests run in
- * parallel, so the number of connectors adds no time. For one thread.
+ * parallel, so more connectors take no longer. For one thread.
  */
 public final class OffsetSnapshot {
 
-  /** The largest lag whose records are read, since the status command must be quick. */
+  /**
+   * The largest lag that {@link #discountAborted} reads through; limited because status must be
+   * quick.
+   */
   private static final long MAX_READ = 20_000;
 
   /** The most partitions to read for all groups together, since each takes a fetch. */
@@ -56,7 +59,10 @@ public final class OffsetSnapshot {
   private final Map<String, List<MemberDescription>> members = new HashMap<>();
   private final Map<String, BrokerException> deniedGroups = new TreeMap<>();
 
-  /** The partitions of each group in which only aborted records and markers are left. */
+  /**
+   * For each consumer group, the partitions whose lag consists only of aborted records and
+   * transaction markers.
+   */
   private final Map<String, Set<TopicPartition>> drained = new HashMap<>();
 
   private int partitionsRead;
@@ -128,8 +134,8 @@ public final class OffsetSnapshot {
   }
 
   /**
-   * Removes aborted records and transaction markers from a group's lag, if nothing else is left. A
-   * sink never receives them, so it commits no offset past them.
+   * Discounts a group's lag if it consists only of aborted records and transaction markers. A sink
+   * never receives those, so it commits no offset past them.
    */
   public void discountAborted(KafkaSession kafka, String group, Set<String> topics)
       throws InterruptedException {
@@ -174,12 +180,12 @@ public final class OffsetSnapshot {
     return missing.contains(topic);
   }
 
-  /** Whether Kafka denies this user all information on a topic, even whether it exists. */
+  /** Whether the Kafka user lacks Describe on a topic, so that even its existence is unknown. */
   public boolean isHidden(String topic) {
     return hidden.contains(topic);
   }
 
-  /** Returns the failures to read groups' offsets. */
+  /** Returns the errors from reading consumer groups' offsets. */
   public Collection<BrokerException> failures() {
     return deniedGroups.values();
   }
@@ -201,7 +207,10 @@ public final class OffsetSnapshot {
         : partitions(topics).mapToLong(partition -> lag(group, partition)).sum();
   }
 
-  /** The partitions where a group is behind by more than the marker that ends a transaction. */
+  /**
+   * Returns the partitions where a group's lag exceeds 1. A lag of 1 may be just a transaction
+   * marker.
+   */
   public List<TopicPartition> behind(String group, Set<String> topics) {
     return partitions(topics).filter(partition -> lag(group, partition) > 1).toList();
   }
@@ -220,7 +229,10 @@ public final class OffsetSnapshot {
                 partition -> partition, partition -> end(partition) - lag(group, partition)));
   }
 
-  /** The last few records with a value, of a few partitions. Needs Read on the topics. */
+  /**
+   * Samples the latest non-tombstone records of a few partitions. Needs Read permission on the
+   * topics.
+   */
   public List<ConsumerRecord<byte[], byte[]>> sample(KafkaSession kafka, Set<String> topics)
       throws BrokerException, InterruptedException {
     List<ConsumerRecord<byte[], byte[]>> sample = new ArrayList<>();
@@ -278,7 +290,7 @@ public final class OffsetSnapshot {
         .min(Comparator.comparing(TopicPartition::toString));
   }
 
-  /** The latest stall that a sink has stored with its offsets. */
+  /** Returns the latest stall report in a sink's committed offset metadata. */
   public Optional<StallReport> stall(String group, Set<String> topics) {
     return offsets(group, topics)
         .flatMap(offset -> StallReport.in(offset.metadata()).stream())

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Converts Apache Camel's connectors, both components (up to 0.11) and Kamelets, based on their
- * source code. Options have the names that {@link CamelOptions} gives them.
+ * source code. Option names are normalized by {@link CamelOptions}.
  */
 final class Camel implements Vendor {
   /** The ignored options: polling, logging, recovery, and creation of queues that already exist. */

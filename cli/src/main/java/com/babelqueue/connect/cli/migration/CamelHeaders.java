@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * Converts Camel's headers for a message's properties and route, based on its source. Stateless.
+ * Converts the headers in which Camel carries message properties and routing, based on Camel's
+ * source code. Stateless.
  */
 final class CamelHeaders {
   private static final String PREFIX = "CamelHeader.";
@@ -13,8 +14,8 @@ final class CamelHeaders {
   private static final String EARLY = PREFIX + "rabbitmq.";
 
   /**
-   * A property's name in this project, and the ending of Camel's header name in later and early
-   * releases.
+   * Maps one of our message properties to the suffix of its Camel header, in later and in early
+   * Camel releases.
    */
   private record Property(String ours, String later, String early) {}
 
@@ -151,8 +152,8 @@ final class CamelHeaders {
     String remedy =
         " If every record has its routing key in a header, add --set '%1$s=%2$s' --set %1$s.allowed=NAMES"
             .formatted(setting, variable(key));
-    // Any producer may write the header, but the conversion stops only if the file names that
-    // header.
+    // Any producer might set the routing key header, but only a file that mentions it stops the
+    // conversion.
     if (!conversion.old.mentions(key)) {
       conversion.note(change + remedy);
     } else if (conversion.transforms.mentions(key)) {

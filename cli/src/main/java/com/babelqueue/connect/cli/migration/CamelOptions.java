@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Gives each option of a Camel connector one name, in lower case and without a prefix, wherever the
- * file has it: on the component, the endpoint, the URL or the Kamelet. Stateless.
+ * Normalizes the option names of a Camel connector to lower case without a prefix. A file may set
+ * an option on the component, the endpoint, the URL or the Kamelet. Stateless.
  */
 final class CamelOptions {
   private static final Pattern URL =
@@ -29,7 +29,8 @@ final class CamelOptions {
     String side = conversion.source ? "camel.source." : "camel.sink.";
     String kamelet = kamelet(conversion);
     dropUnread(conversion, side, kamelet);
-    // These aliases let the prompt for a missing option name a setting that --set can supply.
+    // Aliases each missing option to its full key, so that the error shows a key that works with
+    // --set.
     for (String option :
         List.of(
             path,
@@ -83,7 +84,10 @@ final class CamelOptions {
     return "camel.kamelet." + name + "-" + type.group(2) + ".";
   }
 
-  /** Drops leftover settings of another Camel generation, which the old connector did not read. */
+  /**
+   * Drops settings that the old connector ignored, such as Kamelet settings on a component
+   * connector, or vice versa.
+   */
   private static void dropUnread(Conversion conversion, String side, String kamelet) {
     OldSettings old = conversion.old;
     String unread =

@@ -181,7 +181,7 @@ final class Confluent implements Vendor {
     rabbitMqConnection(conversion);
     String queues = conversion.queue("rabbitmq.queue");
     RabbitMqConversion.queues(conversion, queues);
-    // More tasks than queues implies a release in which every task reads every queue.
+    // If tasks outnumber queues, assumes a Confluent release in which every task reads every queue.
     String tasks = conversion.get("tasks.max");
     String mode = "rabbitmq.queue.consumer.mode";
     boolean spare =

@@ -71,7 +71,10 @@ final class ConfluentCloud implements Vendor {
     return true;
   }
 
-  /** Asks for the managed sink's consumer group, to continue at its offsets. */
+  /**
+   * Asks the user for the managed sink's consumer group, so that the new sink resumes at its
+   * offsets.
+   */
   static void askForGroup(Conversion conversion) {
     conversion.askFor(
         Migration.GROUP,

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One conversion in progress: the old settings, the new ones, and what the user has to know or
- * decide. Its texts never hold a secret. Used by one thread.
+ * The state of one {@code init --from} conversion: the old and new settings, and notes and
+ * questions for the user. Notes and questions never hold a secret. Used by one thread.
  */
 final class Conversion {
   /** The brokers for which other projects' connectors are converted. */
@@ -128,18 +128,21 @@ final class Conversion {
     return value;
   }
 
-  /** Takes the old queue setting, which is required unless {@code --queue} is given. */
+  /** Consumes the old queue setting, which is required unless {@code --queue} is given. */
   String queue(String key) {
     return redirection.hasQueue() ? old.take(key) : required(key);
   }
 
-  /** The topic of {@code --topic}, or else that of the old setting. */
+  /** Returns the value of {@code --topic}, or else of the old topic setting. */
   String topic(String key) {
     old.take(key);
     return redirection.hasTopic() ? redirection.topic() : required(key);
   }
 
-  /** Takes an old setting with fixed choices, in lower case. The first choice is the default. */
+  /**
+   * Consumes an old setting with fixed choices, and returns its value in lower case. The first
+   * choice is the default.
+   */
   String choice(String key, String... choices) {
     String value = old.take(key, choices[0]).toLowerCase(Locale.ROOT);
     if (List.of(choices).contains(value)) {

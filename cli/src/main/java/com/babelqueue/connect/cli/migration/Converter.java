@@ -87,7 +87,7 @@ enum Converter {
 
   /**
    * Sets the converters that are still unset, since our connectors need key, value and header
-   * converters. The choice changes no key or value.
+   * converters. Keys and values keep their bytes.
    */
   static void setRemaining(Conversion conversion) {
     if (!conversion.source && decodesTextNeedlessly(conversion)) {
@@ -112,8 +112,8 @@ enum Converter {
   }
 
   /**
-   * Whether a sink's StringConverter only decodes UTF-8. Another encoding is a deliberate
-   * conversion.
+   * Whether a sink's StringConverter only decodes UTF-8. A StringConverter with another encoding
+   * transcodes on purpose, and must stay.
    */
   private static boolean decodesTextNeedlessly(Conversion sink) {
     return ConverterRules.isOne(sink.get(VALUE), "StringConverter")

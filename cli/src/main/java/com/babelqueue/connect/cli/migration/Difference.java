@@ -1,6 +1,9 @@
 package com.babelqueue.connect.cli.migration;
 
-/** The kinds of change that need {@code --accept}, in lower case for the help. */
+/**
+ * The ways in which a converted connector may differ, each needing {@code --accept}. The constants
+ * are lower case because --help prints them.
+ */
 public enum Difference {
   destination,
   value,

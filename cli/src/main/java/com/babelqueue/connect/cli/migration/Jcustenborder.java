@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 final class Jcustenborder implements Vendor {
   private static final String MAPPING = "rabbitmq.queue.topic.mapping";
 
-  /** The fields of the value that a topic's template can name, and our variables for them. */
+  /** Maps the fields used in the old {@code kafka.topic} template to our template variables. */
   private static final Map<String, String> VARIABLES =
       Map.of(
           "envelope\\W+exchange", "header.rabbitmq.exchange",

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * The result of converting another project's connector.
  *
  * @param broker the prefix of the broker's settings, such as {@code sqs}
- * @param trial whether it runs beside the old connector, on a queue of its own
+ * @param trial whether the new connector runs beside the old one, on its own queue
  * @param config complete only if there are no obstacles
  * @param obstacles what the user has to answer or accept first, each with its flag
- * @param notes what else changes
+ * @param notes further changes in behaviour
  */
 public record Migration(
     String name,
@@ -64,7 +64,7 @@ public record Migration(
   /**
    * The command-line input to a conversion.
    *
-   * @param settings those of {@code --set}
+   * @param settings the values given with {@code --set}
    * @param worker the old worker's settings; empty if they are unknown
    */
   public record Answers(
@@ -96,7 +96,8 @@ public record Migration(
   }
 
   /**
-   * Checks a connector that keeps the old one's name, queue or topic, and keeps a sink's offsets.
+   * Checks a new connector that reuses the old connector's name, queue or topic. Makes a sink
+   * resume at the old offsets.
    */
   private static void takeOver(
       Conversion conversion, String name, Map<String, String> file, Answers answers) {
@@ -180,8 +181,8 @@ public record Migration(
   }
 
   /**
-   * Notes if the key is not the message's group. The old keys stay, since consumers may rely on
-   * them.
+   * Adds a note on ordering if the Kafka key is not the message group. The key is not changed,
+   * since consumers may rely on it.
    */
   private static void noteOrder(Conversion conversion) {
     if (conversion.readsGroups()
@@ -220,7 +221,7 @@ public record Migration(
                         + " jcustenborder; see docs/migration.md. If this is a short name, add --set connector.class=FULL.NAME."));
   }
 
-  /** Whether a flag changes the destination that the file gives a sink. */
+  /** Whether a command-line flag changes the sink's destination from that in the file. */
   private static boolean isRedirected(
       Conversion conversion, Map<String, String> file, Answers answers) {
     Map<String, String> flags = new HashMap<>(answers.settings());

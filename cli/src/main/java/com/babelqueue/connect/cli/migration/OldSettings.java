@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The old connector's settings, overridden by {@code --set}. It tracks which of them the conversion
- * has taken, that is, handled. Used by one thread.
+ * The old connector's settings, overridden by {@code --set}. {@link #take} reads a setting and
+ * marks it as handled; {@link #unknown} lists the unhandled rest. Used by one thread.
  */
 final class OldSettings {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}:]*:[^}]*}");
@@ -42,7 +42,7 @@ final class OldSettings {
     return ConnectorSettings.entries(list).stream().distinct().toList();
   }
 
-  /** Returns a value without taking it, stripped as Connect does; empty if there is none. */
+  /** Returns a trimmed value without marking it as handled; empty if there is none. */
   String peek(String key) {
     return values.getOrDefault(spelling(key), "").strip();
   }
@@ -57,7 +57,7 @@ final class OldSettings {
     return value.isEmpty() ? fallback : value;
   }
 
-  /** Takes all matching settings, also empty ones. */
+  /** Returns all matching settings, even empty ones, and marks them as handled. */
   Map<String, String> takeAll(String regex) {
     Map<String, String> found = new LinkedHashMap<>(values);
     found.keySet().removeIf(key -> !key.matches(regex));
@@ -67,16 +67,17 @@ final class OldSettings {
     return found;
   }
 
-  /** Takes settings that have no effect on messages, given as whitespace-separated regexes. */
+  /**
+   * Marks settings without an effect on messages as handled. They are given as whitespace-separated
+   * regexes.
+   */
   void ignore(String patterns) {
     String regex = patterns.strip().replaceAll("\\s+", "|");
     keys(regex).stream().filter(key -> !isForNewConnector(key)).forEach(taken::add);
     spellings.keySet().stream().filter(key -> key.matches(regex)).forEach(this::take);
   }
 
-  /**
-   * Marks a setting as handled if its value matches, which means that the setting has no effect.
-   */
+  /** Marks a setting as handled if its value matches the regex for values without an effect. */
   void ignoreIf(String key, String regex) {
     if (peek(key).matches("(?i)" + regex)) {
       take(key);
@@ -87,7 +88,7 @@ final class OldSettings {
     return values.keySet().stream().filter(key -> key.matches(regex)).toList();
   }
 
-  /** Gives a setting an alias. A setting that had this alias before counts as taken. */
+  /** Gives a setting an alias. A setting that had this alias before is marked as handled. */
   void alias(String name, String key) {
     String overridden = spellings.put(name, key);
     if (overridden != null && !overridden.equals(key)) {
@@ -118,13 +119,13 @@ final class OldSettings {
 
   /**
    * Whether a setting comes from {@code --set} and is not Camel's. Such a setting is for the new
-   * connector unless a vendor takes it.
+   * connector unless a {@link Vendor} handles it.
    */
   private boolean isForNewConnector(String key) {
     return isFlag(key) && !key.startsWith("camel.");
   }
 
-  /** The value before {@code --set}; empty if there is none. */
+  /** Returns the file's value, ignoring {@code --set}; empty if there is none. */
   String inFile(String key) {
     return file.getOrDefault(key, "").strip();
   }
@@ -158,8 +159,8 @@ final class OldSettings {
   void applyFlagsTo(Map<String, String> ours) {
     flags.forEach(
         (key, value) -> {
-          // Removals of old settings are applied already. A new setting of the same name comes from
-          // the conversion, and stays.
+          // An empty --set for an old setting was applied in the constructor. It must not remove a
+          // new setting of the same name.
           boolean onlyOld =
               key.equals("transforms") || (file.containsKey(key) && !taken.contains(key));
           if (value.isEmpty() && !onlyOld) {

@@ -32,7 +32,7 @@ final class RabbitMqConversion {
     // The old timeout 0 means unlimited, so it becomes our maximum.
     conversion.ours.replace("rabbitmq.connection.timeout.ms", "0", "600000");
     old.ignore(NO_EFFECT);
-    // A source's file often has sink settings, and vice versa, which these connectors do not read.
+    // The old sources ignored sink settings, and vice versa, yet files often have both.
     old.ignore(
         conversion.source
             ? "rabbitmq.exchange rabbitmq.routing.key topics"

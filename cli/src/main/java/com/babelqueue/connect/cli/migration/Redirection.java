@@ -5,7 +5,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * {@code --queue} and {@code --topic}, which override every route of the file and of {@code --set}.
+ * The values of {@code --queue} and {@code --topic}, which override all queues and topics in the
+ * file and in {@code --set}.
  *
  * @param queue empty to keep the old queues
  * @param topic empty to keep the old topics

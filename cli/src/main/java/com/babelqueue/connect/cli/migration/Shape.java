@@ -1,11 +1,12 @@
 package com.babelqueue.connect.cli.migration;
 
 /**
- * The key or the value that an old source gave to its transforms and converter.
+ * Describes the structure of the record key or value that an old source produced, before transforms
+ * and converters.
  *
- * @param content a plain value's type, a plain key's {@code kafka.key}, or a Struct's fields as
- *     ToStruct takes them
- * @param schemaName of a Struct; empty if it is unknown
+ * @param content the type of a plain value, the {@code kafka.key} setting for a plain key, or a
+ *     Struct's fields in ToStruct's syntax
+ * @param schemaName a Struct's schema name; empty if unknown
  * @param published whether the vendor documents which fields are optional
  * @param gap how our Struct differs from the old Struct, whatever the converter; empty for no
  *     difference
@@ -17,7 +18,7 @@ record Shape(Kind kind, String content, String schemaName, boolean published, St
 
   enum Kind {
     PLAIN,
-    /** A key whose schema is an optional string, even where it is null. */
+    /** A key that has an optional string schema, even when the key is null. */
     OPTIONAL,
     STRUCT
   }

@@ -2,7 +2,7 @@ package com.babelqueue.connect.cli.migration;
 
 import com.babelqueue.connect.broker.rules.Keys;
 
-/** Makes a sink read its records as the old one did. Stateless. */
+/** Configures a converted sink to read records as the old sink did. Stateless. */
 final class SinkRecords {
   private SinkRecords() {}
 
@@ -13,7 +13,8 @@ final class SinkRecords {
       conversion.topic("topics");
     }
     if (Converter.ofValue(conversion) == Converter.JSON && transforms.firstOnValue().isEmpty()) {
-      // JsonConverter would wrap integers beyond 64 bits and round long decimals.
+      // Replaces JsonConverter, which would overflow integers beyond 64 bits and round long
+      // decimals.
       conversion.removeAll(Converter.VALUE);
       conversion.set(Converter.VALUE, Converter.BYTES_CLASS);
       conversion.note("value.converter is now ByteArrayConverter, which sends the JSON unchanged.");
@@ -37,7 +38,7 @@ final class SinkRecords {
     Converter.setRemaining(conversion);
   }
 
-  /** Converts an old sink that took any value and sent Java's text for it. */
+  /** Converts an old sink that took any value and sent its {@code toString()}. */
   static void keepText(Conversion conversion) {
     Converter converter = Converter.ofValue(conversion);
     boolean untouched = conversion.transforms.firstOnValue().isEmpty();
@@ -52,7 +53,10 @@ final class SinkRecords {
     keepBytes(conversion);
   }
 
-  /** Returns the template for the record's key, for an old sink that sent the key's Java text. */
+  /**
+   * Returns the template for the record's key, for an old sink that sent the key's {@code
+   * toString()}.
+   */
   static String keyAsText(Conversion conversion) {
     if (Converter.of(conversion, Converter.KEY) != Converter.TEXT
         || !conversion.transforms.firstOnKey().isEmpty()) {

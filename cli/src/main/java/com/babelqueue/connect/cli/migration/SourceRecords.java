@@ -5,7 +5,7 @@ import java.util.Map;
 
 /**
  * Makes the new source pass the same keys and values to transforms and converters as the old source
- * did. Used once.
+ * did. An instance serves one conversion.
  */
 final class SourceRecords {
   private static final String OTHER_SCHEMA =
@@ -153,7 +153,8 @@ final class SourceRecords {
           0, "formerValue", Transforms.KAFKA_PACKAGE + "ExtractField$Value", "field", "body");
     }
     Shape body = !bare ? value : converter == Converter.TEXT ? Shape.TEXT : Shape.BYTES;
-    // A body that is not UTF-8 becomes a dead letter, as it does without the transform.
+    // With behavior=route, ToStruct dead-letters a body that is not UTF-8, as the source does
+    // without ToStruct.
     transforms.add(
         0,
         "formerRecord",

@@ -2,7 +2,10 @@ package com.babelqueue.connect.cli.migration;
 
 /** The steps that SQS conversions share. Stateless. */
 final class SqsConversion {
-  /** The key for SQS's message id. Unlike {@code id}, it is never an id from another broker. */
+  /**
+   * The {@code kafka.key} value that selects SQS's own message id. The value {@code id} could
+   * select an id carried over from another broker.
+   */
   static final String MESSAGE_ID = "header:sqs.message.id";
 
   static final String PROXY =
@@ -19,7 +22,7 @@ final class SqsConversion {
     if (conversion.source) {
       conversion.set("sqs.unwrap.sns", "false");
     } else {
-      // The old sink never sent packed messages, so existing consumers could not unpack them.
+      // sqs.pack encodes data that SQS would refuse, which the old sink's consumers cannot decode.
       conversion.set("sqs.pack", "false");
     }
     conversion.note(
@@ -32,7 +35,8 @@ final class SqsConversion {
   /**
    * Copies the region, the endpoint and the credentials.
    *
-   * @param providers a regular expression for the vendor's classes that take a key or a role
+   * @param providers a regular expression for the vendor's credential providers for access keys or
+   *     roles
    */
   static void access(Conversion conversion, String providers) {
     OldSettings old = conversion.old;

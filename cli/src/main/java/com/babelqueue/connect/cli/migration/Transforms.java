@@ -81,9 +81,9 @@ final class Transforms {
   }
 
   /**
-   * Inserts a transform. Options that {@code --set} gave it stay.
+   * Inserts a transform. Its options from {@code --set} take precedence.
    *
-   * @param options names and values in turn; an empty value is left out
+   * @param options alternating names and values; an empty value is left out
    */
   void add(int position, String alias, String type, String... options) {
     List<String> all = new ArrayList<>(aliases());
@@ -125,8 +125,8 @@ final class Transforms {
   }
 
   /**
-   * Adds a router to this topic after the last transform that may choose a topic: a router, or any
-   * third-party transform.
+   * Forces all records to the given topic. Inserts a RegexRouter after the last router or
+   * third-party transform, if there is any.
    */
   void endAt(String topic) {
     List<String> all = aliases();

@@ -5,8 +5,8 @@ import com.babelqueue.connect.config.TopicTemplate;
 import java.util.List;
 
 /**
- * Isolates a trial connector from the old connector's queues, dead letters and consumer group.
- * Stateless.
+ * Isolates a trial connector, which runs beside the old connector for comparison, from the old
+ * queues, dead letters and consumer group. Stateless.
  */
 final class Trial {
   private Trial() {}
@@ -58,7 +58,8 @@ final class Trial {
   }
 
   private static void isolateSink(String name, Conversion trial, Conversion real) {
-    // A trial repeats the flags of the real conversion, so --set may name the real group too.
+    // Users reuse the real conversion's flags for a trial, so --set may name the production
+    // consumer group.
     if (hasOldGroup(trial)
         || (trial.redirection.hasTopic() && !trial.get(Migration.GROUP).equals(name))) {
       trial.ours.remove(Migration.GROUP);
@@ -79,7 +80,7 @@ final class Trial {
         : destinationsOf(real, real.queueSetting());
   }
 
-  /** Returns the destinations in a setting, and in the routers that replace a map. */
+  /** Returns the destinations named by a setting and by the generated formerRoute transforms. */
   private static List<String> destinationsOf(Conversion real, String setting) {
     return real.ours.keySet().stream()
         .filter(

@@ -5,7 +5,7 @@ interface Vendor {
   /** A regular expression for this vendor's values of {@code connector.class}. */
   String classes();
 
-  /** Takes the old settings that this vendor knows, and describes the old records. */
+  /** Translates the old settings that this vendor knows, and preserves the old record format. */
   void convert(Conversion conversion);
 
   /**

@@ -2,7 +2,7 @@
  * Converts another project's connector for {@code init --from}. Start with {@link
  * com.babelqueue.connect.cli.migration.Migration}.
  *
- * <p>Each {@code Vendor} takes the settings that it knows from {@code OldSettings}; any leftover
+ * <p>Each {@code Vendor} consumes the settings that it knows from {@code OldSettings}; any leftover
  * setting stops the conversion. The vendor describes its records as a {@code Shape}, for which
  * {@code SourceRecords} finds the settings and transforms. To add a vendor, write one class and
  * list it in {@code Migration}.

@@ -42,7 +42,10 @@ public final class ConnectRules {
     }
   }
 
-  /** Returns what a worker's validation or start would find, apart from the transforms. */
+  /**
+   * Returns the findings of a worker's validation and connector start, except those about
+   * transforms.
+   */
   static List<Finding> withoutWorker(
       PluginPath plugins, ConnectorSettings settings, boolean source, Set<String> madeUp) {
     List<Finding> found =
@@ -82,7 +85,8 @@ public final class ConnectRules {
 
   private static List<Finding> atStart(
       PluginPath plugins, ConnectorSettings settings, boolean source, Set<String> madeUp) {
-    // Some sources, such as MirrorMaker's, have a setting named topics too.
+    // A presumed sink may be a source with a topics setting, like MirrorMaker's, so its findings
+    // are only warnings.
     boolean certain = source || settings.text(Keys.CLASS).contains("Sink");
     List<Finding> found = new ArrayList<>();
     StartRules.of(settings, source, madeUp)

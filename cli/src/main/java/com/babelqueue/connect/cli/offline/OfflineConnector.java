@@ -27,8 +27,8 @@ import org.apache.kafka.connect.source.SourceConnector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file's connector with its plugin, validated as far as that needs no server. The code of another
- * project's connector is never run, since its validation may connect. For one thread.
+ * Loads a connector's plugin and validates its settings without contacting a server. The code of
+ * another project's connector is never run, since its validation may connect. For one thread.
  */
 public final class OfflineConnector {
   private final PluginPath plugins;
@@ -39,8 +39,8 @@ public final class OfflineConnector {
   private final TransformSteps transforms;
 
   /**
-   * The findings. A set removes findings that both the plugin's validation and the transforms
-   * report.
+   * The findings, without duplicates, since the plugin's validation and the transforms may report
+   * the same one.
    */
   private final Set<Finding> findings = new LinkedHashSet<>();
 

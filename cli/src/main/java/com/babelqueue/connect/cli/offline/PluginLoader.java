@@ -5,9 +5,9 @@ import java.net.URLClassLoader;
 import java.util.List;
 
 /**
- * The class loader of one plugin. As in a worker, the plugin shares Kafka and SLF4J and prefers its
- * own copy of all else. It never gets this project's classes from the command line's jar, which may
- * be of another release.
+ * The class loader of one plugin. As in a worker, Kafka and SLF4J are shared, and other classes are
+ * loaded child-first. This project's classes never come from the command line's jar, which may be
+ * of another release.
  */
 final class PluginLoader extends URLClassLoader {
   static final ClassLoader COMMAND_LINE = PluginLoader.class.getClassLoader();

@@ -30,9 +30,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds classes as a worker does: each jar or folder in a folder of the path is one plugin
- * (CONNECT-14). Kafka's own transforms and converters come from the command line's jar. For one
- * thread.
+ * Finds classes as a worker does: each jar or folder directly under a {@code --plugin-path} entry
+ * is one plugin (CONNECT-14). Kafka's own transforms and converters come from the command line's
+ * jar. For one thread.
  */
 public final class PluginPath implements AutoCloseable {
   private final String path;
@@ -172,7 +172,10 @@ public final class PluginPath implements AutoCloseable {
     return call(type, () -> type.getConstructor().newInstance());
   }
 
-  /** Runs a plugin's code with its context class loader, by which libraries find classes. */
+  /**
+   * Runs a plugin's code with the plugin's loader as the thread's context class loader, which
+   * libraries rely on.
+   */
   public static <T> T call(Class<?> plugin, Callable<T> code) {
     ClassLoader before = Thread.currentThread().getContextClassLoader();
     Thread.currentThread().setContextClassLoader(plugin.getClassLoader());

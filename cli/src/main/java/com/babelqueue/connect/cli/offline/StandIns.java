@@ -13,9 +13,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Replaces config providers' placeholders with made-up values, so that no secret is needed. Each
- * such setting tries the {@link #VALUES} until validation accepts one. If validation accepts only a
- * plain word as the whole value, the fault is in the text around the placeholder. For one thread.
+ * Replaces config providers' placeholders with made-up values, so that no secret is needed. The
+ * {@link #VALUES} are tried in turn until validation accepts one. If all fail, the whole value is
+ * replaced with a plain word. If that passes, the text around the placeholder is at fault. For one
+ * thread.
  */
 final class StandIns {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+:[^}]*}");
@@ -67,7 +68,10 @@ final class StandIns {
     return new ConnectorSettings(settings);
   }
 
-  /** Validates until no refused setting has another value to try, and returns the findings. */
+  /**
+   * Repeats the validation, with the next made-up value for each rejected setting, and returns the
+   * final findings.
+   */
   List<Finding> settle(Function<ConnectorSettings, List<Finding>> validation) {
     List<Finding> found;
     do {
@@ -99,7 +103,8 @@ final class StandIns {
   private boolean isBesidePlaceholder(Finding finding) {
     String key = finding.setting();
     String rest = PLACEHOLDER.matcher(posted.getOrDefault(key, "")).replaceAll("");
-    // In an address or a broker's qualified name, a placeholder may stand for several parts.
+    // In an address or qualified name, a placeholder may expand to several segments, so the
+    // surrounding text may be valid.
     boolean hasParts = rest.matches("(?s).*[:/].*") && !key.matches("(?!pulsar).*topic.*");
     return finding.equals(firstRefusals.get(key))
         && tried.getOrDefault(key, 0) == ONLY_WORD

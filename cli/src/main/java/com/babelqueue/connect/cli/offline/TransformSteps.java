@@ -20,7 +20,8 @@ import org.apache.kafka.connect.transforms.predicates.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connector's real transforms and predicates, made and applied as Connect does. For one thread.
+ * Instantiates and applies a connector's transforms and predicates as Connect does. A step is one
+ * transform or predicate. For one thread.
  */
 public final class TransformSteps {
   private final PluginPath plugins;
@@ -38,8 +39,8 @@ public final class TransformSteps {
       boolean negate) {}
 
   /**
-   * @param preferred the connector's own plugin
-   * @param madeUp the keys whose values stand for those of a config provider
+   * @param preferred the class loader of the connector's plugin
+   * @param madeUp the keys whose config provider placeholders got made-up values
    */
   TransformSteps(
       PluginPath plugins,
@@ -168,9 +169,9 @@ public final class TransformSteps {
   }
 
   /**
-   * The paths of the members that this project's transforms have dropped since the last call. The
-   * transforms expose the paths as a JDK {@code Supplier}, since a plugin may be of another
-   * release.
+   * Returns the paths of the JSON members that this project's transforms have dropped since the
+   * last call. The transforms expose the paths as a JDK {@code Supplier}, since a plugin may be of
+   * another release.
    */
   public List<Object> droppedMembers() {
     List<Object> paths = new ArrayList<>();

@@ -38,7 +38,8 @@ public final class VersionRules {
   private VersionRules() {}
 
   /**
-   * Reports each {@code plugin.version} of this project's plugins that the path does not satisfy.
+   * Reports each {@code plugin.version} setting of our plugins for which {@code --plugin-path} has
+   * no matching version.
    */
   public static List<Finding> unmetPins(PluginPath plugins, ConnectorSettings settings) {
     List<Finding> found = new ArrayList<>();
@@ -54,7 +55,8 @@ public final class VersionRules {
               ? plugins.find(
                   settings.text(Keys.CLASS), pin, null, SourceConnector.class, SinkConnector.class)
               : step(plugins, settings, prefix);
-      // Another project's manifest may differ from the version that its plugin reports to a worker.
+      // Third-party plugins are skipped: their manifest version may differ from the version that
+      // they report to a worker.
       type.filter(plugin -> plugin.getName().startsWith("com.babelqueue."))
           .map(PluginPath::versionOf)
           .filter(version -> !allows(pin, version))
@@ -142,7 +144,8 @@ public final class VersionRules {
     if (key == null) {
       return Optional.of(Finding.warning(prefix + name, cause, "Correct its name, or remove it."));
     }
-    // Both syntaxes read a plain name alike, and only a worker knows a provider's value.
+    // Ignoring the setting may be harmless: a config provider may supply the default, and
+    // field.syntax.version does not affect a plain field name.
     boolean mayWork =
         value.contains("${")
             || (name.equals(SYNTAX) && own.getOrDefault("field", "").matches("[^.`]*"));

@@ -26,8 +26,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class LatestRecords {
   /**
-   * The factor by which each search for older samples goes farther back. Transaction markers, split
-   * dead letters and gaps use up offsets too.
+   * The factor by which the look-back distance grows if too few samples were found. That happens
+   * since transaction markers, split dead letters and gaps also use offsets.
    */
   private static final int LOOKBACK_FACTOR = 8;
 

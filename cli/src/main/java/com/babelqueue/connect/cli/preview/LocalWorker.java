@@ -37,8 +37,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes samples through a connector in the order of a worker: a source's plugin, transforms and
- * converters, or a sink's converters, transforms and plugin. For one thread.
+ * Runs sample messages through a connector as a worker would. A source runs its plugin, transforms
+ * and converters; a sink runs them in reverse order. For one thread.
  */
 final class LocalWorker {
   private static final String SOURCE = "com.babelqueue.connect.source.SourcePreview";
@@ -55,15 +55,18 @@ final class LocalWorker {
   /** The index of the current sample; -1 before the first. */
   private long index = -1;
 
-  /** The sample's outcome if Connect fails the task, whatever the plugin does with a refusal. */
+  /**
+   * The sample's outcome if Connect would fail the task. It overrides the plugin's outcome for the
+   * rejected record.
+   */
   private @Nullable Map<String, Object> fatal;
 
   /** The plugin's mapping from a source's sample or a sink's record to its outcome. */
   private final Function<Object, Map<String, Object>> plugin;
 
   /**
-   * @param unknown takes a note for each thing that a preview cannot know
-   * @param general also takes the notes that apply to every connector of this class
+   * @param unknown receives notes on what a preview cannot know
+   * @param general also receives the notes that apply to every connector of this class
    */
   LocalWorker(
       OfflineConnector connector,
@@ -124,7 +127,8 @@ final class LocalWorker {
             .getConstructor()
             .newInstance();
     Object made = type.getConstructor().newInstance();
-    // A broker's own preview gives its assumptions before the first sample.
+    // Notes that a broker-specific preview gives before the first sample apply to every connector
+    // of that class.
     Consumer<String> notes =
         note -> (index < 0 && preview.getClass() != shared ? general : unknown).accept(note);
     Function<SourceRecord, Map<String, Object>> worker = this::produce;
@@ -194,7 +198,8 @@ final class LocalWorker {
   private Map<String, Object> produce(SourceRecord polled) {
     try {
       SourceRecord record = transform(polled);
-      // Reads the record in Connect's order, by which the source tracks its progress (CONNECT-28).
+      // Reads headers, key and value in the same order as Connect, since the source infers a
+      // record's progress from those reads (CONNECT-28).
       List<Map.Entry<String, @Nullable Object>> written = new ArrayList<>();
       String generated = null;
       for (Header header : record.headers()) {
@@ -239,7 +244,10 @@ final class LocalWorker {
     return failure;
   }
 
-  /** Replaces the random id that a dead letter gets for a compacted topic. */
+  /**
+   * Replaces the random id that a dead letter gets for a compacted topic with a fixed id, so that
+   * previews are reproducible.
+   */
   private static @Nullable Object withoutId(@Nullable Object written, @Nullable String id) {
     return id != null && written instanceof byte[] bytes
         ? new String(bytes, ISO_8859_1).replace(id, Preview.ID).getBytes(ISO_8859_1)

@@ -33,7 +33,10 @@ final class OutcomeView {
     this.terminal = terminal;
   }
 
-  /** Adds the fields of an outcome or of a part of it, masking all but a message's content. */
+  /**
+   * Adds the fields of an outcome or of a part of it, masking secrets everywhere except in the
+   * message body.
+   */
   ObjectNode json(ObjectNode object, Map<?, ?> fields) {
     fields.forEach(
         (name, value) ->
@@ -60,8 +63,8 @@ final class OutcomeView {
   }
 
   /**
-   * Replaces each {@code failed_at} later than this view's creation with a fixed time, since such a
-   * value cannot come from a sample.
+   * Replaces each {@code failed_at} timestamp generated during this run with a fixed time, so that
+   * previews are reproducible.
    */
   private String withFixedTime(String content) {
     return FAILED_AT

@@ -8,9 +8,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a source's record an offset, without which WrapPayload would generate another id in each
- * run. All else is read from the plugin's record on demand, since that record tracks its reads
- * (CONNECT-28). For one thread.
+ * Wraps a source's record with a fixed offset, so that WrapPayload generates the same id in every
+ * run. Other getters delegate to the wrapped record, which tracks when it is read (CONNECT-28). For
+ * one thread.
  */
 final class PositionedRecord extends SourceRecord {
   private final SourceRecord record;

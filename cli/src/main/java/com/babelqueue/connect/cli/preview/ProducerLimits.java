@@ -23,7 +23,8 @@ final class ProducerLimits {
   private final long maxRequest;
 
   /**
-   * @param settings with their placeholders, since a made-up value is no limit
+   * @param settings the settings with placeholders intact, so that no made-up value is used as a
+   *     limit
    */
   ProducerLimits(ConnectorSettings settings) {
     this.settings = settings;

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the key, the value or the headers of records. Only Kafka's own converters run, since
- * others may contact a registry. With any other converter, a source shows the typed data, and a
- * sink reads JSON. For one thread.
+ * others may contact a schema registry. In place of another converter, a source's preview shows
+ * schema and payload, and a sink's preview parses the sample as JSON. For one thread.
  */
 final class RecordPart {
   private static final String JSON_CONVERTER = "org.apache.kafka.connect.json.JsonConverter";
@@ -171,8 +171,8 @@ final class RecordPart {
   }
 
   /**
-   * Renders structured data as schema and payload, for a record that no code of this project
-   * receives.
+   * Renders structured data as schema and payload, to show the input of a sink that the preview
+   * does not run.
    */
   static @Nullable Object typed(@Nullable Schema schema, @Nullable Object value) {
     return value == null || value instanceof byte[] || value instanceof String

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message for a source, or a record for a sink.
+ * One input of {@code preview}: a message for a source, or a record for a sink.
  *
  * @param body null for none
  * @param queue a source's queue or a sink's topic; null for the connector's first
@@ -25,7 +25,7 @@ record Sample(
     Position position) {
 
   /**
-   * A sample's origin, and the coordinates of a sink's record.
+   * A sample's origin, and a sink record's partition, offset and timestamp.
    *
    * @param from the origin to display; null for a hand-written sample
    * @param offset null to use the sample's index

@@ -64,8 +64,8 @@ final class SampleLine {
   }
 
   /**
-   * Returns the line for a message that a source dead-lettered, ignoring the record's key, which
-   * the source made.
+   * Returns the line for a message that a source dead-lettered, without the record's key, since the
+   * original message had no Kafka key.
    */
   static ObjectNode forSource(StoredDeadLetter letter, ConnectorSettings settings) {
     ObjectNode line = at(letter.partition(), letter.offset());

@@ -68,7 +68,7 @@ final class TopicSamples {
   }
 
   /**
-   * @param defaults has the values that a record lacks
+   * @param defaults supplies the fields that a record lacks
    */
   List<Sample> read(
       Context context,

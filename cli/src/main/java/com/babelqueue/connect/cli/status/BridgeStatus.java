@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of the connectors at one moment, from the worker and Kafka. For one thread. */
 public final class BridgeStatus {
-  /** The minimum time between the two snapshots of Kafka. */
+  /** The minimum time between the two offset snapshots that are compared to detect flow. */
   private static final Duration WINDOW = Duration.ofSeconds(1);
 
   private final List<ConnectorState> connectors;
@@ -61,8 +61,8 @@ public final class BridgeStatus {
   private final Set<String> errors = new LinkedHashSet<>();
 
   /**
-   * Each connector's flow by Kafka's offsets alone; absent if Kafka was not asked or did not
-   * respond.
+   * Each connector's {@link Flow}, derived from Kafka's offsets alone; absent if Kafka was not
+   * queried or did not respond.
    */
   private final Map<String, Flow> movements = new HashMap<>();
 
@@ -114,8 +114,8 @@ public final class BridgeStatus {
   }
 
   /**
-   * Adds movement, lag and dead letters. What cannot be read is left out and named in {@link
-   * #errors}.
+   * Reads each connector's offset progress, lag and dead letters from Kafka. Failures are recorded
+   * in {@link #errors}.
    */
   void addKafka(Worker worker, String clusterId, KafkaSession kafka, Clock clock)
       throws InterruptedException {
@@ -251,7 +251,10 @@ public final class BridgeStatus {
     return type.replaceFirst(".*\\.", "").replaceFirst("Connector$", "");
   }
 
-  /** Decides a connector's flow from its validation, its tasks' reports and Kafka's offsets. */
+  /**
+   * Decides whether a connector's messages flow, from its validation, its tasks' reports and
+   * Kafka's offsets.
+   */
   void judge(ConnectorState connector, Validations.Result validation, TaskReports.Responses tasks) {
     reports.put(connector.name(), tasks);
     if (connector.isSource()) {
@@ -275,11 +278,12 @@ public final class BridgeStatus {
   }
 
   /**
-   * Adds a tip if Connect's producer limits a source with a backlog. Call it after {@link #judge}.
+   * Adds tuning advice if Connect's producer is the bottleneck of a source with a backlog. Call it
+   * after {@link #judge}.
    */
   void judgeProducer(ConnectorState source, @Nullable KafkaSession kafka)
       throws InterruptedException {
-    // An unknown backlog counts as a backlog, since not every broker reports its queue depth.
+    // A backlog is assumed if the lag is unknown, since not every broker reports its queue depth.
     if (responses(source).reports().stream()
             .anyMatch(report -> report.text().equals(TaskReport.LIMITED))
         && source.isActive()
@@ -291,7 +295,7 @@ public final class BridgeStatus {
     }
   }
 
-  /** Returns the producer tip; empty unless Connect's producer limits the connector. */
+  /** Returns the tuning advice; empty unless Connect's producer is the connector's bottleneck. */
   Optional<ProducerTip> tip(ConnectorState connector) {
     return Optional.ofNullable(tips.get(connector.name()));
   }
@@ -316,14 +320,17 @@ public final class BridgeStatus {
     return reports.getOrDefault(connector.name(), TaskReports.Responses.NOTHING);
   }
 
-  /** Returns the progress of the task whose stage takes precedence, if the plugin reports any. */
+  /**
+   * Returns the task progress whose {@link TaskProgress.Stage} sorts first; empty if the plugin
+   * reports none.
+   */
   Optional<TaskProgress> progress(ConnectorState connector) {
     return responses(connector).progress().stream().min(Comparator.comparing(TaskProgress::stage));
   }
 
   /**
-   * Whether messages may be waiting. False for a source with an unknown queue depth, since a source
-   * receives waiting messages at once.
+   * Whether messages may be waiting. A source with an unknown queue depth is assumed to have none,
+   * since it would have received them at once.
    */
   boolean mayHaveBacklog(ConnectorState connector) {
     return connector.isSource()
@@ -368,8 +375,8 @@ public final class BridgeStatus {
   }
 
   /**
-   * Returns the records behind a sink's committed offsets, or the messages waiting for a source;
-   * null if that is unknown or meaningless.
+   * Returns a sink's consumer lag, or a source's queue depth; null if that is unknown or
+   * meaningless.
    */
   @Nullable Long lag(ConnectorState connector) {
     return lags.get(connector.name());

@@ -30,7 +30,10 @@ record DetailsView(ConnectorState connector, TaskDetails details) {
         .toList();
   }
 
-  /** Adds the losses to the connector's warnings, each with its number as {@code lost}. */
+  /**
+   * Adds a JSON warning for each kind of message loss, with its count in the field {@code lost},
+   * and lists the skipped queues.
+   */
   void addTo(ObjectNode entry, ArrayNode warnings, Secrets secrets) {
     details
         .losses()

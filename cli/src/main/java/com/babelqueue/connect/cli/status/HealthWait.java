@@ -31,7 +31,7 @@ public final class HealthWait {
    * Waits for all connectors at once, prints the result of each, and returns the exit code.
    *
    * @param changes what was done to each connector, such as "created"
-   * @param json further fields of each connector's result; null to print text
+   * @param json extra JSON fields for each connector's result; null to print text
    */
   public int report(
       Terminal terminal,

@@ -19,7 +19,7 @@ public final class Inspection implements AutoCloseable {
   private final Duration timeout;
 
   /**
-   * Takes over the connections.
+   * Creates an inspection that owns the connections.
    *
    * @param kafka closed with this object; null to skip Kafka
    * @param reuse how long the result of a validation is reused
@@ -59,7 +59,7 @@ public final class Inspection implements AutoCloseable {
     // The worker connects to the brokers while this thread queries Kafka.
     List<ConnectorState> asked = connectors.stream().filter(Inspection::needsValidation).toList();
     validations.start(asked);
-    // A paused or failed task may have counted losses.
+    // Paused and failed tasks are queried too, since they may have counted lost messages.
     List<ConnectorState> reporting =
         connectors.stream()
             .filter(

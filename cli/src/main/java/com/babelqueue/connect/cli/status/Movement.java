@@ -20,7 +20,10 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Derives a running connector's flow from two snapshots of Kafka, taken a moment apart. */
 record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
-  /** The time within which a task that is still stalled renews its stall report. */
+  /**
+   * The age at which a stall report is stale. A task that is still stalled renews its report
+   * sooner.
+   */
   private static final Duration MAX_REPORT_AGE =
       StallReport.INTERVAL.multipliedBy(2).plusSeconds(5);
 
@@ -30,7 +33,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   /**
    * Returns a source's flow.
    *
-   * @param topics those that the source writes, dead letters included
+   * @param topics the topics that the source writes, including dead-letter topics
    */
   Flow ofSource(ConnectorState source, Set<String> topics) {
     if (after.written(topics) > before.written(topics)) {
@@ -40,8 +43,8 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   }
 
   /**
-   * Removes aborted records from the lag of a sink whose offsets have not moved. This applies
-   * without an override too, since the worker may set the isolation level.
+   * Removes aborted records from the lag of a sink whose offsets have not moved. Also applies if
+   * the sink sets no isolation level, since the worker may set read_committed.
    */
   void discountAborted(KafkaSession kafka, ConnectorState sink, Set<String> topics)
       throws InterruptedException {
@@ -59,7 +62,8 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
    */
   Flow ofSink(ConnectorState sink, Set<String> topics, boolean reportsStalls) {
     String group = sink.group();
-    // This is checked before the offsets, which another consumer would move too.
+    // Checks for other consumers in the group first, since their commits would look like the sink's
+    // progress.
     Optional<Flow> shared = shared(sink, topics);
     if (shared.isPresent()) {
       return shared.get();

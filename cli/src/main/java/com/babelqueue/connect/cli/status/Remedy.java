@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** Adds a remedy to a cause that a task or a validation has reported. Stateless. */
 final class Remedy {
-  /** The setting that a task's failure names. */
+  /** Matches the setting name in a task's error message. */
   private static final Pattern BLAMED = Pattern.compile("(?:^|: )([a-z]+\\.[a-z0-9.]+): ");
 
   /** Matches the brokers' errors for an authenticated user who lacks a permission. */

@@ -6,24 +6,29 @@ import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Secrets;
 
 /**
- * The health of one connector after {@code apply} or {@code restart}, judged at each poll. Running
- * tasks prove nothing, so it also waits for the outcome of the first message. For one thread.
+ * Tracks one connector's health after {@code apply} or {@code restart}, poll by poll. A RUNNING
+ * task may still fail to deliver, so the wait includes the first message's outcome. For one thread.
  */
 final class Rollout {
-  /** The healthy polls in a row that end the wait. The first poll may still show the old tasks. */
+  /**
+   * The number of consecutive healthy polls that end the wait. One is not enough, since it may
+   * still show the old tasks.
+   */
   private static final int HEALTHY_POLLS = 2;
 
   /**
-   * The healthy polls in a row that end the wait if messages may be waiting, but no task has
-   * received a message. The messages may never arrive: they may be delayed, or belong to another
-   * consumer.
+   * The number of consecutive healthy polls that end the wait if there may be a backlog, but no
+   * task has received a message. The wait must end, since the messages may be delayed or belong to
+   * another consumer.
    */
   private static final int BACKLOG_POLLS = 5;
 
-  /** The polls in a row after which a first message without an outcome counts as a stall. */
+  /**
+   * The number of consecutive polls after which a first message still in flight counts as a stall.
+   */
   private static final int PENDING_POLLS = 5;
 
-  /** The polls in a row with a failed task that end the wait. */
+  /** The number of consecutive polls with a failed task that end the wait. */
   private static final int FAILED_POLLS = 4;
 
   /** What the command did, such as "created". */
@@ -59,7 +64,7 @@ final class Rollout {
     if (!seen.isStalled()
         && (stage == Stage.REFUSED || deadLettered || pendingPolls >= PENDING_POLLS)) {
       String cause = Remedy.after("task " + progress.text());
-      // What may have happened before this command is only a warning.
+      // A failure that may predate this command is only a warning.
       boolean earlier = unchanged || (deadLettered && !change.equals("created"));
       seen = earlier ? seen.adding(cause) : Flow.stalled("its " + cause);
     }
@@ -70,7 +75,7 @@ final class Rollout {
                 .trace()
                 .map(trace -> ConnectorState.cause(trace, secrets))
                 .orElse(secrets.mask(seen.detail())));
-    // An unknown flow is printed, and is no reason to wait once the tasks run.
+    // Once the tasks run, an unknown flow counts as healthy, and is only printed.
     healthy = flow.kind() == Flow.Kind.PAUSED || (connector.isRunning() && !flow.isStalled());
     boolean backlog = !unchanged && stage == Stage.NO_MESSAGE && status.mayHaveBacklog(connector);
     healthyPolls = healthy && !(backlog && status.isUnassigned(connector)) ? healthyPolls + 1 : 0;

@@ -8,7 +8,7 @@ import com.babelqueue.connect.cli.worker.WorkerOptions;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 
-/** The options of a command that asks both a worker and its Kafka. */
+/** The options of commands that query both a worker and its Kafka cluster. */
 public final class ServerOptions {
   @Mixin WorkerOptions worker = new WorkerOptions();
   @Mixin KafkaOptions kafka = new KafkaOptions();

@@ -40,7 +40,10 @@ import picocli.CommandLine.Parameters;
       "  babelqueue-connect status --worker connect:8083 --bootstrap-server kafka:9092"
     })
 public final class StatusCommand implements Callable<Integer> {
-  /** How long {@code --watch} reuses a validation, for which the worker connects to the broker. */
+  /**
+   * How long {@code --watch} caches a validation result, since each validation connects the worker
+   * to the broker.
+   */
   private static final Duration REUSE = Duration.ofSeconds(30);
 
   private final Context context;
@@ -79,7 +82,7 @@ public final class StatusCommand implements Callable<Integer> {
         try {
           healthy = show(inspection);
         } catch (CommandFailure e) {
-          // The watch continues, since users also watch a worker restart.
+          // --watch continues after a failure, since the worker may only be restarting.
           terminal.clear();
           terminal.error(String.valueOf(e.getMessage()));
         }

@@ -107,7 +107,7 @@ final class TaskReports implements AutoCloseable {
       String id = task.path("worker_id").asText();
       int number = task.path("id").asInt();
       boolean alive = ConnectorState.stateOf(task).matches("RUNNING|PAUSED");
-      // A failed task has no report, but its worker still knows its losses.
+      // A failed task has no report, but its worker still has its lost-message counts.
       if (alive
           ? !reports.containsKey(number)
           : ConnectorState.stateOf(task).equals("FAILED") && askedForFailed.add(id)) {
@@ -149,7 +149,8 @@ final class TaskReports implements AutoCloseable {
                 connector.name(),
                 ConnectionKeys.VALIDATE_CONNECTION.key(),
                 "false"));
-    // Each installed version has its own classes, and knows only its own tasks.
+    // Queries the connector's plugin version, since each installed version has its own class loader
+    // and sees only its own tasks.
     if (!connector.setting(PLUGIN_VERSION).isEmpty()) {
       request.put(PLUGIN_VERSION, connector.setting(PLUGIN_VERSION));
     }

@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Has the worker validate the settings of running connectors. The worker connects to each broker as
- * the tasks do, with the same secrets and network, and consumes no message. An older plugin instead
- * reports a source task that stalls on that worker. For one thread.
+ * the tasks do, with the same secrets and network, and consumes no message. A plugin too old for
+ * {@link TaskReports} also uses the response to report a stalled source task on that worker. For
+ * one thread.
  */
 final class Validations implements AutoCloseable {
   /** The limit on parallel validations, each of which has a client in the worker's heap. */
@@ -64,8 +65,8 @@ final class Validations implements AutoCloseable {
   private final Clock clock;
 
   /**
-   * The thread pool. It discards validations submitted after {@link #close}, when a broker's first
-   * validation ends late.
+   * The thread pool. It discards validations submitted after {@link #close}, which happens if a
+   * broker's first validation finishes late.
    */
   private final ExecutorService threads =
       new ThreadPoolExecutor(
@@ -108,8 +109,8 @@ final class Validations implements AutoCloseable {
     }
 
     /**
-     * Whether a task of release 1.1.0, which has no codes, has said that Kafka does not acknowledge
-     * its records.
+     * Whether a task of release 1.1.0, which reports only text, has said that Kafka does not
+     * acknowledge its records.
      */
     boolean awaitsKafka() {
       return setting.equals(CheckKey.TASKS.key()) && flow.detail().contains("waiting for Kafka");
@@ -129,8 +130,8 @@ final class Validations implements AutoCloseable {
   private record Attempt(Future<Result> result, Instant started, long deadline) {}
 
   /**
-   * The validations of the connectors that share a broker address. The first validation runs alone,
-   * since a broker that hangs would block all threads until the deadline. Shared by the pool's
+   * The validations of the connectors that share a broker address. The first validation runs before
+   * the others start, so that a hanging broker blocks one thread and not all. Shared by the pool's
    * threads.
    */
   private final class Broker {
@@ -248,7 +249,8 @@ final class Validations implements AutoCloseable {
             message + ". Run status with the connector's name, or raise --timeout.");
       }
     } else if (code.isEmpty()) {
-      // Settings that an earlier release accepted may be refused now, before any broker is tried.
+      // Validates again without connecting. The error may come from settings that an earlier
+      // release accepted, and not from the broker.
       config.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
       config.remove(CheckKey.TASKS.key());
       if (firstProblem(ask(connector, config)).isPresent()) {
@@ -271,8 +273,8 @@ final class Validations implements AutoCloseable {
   }
 
   /**
-   * Returns the time that a connector normally allows its broker. A user who disabled the check or
-   * raised its timeout may know that the broker is slow.
+   * Returns the connector's own validation timeout, or the maximum if its connection check is off.
+   * A user who changed either setting may know that the broker is slow.
    */
   private static long usualTimeoutMs(ConnectorState connector) {
     long usual = ConnectionKeys.DEFAULT_VALIDATE_TIMEOUT_MS;

@@ -6,7 +6,10 @@ import com.babelqueue.connect.cli.connector.ConnectorState;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides a connector's flow from all the evidence. Stateless. */
+/**
+ * Decides whether a connector's messages flow, from its state, validation, task reports and
+ * offsets. Stateless.
+ */
 final class Verdict {
   private static final String REASSIGNMENT =
       " If its worker has stopped, Connect assigns the task again after scheduled.rebalance.max.delay.ms, five minutes by default, even if that worker returns sooner.";
@@ -18,7 +21,7 @@ final class Verdict {
    *
    * @param validation the result of the worker's validation
    * @param waiting whether a backlog is known to exist
-   * @param movement the flow by Kafka's offsets alone
+   * @param movement the flow derived from Kafka's offsets alone
    * @param topics the findings on the connector's topics or their cluster
    */
   static Flow of(
@@ -68,7 +71,8 @@ final class Verdict {
     return switch (report.code()) {
       case NO_CONNECTION -> stalled && !connector.isSource() ? seen : Flow.stalled(detail);
       case DROPPING, UNREADABLE_QUEUE -> Flow.stalled(detail);
-      // A missing topic is the more exact cause, but the task may be waiting for another topic.
+      // Reports both causes: a missing topic is more specific, but the task may be waiting on a
+      // different topic.
       case AWAITS_KAFKA ->
           stalled
               ? Flow.stalled(seen.detail() + " Its " + detail)
@@ -85,7 +89,7 @@ final class Verdict {
     };
   }
 
-  /** Returns the flow by the validation and Kafka, without the tasks' reports. */
+  /** Derives the flow from the validation and Kafka's offsets, without the tasks' reports. */
   private static Flow fromOutside(
       ConnectorState connector,
       Validations.Result validation,
@@ -111,7 +115,8 @@ final class Verdict {
       return new Flow(flows ? Flow.Kind.FLOWING : Flow.Kind.STALLED, missing.get().line());
     }
     if (refused) {
-      // An idle sink has no lag, but an idle source may be stuck on a dead letter.
+      // An idle sink is healthy, since it has no lag. An idle source may be stuck writing a dead
+      // letter.
       boolean works = flows || (!connector.isSource() && movement.isIdle());
       return works ? new Flow(movement.kind(), validated.detail()) : validated;
     }

@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  * one-line error. For any thread.
  */
 public final class Worker {
-  /** The wait for a validation, which connects to the broker; a worker gives up after 90 s. */
+  /**
+   * The timeout for a validation, which connects to the broker. It exceeds the worker's own 90 s
+   * limit.
+   */
   private static final Duration VALIDATION = Duration.ofSeconds(100);
 
   private static final int CONFLICT_RETRIES = 30;
@@ -111,9 +114,9 @@ public final class Worker {
   }
 
   /**
-   * Checks whether the worker's main thread hangs, as it does while Kafka is down; it then still
-   * lists its connectors as running. Completes normally within the timeout, and with false on a
-   * worker before Kafka 3.9, which has no such check.
+   * Checks whether the worker's main thread hangs, as it does while Kafka is down. Such a worker
+   * still lists its connectors as running. The future never fails, and is true after the timeout.
+   * It is false before Kafka 3.9, which has no health endpoint.
    */
   public CompletableFuture<Boolean> failsHealthCheck() {
     return http.sendAsync(request("/health").GET().build(), HttpResponse.BodyHandlers.ofString())
