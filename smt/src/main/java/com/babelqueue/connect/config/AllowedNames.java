@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * these patterns, which come from the connector's settings (SOURCE-8, SINK-6).
  *
  * <p>Names that begin with {@code __}, like the internal topics of Kafka and Pulsar, are always
- * refused, as are those that the caller refuses. Refusals treat {@code .} and {@code _} as equal,
- * as Kafka does when it creates a topic. Immutable.
+ * refused, as are those on the caller's deny-list. Both checks treat {@code .} and {@code _} as
+ * equal, as Kafka does when it creates a topic. Immutable.
  */
 public final class AllowedNames {
   /** The suffix that turns a template's key into the key of its allow-list. */
   public static final String SUFFIX = ".allowed";
 
   /**
-   * The usual names of the topics in which Kafka Connect and related tools keep their state. Anyone
-   * who can write there controls which connectors run. A connector cannot ask its worker for the
-   * actual names.
+   * The usual names of the topics in which Kafka Connect and related tools keep their state.
+   * Routing must not reach them, since their writers control which connectors run. These are
+   * guesses, because a connector cannot ask its worker for the actual names.
    */
   public static final List<String> STATE_TOPICS =
       List.of(

@@ -52,7 +52,7 @@ public final class EnumSetting<E extends Enum<E>>
     return new EnumSetting<>(constants, Map.copyOf(names));
   }
 
-  /** How a constant is written in a configuration. */
+  /** Returns a constant as it is written in a configuration. */
   public static String text(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -87,7 +87,7 @@ public final class EnumSetting<E extends Enum<E>>
     return true;
   }
 
-  /** The values in a sentence, as the generated reference shows them. */
+  /** Lists the valid values, for errors and the generated reference. */
   @Override
   public String toString() {
     return "one of " + String.join(", ", constants.keySet());

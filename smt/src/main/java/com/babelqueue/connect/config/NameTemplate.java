@@ -30,7 +30,7 @@ public final class NameTemplate {
   /**
    * Parses a template.
    *
-   * @param setting the key to blame
+   * @param setting the key that errors name
    * @param text literal text with variables
    * @param variables the allowed variables; one that ends with {@code *} allows all with that
    *     prefix

@@ -32,7 +32,7 @@ public final class TextEncoding {
    * Decodes the bytes, and removes any byte order mark.
    *
    * @throws IllegalArgumentException if they are in another encoding, which cannot be detected; the
-   *     message completes "The file"
+   *     message omits its subject, "The file"
    */
   public static String decode(byte[] bytes) {
     Charset charset = of(bytes);

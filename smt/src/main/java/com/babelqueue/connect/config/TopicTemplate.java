@@ -26,7 +26,7 @@ public final class TopicTemplate {
   /**
    * Parses a template.
    *
-   * @param setting the key to blame
+   * @param setting the key that errors name
    * @param text literal text with variables
    * @param variables the allowed variables
    * @throws ConfigException naming the setting, if a variable is unknown or the name is illegal

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rule that combines a broker's delivery count and the envelope's {@code attempts} into the
- * number of earlier attempts. The first delivery counts as 0 (ATT-1), and nothing is written back
- * (ATT-3).
+ * number of earlier attempts. The first delivery counts as 0 (ATT-1), and the rule never changes
+ * the message (ATT-3).
  *
  * <p>The broker's count may be any integral number or its decimal text, as String or UTF-8 bytes.
  * It is ignored if it is absent, negative, unreadable or larger than an int. Stateless.

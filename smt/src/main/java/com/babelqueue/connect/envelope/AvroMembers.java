@@ -6,9 +6,9 @@ import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member names and unions of an Avro schema that its Connect schema does not express. They are
- * not stored as {@link JsonHints}, since a converter would register those as part of the topic's
- * schema.
+ * Looks up an Avro schema's field aliases and union branches, which the derived Connect schema does
+ * not express. They are not stored as {@link JsonHints}, since a converter would register those as
+ * part of the topic's schema.
  */
 public interface AvroMembers {
 
@@ -20,8 +20,8 @@ public interface AvroMembers {
   record Match(Field field, int rank) {}
 
   /**
-   * Finds the field for a member whose name is not that of any field of the record; null if there
-   * is none.
+   * Finds a member's field by alias or sanitized name, after no field name matched exactly; null if
+   * there is none.
    */
   @Nullable Match match(Schema record, String member);
 

@@ -13,9 +13,9 @@ import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * The part of {@link TypedScalars} for schemas with a {@link JsonHints#AVRO_TYPE}. The user
- * supplies such a schema, so every usual JSON form of a value is accepted, and errors suggest no
- * other type. Immutable.
+ * Converts JSON scalars for {@link TypedScalars} if the schema has a {@link JsonHints#AVRO_TYPE}.
+ * The user's Avro schema fixes the types, so every usual JSON form of a value is accepted, and
+ * errors never suggest changing a type. Immutable.
  */
 final class AvroScalars {
   private static final long MILLIS_PER_DAY = 86_400_000L;
@@ -100,8 +100,8 @@ final class AvroScalars {
     if (!Double.isFinite(nearest.doubleValue())) {
       throw new Misfit("is too large for a " + avroType);
     }
-    // 46230370 is how the float 46230368 prints, but an integer may be an id or a count, so it must
-    // be exact.
+    // An integer may be an id or a count, so it must convert exactly. Printing the same is not
+    // enough: the float 46230368 prints as 46230370.
     Long integer = INTEGER.matcher(lexeme).matches() ? JsonNumbers.exactLong(lexeme) : null;
     boolean exact =
         integer == null

@@ -13,8 +13,8 @@ import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses a JSON object's member names to find the branches of an Avro union that it can match.
- * Stateless.
+ * Finds the branches of an Avro union that a JSON object can match, judging by the object's member
+ * names. Stateless.
  */
 final class AvroUnions {
 

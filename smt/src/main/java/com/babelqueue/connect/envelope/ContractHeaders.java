@@ -9,8 +9,8 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of the contract's Kafka headers, and the projection of an envelope into them (PRJ-1,
- * PRJ-2, PRJ-5). Stateless.
+ * Names the Kafka headers of the BabelQueue contract, and copies ("projects") an envelope's fields
+ * into them (PRJ-1, PRJ-2, PRJ-5). Stateless.
  */
 public final class ContractHeaders {
   /** The header for the URN. */
@@ -22,13 +22,16 @@ public final class ContractHeaders {
   /** The header for {@code meta.id}. */
   public static final String MESSAGE_ID = "bq-message-id";
 
-  /** The header for {@code meta.schema_version} in decimal, which the version gate reads. */
+  /** The header for {@code meta.schema_version} in decimal, which {@link VersionGate} checks. */
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
   /** The header for {@code meta.lang}. */
   public static final String SOURCE_LANG = "bq-source-lang";
 
-  /** The attempts counter in decimal; on Kafka it overrides the body's (KFK-4). */
+  /**
+   * The header for the attempts counter in decimal; on Kafka it overrides the envelope's {@code
+   * attempts} (KFK-4).
+   */
   public static final String ATTEMPTS = "bq-attempts";
 
   /** {@code meta.created_at} in milliseconds; SQS and Service Bus only, never on Kafka. */
@@ -87,7 +90,8 @@ public final class ContractHeaders {
    * Emits each projected header's name and text, in contract order. Fields that the body lacks are
    * omitted, but attempts are always emitted (PRJ-2).
    *
-   * @param attempts the reconciled counter, which may differ from the body's
+   * @param attempts the count of earlier attempts, which may differ from the envelope's {@code
+   *     attempts}
    */
   public static void project(Envelope envelope, int attempts, BiConsumer<String, String> header) {
     emit(header, JOB, envelope.urn());

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The {@code dead_letter} block that is added to the copy of a message that will not be tried again
  * (DL-1 to DL-3).
  *
- * @param reason why the message ended here
+ * @param reason why the message was dead-lettered
  * @param error message text of the cause; null when there is none, and then written as null
  * @param exception fully qualified class name of the cause; null when there is none, and then
  *     written as null
@@ -24,7 +24,10 @@ public record DeadLetter(
     String originalQueue,
     int attempts) {
 
-  /** The only reasons that are written; any text is accepted when reading (DL-4). */
+  /**
+   * The values that this project writes as {@code dead_letter.reason}. Readers accept any text
+   * (DL-4).
+   */
   public enum Reason {
     /** The handler failed for the last time. */
     FAILED,
@@ -66,7 +69,10 @@ public record DeadLetter(
         attempts);
   }
 
-  /** Returns the block as JSON in the order of ENV-1, with this project's {@code lang} (META-3). */
+  /**
+   * Returns the block as JSON in the contract's key order (ENV-1), with {@code lang} set to java
+   * (META-3).
+   */
   String toJson() {
     StringBuilder out = new StringBuilder("{\"reason\":");
     JsonText.quote(out, reason.text());

@@ -36,8 +36,8 @@ public final class DeadLetterHeaders {
 
   /**
    * The header for the value's encoding. It is {@code base64} if the value, or all parts together,
-   * is Base64 text. Only StringConverter needs Base64, since it can write only UTF-8. A poison
-   * record has its {@link PoisonRecord#encoding} here.
+   * is Base64 text. Only StringConverter needs Base64, since it can write only UTF-8. For a {@link
+   * PoisonRecord}, the header is {@code spliced} or {@code wrapped}.
    */
   public static final String ENCODING = "bq-error-encoding";
 

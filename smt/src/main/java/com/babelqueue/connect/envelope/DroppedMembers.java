@@ -10,9 +10,9 @@ import java.util.Set;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * Collects the JSON members that a transform leaves out of its Structs, and logs each once.
- * Producers choose the names, so the numbers of names and warnings are limited. Used only by the
- * transform's thread.
+ * Collects the JSON members that a transform leaves out of its Structs, and logs each once. It
+ * limits how many names it keeps and how often it warns, since producers control the names. Used
+ * only by the transform's thread.
  */
 public final class DroppedMembers {
   static final int MAX_NAMES = 100;
@@ -41,7 +41,7 @@ public final class DroppedMembers {
     this.showsNames = showsNames;
   }
 
-  /** The name as errors and the log may show it. */
+  /** Returns a member's name for errors and logs, or {@code *} if it must be hidden. */
   String shown(String name) {
     return showsNames ? PayloadReader.shown(name) : "*";
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * JSON object in UTF-8 has none. Created by {@link EnvelopeScanner}; immutable.
  */
 public final class Envelope {
-  /** The scan's findings, which do not change once this object exists. */
+  /** The scanned fields, which do not change once this object exists. */
   private final EnvelopeReading reading;
 
   private final int maxDepth;
@@ -138,7 +138,7 @@ public final class Envelope {
     return Collections.unmodifiableSet(found);
   }
 
-  /** Returns a warning for each ignored key, with its pointer but not its value (DEC-5). */
+  /** Returns a warning for each ignored key, with its JSON pointer but not its value (DEC-5). */
   public List<String> warnings() {
     String identity = reading.identityWarning();
     if (reading.forbiddenKeys() == 0 && identity == null) {
@@ -185,7 +185,7 @@ public final class Envelope {
     return new EnvelopeEdit(this, JsonOutline.of(reading.body, maxDepth));
   }
 
-  /** Returns only the outcome, since a log line must not hold a payload. */
+  /** Returns only "acceptable" or the refusal's code, since a log line must not hold a payload. */
   @Override
   public String toString() {
     return "Envelope[" + (refusal == null ? "acceptable" : refusal.code()) + "]";

@@ -66,7 +66,7 @@ public final class EnvelopeWriter {
   /**
    * Begins an envelope.
    *
-   * @param urn the identity, trimmed
+   * @param urn the message's URN, which is trimmed here
    * @throws IllegalArgumentException when it is null or blank
    */
   public Draft envelope(String urn) {
@@ -187,7 +187,10 @@ public final class EnvelopeWriter {
       return this;
     }
 
-    /** Returns the envelope as compact JSON in the order of ENV-1, with {@code attempts} 0. */
+    /**
+     * Returns the envelope as compact JSON in the contract's key order (ENV-1), with {@code
+     * attempts} 0.
+     */
     public byte[] toBytes() {
       Map<String, Object> meta = new LinkedHashMap<>();
       meta.put("id", id == null ? ids.get().toString() : id);

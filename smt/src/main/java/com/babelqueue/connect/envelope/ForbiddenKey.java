@@ -1,8 +1,8 @@
 package com.babelqueue.connect.envelope;
 
 /**
- * A key that producers must not write: it never feeds a field, never makes an envelope
- * unacceptable, and is dropped whenever a decoded envelope is written again (FORB-1 to FORB-6).
+ * An envelope key that producers must not write. Readers ignore it and still accept the envelope.
+ * It is dropped whenever a decoded envelope is written again (FORB-1 to FORB-6).
  *
  * <p>Only these five positions count; {@code data.timestamp} or a top-level {@code ts} are allowed
  * (FORB-4).
@@ -12,7 +12,7 @@ public enum ForbiddenKey {
   TIMESTAMP("/timestamp", false, "timestamp", 1),
   /** {@code meta.max_retries}; the retry limit belongs to the consumer, not to the message. */
   META_MAX_RETRIES("/meta/max_retries", true, "max_retries", 1 << 1),
-  /** {@code meta.attempts}; the only counter is the top-level one (FORB-5). */
+  /** {@code meta.attempts}; only the top-level {@code attempts} counts (FORB-5). */
   META_ATTEMPTS("/meta/attempts", true, "attempts", 1 << 2),
   /** {@code meta.source}; superseded by {@code meta.lang}. */
   META_SOURCE("/meta/source", true, "source", 1 << 3),

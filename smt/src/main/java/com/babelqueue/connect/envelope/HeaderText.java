@@ -39,7 +39,8 @@ public final class HeaderText {
   }
 
   /**
-   * The value of the last header of that name, which is the one that counts (KFK-5); null if none.
+   * Returns a header's value, or null if it is absent. If the header is repeated, the last counts
+   * (KFK-5).
    */
   public static @Nullable Object last(Headers headers, String name) {
     Header last = headers.lastWithName(name);

@@ -23,26 +23,24 @@ public final class JsonHints {
   public static final String GLUE_UNION =
       "com.amazonaws.services.schemaregistry.kafkaconnect.avrodata.Union";
 
-  /**
-   * Followed by a field's name, this hint gives the field's JSON member name if the names differ.
-   */
+  /** The prefix of a per-field hint that gives the field's JSON member name if the names differ. */
   public static final String NAME = "babelqueue.name.";
 
   /**
-   * Followed by a field's name, this hint gives the field's default as JSON if the field's schema
+   * The prefix of a per-field hint that gives the field's default as JSON if the field's schema
    * cannot hold that default.
    */
   public static final String DEFAULT = "babelqueue.default.";
 
-  /**
-   * Followed by a field's name, this hint says that null in the field means an absent JSON member.
-   */
+  /** The prefix of a per-field hint that says to omit the JSON member if the field is null. */
   public static final String OMIT_NULL = "babelqueue.omit.null.";
 
-  /** Names the map field that holds the members without a field of their own. */
+  /** The hint that names the map field that holds the members without a field of their own. */
   public static final String ADDITIONAL = "babelqueue.additional";
 
-  /** Names the field whose text says which alternative of a {@code oneOf} a Struct is. */
+  /**
+   * The hint that names the field whose text says which alternative of a {@code oneOf} a Struct is.
+   */
   public static final String DISCRIMINATOR = "babelqueue.discriminator";
 
   /** The hint that marks a Decimal as a string in JSON. */
@@ -104,7 +102,10 @@ public final class JsonHints {
     return struct.parameters() == null ? null : of(struct, hint + field.name());
   }
 
-  /** Whether every field has the name of its JSON member, which saves a hint lookup for each. */
+  /**
+   * Whether every field has the name of its JSON member. If so, callers can skip the per-field hint
+   * lookups.
+   */
   static boolean keepsNames(Schema struct) {
     Map<String, String> parameters = struct.parameters();
     if (parameters != null) {
@@ -174,8 +175,8 @@ public final class JsonHints {
   }
 
   /**
-   * Whether a Struct is a union: Avro's, or a plain or generalized one of Confluent's JSON Schema
-   * converter.
+   * Whether a Struct represents an Avro union, or a {@code oneOf} from Confluent's JSON Schema
+   * converter (plain or generalized).
    */
   static boolean isUnion(Schema struct) {
     return isAvroUnion(struct)

@@ -36,8 +36,8 @@ final class JsonNumbers {
   }
 
   /**
-   * Returns the lexeme as a double if Java prints that double with the same value, so that
-   * converters preserve it; otherwise null.
+   * Returns the lexeme as a double if Java prints that double with the same value, and otherwise
+   * null. Converters preserve the value of such a double.
    */
   static @Nullable Double exactDouble(String lexeme) {
     BigDecimal number = decimal(lexeme);
@@ -67,7 +67,10 @@ final class JsonNumbers {
     return isRounded(number, nearest) ? (Double) nearest : null;
   }
 
-  /** Whether the lexeme is a printed float, including one that was widened to a double. */
+  /**
+   * Whether printing a float, directly or after widening it to a double, could have produced this
+   * lexeme.
+   */
   static boolean isPrintedFloat(String lexeme) {
     BigDecimal number = decimal(lexeme);
     float nearest = number == null ? Float.NaN : Float.parseFloat(lexeme);
@@ -88,7 +91,8 @@ final class JsonNumbers {
   }
 
   /**
-   * Whether the lexeme is the number printed through a double, as 19.989999999999998 is for 19.99.
+   * Whether converting {@code number} to a double and printing it can give the lexeme, as 19.99
+   * gives 19.989999999999998.
    */
   static boolean isPrintOf(String lexeme, BigDecimal number) {
     Double printed = printedDouble(lexeme);
@@ -110,9 +114,9 @@ final class JsonNumbers {
   }
 
   /**
-   * Returns the double whose shortest form has the lexeme's value, since JavaScript and Go write
-   * 1e20 with all its zeros. Returns null for any other lexeme, which is more likely an id than a
-   * double.
+   * Parses a large integer as a double if the double's shortest text has the same value. JavaScript
+   * and Go write doubles such as 1e20 with all their zeros. Returns null for any other lexeme,
+   * which is more likely an id than a double.
    */
   static @Nullable Double shortestDouble(String lexeme) {
     Double printed = printedDouble(lexeme);

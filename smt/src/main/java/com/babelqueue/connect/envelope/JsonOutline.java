@@ -5,11 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The positions of the top-level and {@code meta} members in a body. Only an edit needs them, so
- * they are found when it begins and not by the scan.
+ * The positions of the top-level and {@code meta} members in a body. Only an {@link EnvelopeEdit}
+ * needs the positions, so the initial scan does not record them.
  */
 final class JsonOutline {
-  /** One member of an object; offsets of the key's opening quote and of the value. */
+  /** One member of an object, with the offsets of its key's opening quote and of its value. */
   record Member(String name, int keyStart, int valueStart, int valueEnd, JsonType type) {}
 
   private final List<Member> root = new ArrayList<>();
@@ -66,7 +66,7 @@ final class JsonOutline {
     return meta;
   }
 
-  /** The last top-level member of that name, which is the one that counts; null if none. */
+  /** Returns a top-level member, or null. If the name is repeated, the last member counts. */
   @Nullable Member find(String name) {
     for (int i = root.size() - 1; i >= 0; i--) {
       if (root.get(i).name().equals(name)) {

@@ -55,7 +55,10 @@ final class JsonReader extends JsonCursor {
     return type;
   }
 
-  /** Returns a new reader positioned just after {@code readValue} on this reader's latest value. */
+  /**
+   * Returns a new reader that rereads this reader's latest value, and has already called {@code
+   * readValue}.
+   */
   JsonReader again() throws BrokenJson {
     JsonReader reader = new JsonReader(json, maxDepth);
     reader.at = valueStart;
@@ -135,7 +138,7 @@ final class JsonReader extends JsonCursor {
     return text(nameStart + 1, nameEnd, nameEscaped);
   }
 
-  /** Returns the current name if it is a known one, otherwise null. */
+  /** Returns the current member's name if it is in {@code known}, otherwise null. */
   private @Nullable String name(JsonNames known) {
     return nameEscaped ? known.find(name()) : known.find(json, nameStart + 1, nameEnd);
   }
@@ -181,7 +184,10 @@ final class JsonReader extends JsonCursor {
     return container;
   }
 
-  /** Goes to the next member or item, past its comma; false past the end of the container. */
+  /**
+   * Advances to the next member or item. At the container's end, it consumes the closing bracket
+   * and returns false.
+   */
   private boolean next(char close) throws BrokenJson {
     byte b = nextByte();
     boolean first = opened;

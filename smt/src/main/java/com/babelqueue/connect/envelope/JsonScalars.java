@@ -53,7 +53,8 @@ public final class JsonScalars {
    *
    * @return a BigDecimal for a number of reasonable length, otherwise as {@link #at}
    * @throws IllegalArgumentException if the bytes are not one JSON text in UTF-8, or the path has
-   *     steps and the text is neither an object nor an array; the message completes "The body"
+   *     steps and the text is neither an object nor an array; the message omits its subject, "The
+   *     body"
    */
   public static @Nullable Object valueAt(byte[] json, List<String> path) {
     return valueAt(json, MemberPath.ofNames(path));

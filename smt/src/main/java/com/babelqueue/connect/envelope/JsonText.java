@@ -2,7 +2,10 @@ package com.babelqueue.connect.envelope;
 
 import java.nio.charset.StandardCharsets;
 
-/** JSON string literals: the contract's minimal escaping (ENC-2, ENC-3) and its inverse. */
+/**
+ * Writes JSON string literals with the contract's minimal escaping (ENC-2, ENC-3), and decodes
+ * them.
+ */
 final class JsonText {
   private static final char[] HEX = "0123456789abcdef".toCharArray();
 
@@ -12,8 +15,8 @@ final class JsonText {
   private JsonText() {}
 
   /**
-   * Offset of the first byte from {@code from} on that is a quote, a backslash or a control
-   * character; the length when there is none.
+   * Returns the offset of the first quote, backslash or control character at or after {@code from},
+   * or the array's length if there is none.
    */
   static int endOfPlain(byte[] json, int from) {
     int i = from;

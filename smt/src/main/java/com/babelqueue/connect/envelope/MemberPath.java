@@ -9,9 +9,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A path in keys, templates and transforms: member names and array indexes, separated by dots. A
- * name that contains a dot is written in backticks, as in Kafka's own transforms. As in JSONPath,
- * an index may be in brackets, and a leading {@code $} is the whole value.
+ * A path to a value in a JSON body or Struct, as users write it in settings: member names and array
+ * indexes, separated by dots. A name that contains a dot is written in backticks, as in Kafka's own
+ * transforms. As in JSONPath, an index may be in brackets, and a leading {@code $} is the whole
+ * value.
  *
  * <p>A member may itself be named {@code a[0]} or {@code $}, so a path's meaning depends on the
  * value. A reader takes the first of the {@link #choices} that the value has, even if that member
@@ -130,7 +131,8 @@ public final class MemberPath {
   }
 
   /**
-   * Whether the path may end at the current value, if that value has none of the {@link #choices}.
+   * Whether the current value itself is the result if it has none of the {@link #choices}, as for
+   * an empty path or {@code $}.
    */
   public boolean mayEnd() {
     return mayEnd;

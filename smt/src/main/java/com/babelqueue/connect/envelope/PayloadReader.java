@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Struct of a given schema.
  *
  * <p>If a member is repeated, the last one counts (DEC-3). Errors are {@link
- * IllegalArgumentException}s whose message completes "The data of the envelope". They show paths
- * from the schema, but never quote an envelope's data. Immutable.
+ * IllegalArgumentException}s whose message omits its subject, "The data of the envelope". They show
+ * paths from the schema, but never quote an envelope's data. Immutable.
  */
 public final class PayloadReader {
-  /** A text field that holds a value of any type as JSON. */
+  /** The schema of a text field that holds a value of any type as JSON. */
   public static final Schema JSON =
       SchemaBuilder.string().name("com.babelqueue.Json").optional().build();
 
@@ -89,7 +89,7 @@ public final class PayloadReader {
    * Creates a reader.
    *
    * @param maxAbsentFields the most fields that the Structs of one body may fill with null or a
-   *     default; one whose default is text, a list or a map counts once for each character
+   *     default; a text, list or map default counts as one field per character
    */
   public PayloadReader(
       InexactNumbers inexactNumbers, boolean dropsUnknown, boolean needsUtf8, int maxAbsentFields) {

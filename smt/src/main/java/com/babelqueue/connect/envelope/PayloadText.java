@@ -10,14 +10,14 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes any Connect value as the JSON object that {@code data} must be (A4).
+ * Converts any Connect value to a JSON object, for use as an envelope's {@code data} (A4).
  *
  * <p>Text and bytes that hold a JSON object are copied byte for byte, and a Map or Struct is
  * encoded as {@link RecordBody} describes. Everything else, including a JSON list, becomes the only
  * member of an object: other text as text, other bytes as Base64 text. Stateless.
  */
 public final class PayloadText {
-  /** A JSON value that was cut out of a text. */
+  /** The unparsed bytes of one JSON value, such as a member of a larger JSON text. */
   public static final class Fragment {
     private final byte[] json;
 
@@ -99,7 +99,7 @@ public final class PayloadText {
     if (schema == null) {
       return Collections.singletonMap(wrapField, value.value());
     }
-    // A Struct knows the logical types of its fields, a map does not.
+    // Wrap in a Struct, since a map would lose the value's logical type.
     return new Struct(SchemaBuilder.struct().field(wrapField, schema).build())
         .put(wrapField, value.value());
   }

@@ -171,8 +171,8 @@ public final class PlainData {
   }
 
   /**
-   * Returns JSON text as a fragment. Anybody may have written the topic, so text that is not one
-   * JSON value stays a string.
+   * Returns JSON text as a fragment. Records are untrusted input, so text that is not one JSON
+   * value stays a string.
    */
   private static Object json(String text) {
     byte[] json = text.getBytes(UTF_8);

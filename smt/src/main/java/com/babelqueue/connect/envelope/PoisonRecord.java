@@ -116,7 +116,7 @@ public final class PoisonRecord {
     if (start < block.keyStart() && body[start] != ',') {
       return letter.edit().removeDeadLetter().toBytes();
     }
-    // Splices directly, since an edit would also remove the white space before the comma.
+    // Splices directly, since EnvelopeEdit would also remove the white space before the comma.
     Splices splices = new Splices(body);
     splices.replace(start, block.valueEnd(), "");
     return splices.apply();

@@ -9,10 +9,10 @@ import org.apache.kafka.connect.header.Header;
  * connectors has routed it to a dead-letter topic, with {@link DeadLetterHeaders} that say why.
  * Later transforms leave such a record unchanged, so that it arrives as it was refused (POI-2).
  *
- * <p>The mark is this class and not a header, since a producer can write any header and would
- * bypass every check with it. The mark ends with the transform chain, so a record read from a
- * dead-letter topic is an ordinary one. Connect keeps the class, even when other transforms copy
- * the record.
+ * <p>The mark is the Java class of the headers, because a producer could forge a marker header and
+ * so bypass every check. The mark ends with the transform chain, so a record read from a
+ * dead-letter topic is not marked. Connect keeps the class, even when other transforms copy the
+ * record.
  */
 public final class PutAsideHeaders extends ConnectHeaders {
   /**

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Bytes, {@link ByteBuffer} and String hold the bytes themselves. A schemaless Map or a {@link
  * Struct} is written as compact JSON: known keys in contract order, then the rest; Decimal as
  * {@link PlainNumbers}, Timestamp as milliseconds since the epoch, Date as days since the epoch,
- * Time as milliseconds since midnight, bytes as base64 text. That form does not preserve number
- * lexemes the value no longer holds.
+ * Time as milliseconds since midnight, bytes as base64 text. The original spelling of numbers is
+ * lost in a Map or Struct.
  *
  * <p>Not thread-safe. Errors are {@link DataException}s that name record and type, never the value.
  */

@@ -6,8 +6,8 @@ import java.util.Locale;
  * The reasons why a body is not an acceptable envelope. A body gets exactly one, the first that
  * applies in the order of the constants (rule ACC-3).
  *
- * <p>The {@linkplain #code() code} is a stable text for headers, metrics and logs. A body is either
- * refused with one of these or acceptable; a refusal is poison, which a retry cannot fix (POI-1).
+ * <p>The {@linkplain #code() code} is a stable text for headers, metrics and logs. A refused body
+ * is a poison message, which no retry can fix (POI-1).
  */
 public enum Refusal {
   /**

@@ -9,7 +9,7 @@ import org.apache.kafka.connect.data.Field;
 
 /**
  * Collects the members of one object that match a field by an alias or a sanitized name. They are
- * held until the object ends, since a member with a better name may follow. Not thread-safe.
+ * held until the object ends, since a better-matching member may follow. Not thread-safe.
  */
 final class RenamedMembers {
   private record Member(int rank, String json) {}

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/** Replacements of byte ranges of one body, applied together. */
+/** Collects replacements of byte ranges in one body, and applies them together. */
 final class Splices {
   private record Splice(int start, int end, String text) {}
 

@@ -39,7 +39,8 @@ final class StructReader {
   private final DroppedMembers dropped;
 
   /**
-   * The most fields that a body may omit. A small body can omit many fields, and each takes memory.
+   * The most fields that a body may omit. Without a limit, a small body could fill the heap with
+   * nulls and defaults.
    */
   private final int maxAbsentFields;
 
@@ -265,9 +266,9 @@ final class StructReader {
   }
 
   /**
-   * Reads an object as the union's matching record or map branch that drops no member known to
-   * another branch. Two matching records are an error, since a record's name has a meaning, such as
-   * Created or Deleted.
+   * Reads an object as the matching record or map branch of a union. A branch does not match if it
+   * would drop a member that another branch knows. Two matching records are an error, since
+   * guessing could turn a Created event into a Deleted event.
    */
   private Struct objectBranch(JsonReader reader, Schema union, List<Field> branches, Pointer at)
       throws BrokenJson, Misfit {

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes an acceptable envelope that is held in a Map or Struct, as {@link EnvelopeEdit} changes
- * one in bytes. The value given is never changed; a Struct comes back with the schema that the
- * change needs, which is the same object for the same input schema.
+ * one in bytes. The value given is never changed; a changed Struct gets a derived schema, which is
+ * cached for each input schema.
  *
- * <p>Owned by one thread, because it remembers the schemas it made.
+ * <p>Owned by one thread, because of that cache.
  */
 public final class StructuredEnvelope {
   private static final Schema BLOCK =

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The rule that refuses messages of another schema version before their body is decoded (GATE-1 to
  * GATE-6, GATE-11, GATE-12).
  *
- * <p>It checks only the native version field; a pass says nothing about the body (GATE-6).
- * Stateless.
+ * <p>It checks only the version in the message's header or broker property, never the body
+ * (GATE-6). Stateless.
  */
 public final class VersionGate {
   private static final String SUPPORTED = "1";
@@ -19,10 +19,9 @@ public final class VersionGate {
   /**
    * Whether a message with this version may be decoded.
    *
-   * @param value null passes as absent (GATE-2); text, as String or UTF-8 bytes, passes when blank
-   *     (GATE-3) or exactly {@code 1}, neither trimmed nor parsed (GATE-4); of other types only the
-   *     integral Java numbers equal to 1 pass (GATE-5), so a client's own unsigned types must be
-   *     converted before
+   * @param value the version. Null passes (GATE-2). Text, as String or UTF-8 bytes, passes if blank
+   *     (GATE-3) or exactly {@code 1}, without trimming or parsing (GATE-4). Otherwise only Java
+   *     integers equal to 1 pass (GATE-5), so convert a client's unsigned types first.
    */
   public static boolean passes(@Nullable Object value) {
     if (value == null) {
@@ -35,9 +34,7 @@ public final class VersionGate {
     return isIntegralOne(value);
   }
 
-  /**
-   * Whether all values of a repeated field pass. No values count as absent, which passes (GATE-11).
-   */
+  /** Whether all values of a repeated version header pass. An empty list passes (GATE-11). */
   public static boolean passesAll(Iterable<?> values) {
     for (Object value : values) {
       if (!passes(value)) {

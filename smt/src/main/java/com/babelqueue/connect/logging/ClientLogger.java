@@ -38,8 +38,8 @@ public final class ClientLogger implements InvocationHandler {
   private static final Set<String> WARNING_LEVELS = Set.of("warn", "error");
 
   /**
-   * The logger prefix of the JSON Schema validator. It is not demoted, since only it can report the
-   * schema keywords that it ignores.
+   * The logger prefix of the JSON Schema validator. Its log levels are not lowered, since nothing
+   * else reports ignored schema keywords.
    */
   private static final String VALIDATOR_PREFIX = "com.networknt.";
 

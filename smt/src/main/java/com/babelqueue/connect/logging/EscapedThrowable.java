@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A copy of a throwable and its causes, with their stack traces, whose messages are escaped as
- * {@link PrintableText}. Clients put a broker's text into their messages, and a printed stack trace
- * repeats them all.
+ * {@link PrintableText}. Escaping is needed because clients put untrusted text from brokers into
+ * exception messages, which a stack trace prints.
  */
 final class EscapedThrowable extends RuntimeException {
   private static final long serialVersionUID = 1L;

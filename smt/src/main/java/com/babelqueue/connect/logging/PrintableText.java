@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Escapes and truncates untrusted text, so that names, ids and errors from messages, records,
- * brokers and clients cannot forge a log line, control a terminal or flood either. Stateless.
+ * brokers and clients cannot forge a log line, control a terminal, or flood a log or terminal.
+ * Stateless.
  */
 public final class PrintableText {
   /** The most characters of one text. */

@@ -24,8 +24,9 @@ import org.apache.kafka.connect.header.Headers;
  *
  * <p>Use it in a connector that reads the dead-letter queue. A record without such headers, or
  * whose value is not an acceptable envelope, passes unchanged (DL-5). As in all of this project's
- * dead letters, the failed delivery is counted in block, body and header (DL-2), forbidden keys are
- * removed (FORB-6) and {@code bq-original-topic} is set (KFK-8).
+ * dead letters, the attempts counter is incremented in the block, the envelope and {@code
+ * bq-attempts} (DL-2). Forbidden keys are removed (FORB-6) and {@code bq-original-topic} is set
+ * (KFK-8).
  *
  * <p>Idempotent with {@code connect.headers=remove}. Connect calls it from one thread at a time.
  *
@@ -53,7 +54,6 @@ public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends Envelo
           .medium(
               "Whether to remove or keep the __connect.errors. headers after writing the envelope's dead_letter block. The block omits partition, offset, connector, task and stack trace. A record that keeps the headers counts another attempt if it is transformed again.");
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF = Setting.define(baseConfig(), CONNECT_HEADERS);
 
   private final Clock clock;
@@ -122,8 +122,8 @@ public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends Envelo
   }
 
   /**
-   * Returns the original queue: a retried record's work topic, or else the consumed topic that the
-   * worker names (DL-3).
+   * Returns the original queue: a retried record's work topic, or else the topic in {@code
+   * __connect.errors.topic} (DL-3).
    */
   private String originalQueue(R record, Envelope envelope) {
     String work = HeaderText.of(HeaderText.last(record.headers(), ContractHeaders.ORIGINAL_TOPIC));

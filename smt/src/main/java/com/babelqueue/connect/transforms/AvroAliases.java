@@ -21,8 +21,8 @@ final class AvroAliases implements AvroMembers {
   private record Union(List<Schema> branches, Map<String, Schema> byWrapper) {}
 
   /**
-   * The unions, keyed by schema identity, since a union with one branch has a schema equal to that
-   * branch's.
+   * The unions, keyed by schema identity. Equality would confuse a single-branch union with its
+   * branch.
    */
   private final IdentityHashMap<Schema, Union> unions = new IdentityHashMap<>();
 
@@ -44,7 +44,8 @@ final class AvroAliases implements AvroMembers {
   /**
    * Registers a union.
    *
-   * @param byWrapper the branches by each name that a wrapper may have, with or without a namespace
+   * @param byWrapper the branches by their wrapper name in Avro's JSON encoding, with or without a
+   *     namespace
    */
   void addUnion(Schema union, List<Schema> branches, Map<String, Schema> byWrapper) {
     unions.put(union, new Union(branches, byWrapper));

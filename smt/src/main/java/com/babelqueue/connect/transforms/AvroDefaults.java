@@ -15,8 +15,9 @@ import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * Rewrites the default of an Avro field into the form that the value has in a body. Avro writes
- * bytes and decimals as one character for each byte, and rounds a float's digits. Stateless.
+ * Rewrites the default of an Avro field into the JSON that a message body would have for that
+ * value. The forms differ: in a default, bytes and decimals have one character per byte, and Avro
+ * rounds a float's excess digits. Stateless.
  */
 final class AvroDefaults {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;

@@ -12,14 +12,14 @@ import org.apache.kafka.connect.data.Time;
 import org.apache.kafka.connect.data.Timestamp;
 
 /**
- * The Connect types of the primitive, logical, enum and fixed types of an {@link AvroSchema}.
+ * Maps the primitive, logical, enum and fixed types of an {@link AvroSchema} to Connect schemas.
  * Stateless.
  */
 final class AvroScalarSchemas {
 
   /**
-   * The limit of a decimal's precision and fixed size, as in PostgreSQL. A short number is padded
-   * to its scale and size, so both need a limit.
+   * The limit of a decimal's precision and fixed size, as in PostgreSQL. Even a short number is
+   * padded to the full scale and size, so huge values would waste memory.
    */
   private static final int MAX_DIGITS = 1_000;
 

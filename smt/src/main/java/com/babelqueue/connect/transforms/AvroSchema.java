@@ -24,8 +24,8 @@ import org.apache.kafka.connect.data.SchemaBuilder;
  * full names.
  *
  * <p>Avro's parser is used only in tests, since it would add its library to every plugin jar.
- * Errors are {@link IllegalArgumentException}s whose message completes "The file". Used once, by
- * one thread.
+ * Errors are {@link IllegalArgumentException}s whose message omits its subject, "The file". Used
+ * once, by one thread.
  */
 final class AvroSchema {
 
@@ -48,7 +48,7 @@ final class AvroSchema {
   /**
    * Creates a converter for one schema file.
    *
-   * @param reader reads the defaults as it will read the bodies
+   * @param reader the reader for message bodies, which also checks the schema's defaults
    */
   AvroSchema(String unionName, PayloadReader reader) {
     this.unionName = unionName;
@@ -204,8 +204,8 @@ final class AvroSchema {
       aliases.addField(name, member, aliasesOf(field));
       JsonNode fallback = field.get("default");
       if (fallback != null && !(fallback.isNull() && type.isOptional())) {
-        // The default is stored as a hint, since converters would also replace null with a Connect
-        // default.
+        // The default is stored as a hint, since converters would substitute a Connect default for
+        // an explicit null too.
         record.parameter(JsonHints.DEFAULT + member, defaultJson(fallback, type, at));
       }
     }
@@ -285,8 +285,8 @@ final class AvroSchema {
   }
 
   /**
-   * Refuses a schema that is nested deeper than a body may be, which named types allow even in a
-   * flat file.
+   * Refuses a schema that is nested deeper than a body may be. References to named types can cause
+   * such nesting even in a shallow file.
    */
   private static void checkDepth(Schema type, int depth) {
     if (depth > EnvelopeScanner.DEFAULT_MAX_DEPTH) {

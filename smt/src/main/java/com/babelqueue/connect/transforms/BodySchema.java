@@ -15,9 +15,8 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Connect schema of a JSON body, derived from a JSON Schema as generators write it. It has the
- * names that Avro and Protobuf need: each Struct's name is unique, and differs from the field
- * names. Immutable.
+ * Derives the Connect schema of {@code schema.types=basic} from a JSON Schema. As Avro and Protobuf
+ * require, each Struct's name is unique, and differs from the field names. Immutable.
  */
 final class BodySchema {
 
@@ -47,7 +46,7 @@ final class BodySchema {
    *
    * @param name the name of the outermost Struct
    * @param sanitize whether field names are made valid too
-   * @throws IllegalArgumentException whose message completes "The file"
+   * @throws IllegalArgumentException whose message omits its subject, "The file"
    */
   BodySchema(SchemaReferences file, String name, boolean sanitize, boolean numbersAsText) {
     Map<String, Object> json = new Inlining(file).of(file.root());
@@ -164,7 +163,10 @@ final class BodySchema {
     return (schema.isOptional() ? builder.optional() : builder).build();
   }
 
-  /** Expands what {@link StructSchemas} does not read: references, and unions with null. */
+  /**
+   * Inlines references and simplifies unions with null, since {@link StructSchemas} understands
+   * neither.
+   */
   private static final class Inlining {
     private final SchemaReferences references;
 
@@ -175,7 +177,8 @@ final class BodySchema {
     }
 
     /**
-     * Expands a part of the schema. A recursive reference has no fixed form, and stays JSON text.
+     * Expands a part of the schema. A recursive reference cannot be expanded, so its value stays
+     * JSON text.
      */
     Map<String, Object> of(@Nullable Object part) {
       checkSize(++nodes, FEWER_FIELDS);

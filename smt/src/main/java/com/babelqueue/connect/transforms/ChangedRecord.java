@@ -24,8 +24,8 @@ final class ChangedRecord {
    * Returns the timestamp for a record whose message carries a time.
    *
    * @param millis since the epoch, not negative
-   * @return that time, or the record's own timestamp if the time is too far ahead for Kafka, whose
-   *     refusal would fail a source task at every restart
+   * @return {@code millis}, or the record's own timestamp if {@code millis} is too far in the
+   *     future. Kafka would refuse such a record, and a source task would fail at every restart.
    */
   static Long timestamp(ConnectRecord<?> record, long millis, Clock clock) {
     return millis - clock.millis() > MAX_AHEAD_MILLIS ? record.timestamp() : (Long) millis;
@@ -57,8 +57,8 @@ final class ChangedRecord {
   }
 
   /**
-   * Routes a record to a dead-letter topic, with the reason in its headers. All else is unchanged,
-   * and later transforms leave it so ({@link PutAsideHeaders}).
+   * Routes a record to a dead-letter topic, with the reason in its headers. Nothing else changes,
+   * and later transforms skip the record ({@link PutAsideHeaders}).
    *
    * @param reason a stable code
    * @param detail a sentence that holds nothing of the record's content

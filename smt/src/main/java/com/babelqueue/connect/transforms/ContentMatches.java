@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * True for a record whose header, property, key or body field matches one of the configured values.
  *
  * <p>Always false for a record that this task dead-lettered, so that {@code Filter} keeps the
- * record. Connect's {@code negate} would reverse that result too, so the predicate has its own
- * {@code invert}. Connect calls it from one thread at a time.
+ * record. Connect's {@code negate} would make it true for dead letters, so the predicate has its
+ * own {@code invert} setting. Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
@@ -83,7 +83,6 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
           .medium(
               "The result (match, no-match or fail) if the body or key is not the JSON that a path needs, or a header or key is not UTF-8.");
 
-  /** The settings of this predicate. */
   public static final ConfigDef CONFIG_DEF =
       Setting.define(new ConfigDef(), CONTENT, VALUES, INVERT, MISSING, UNREADABLE);
 
@@ -132,7 +131,8 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
     if (PutAsideHeaders.areOf(record)) {
       return false;
     }
-    // A tombstone has no body to test, and may delete a record that matched.
+    // False lets Filter keep a tombstone, which has no body to test and may delete a record that
+    // was kept.
     if (record.value() == null
         && variables.values().stream().anyMatch(ContentVariable::readsBody)) {
       return false;

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 final class ContentVariable {
 
   /**
-   * The allowed variables. Properties are listed by name, since a filter on a misspelled one would
-   * drop every message.
+   * The allowed variables. Properties are listed individually so that a misspelled name is refused;
+   * otherwise a filter could drop every message.
    */
   static final Set<String> NAMES =
       Stream.concat(
@@ -97,7 +97,8 @@ final class ContentVariable {
    * Returns the variable's value in a record: text, a number or a boolean, or null if there is
    * none.
    *
-   * @throws IllegalArgumentException if it cannot be read; the message completes "The content"
+   * @throws IllegalArgumentException if it cannot be read; the message omits its subject, "The
+   *     content"
    */
   @Nullable Object valueIn(ConnectRecord<?> record) {
     return switch (family) {
@@ -218,7 +219,7 @@ final class ContentVariable {
   }
 
   /**
-   * Follows a path in a Struct, using the plain view for unions and for members that ParseJson
+   * Follows a path in a Struct, using {@link PlainView} for unions and for members that ParseJson
    * renamed.
    */
   private static @Nullable Object inStruct(Struct struct, MemberPath path) {

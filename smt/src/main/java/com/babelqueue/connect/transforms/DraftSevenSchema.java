@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A draft-07 JSON Schema with all its keywords, validated by networknt's library. It is used for
- * this project's own schemas, and for payloads if {@link PayloadSchema} is not enough.
+ * this project's own schemas, and for payloads with {@code keywords=draft-07}.
  *
  * <p>Fetches nothing from a network. Immutable.
  */
@@ -34,8 +34,8 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
 
   /**
    * Returns the schema of an envelope as a producer must write it (ENV-1, META-1, DL-1). It is
-   * stricter than acceptance: it requires {@code job}, all five meta keys, a UUID as {@code
-   * trace_id} and {@code meta.id}, and a known {@code meta.lang}.
+   * stricter than what consumers accept: it requires {@code job}, all five meta keys, a UUID as
+   * {@code trace_id} and {@code meta.id}, and a known {@code meta.lang}.
    */
   static DraftSevenSchema producerEnvelope() {
     try (InputStream in = DraftSevenSchema.class.getResourceAsStream(PRODUCER)) {
@@ -45,7 +45,7 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
     }
   }
 
-  /** Compiles a schema whose formats are validated too. */
+  /** Compiles a schema, and enforces its {@code format} keywords. */
   static DraftSevenSchema of(JsonNode schema) {
     return new DraftSevenSchema(registry(true).getSchema(schema), false);
   }
@@ -54,7 +54,7 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
    * Compiles a user's payload schema. Its formats are ignored, as the standard allows.
    *
    * @throws IllegalArgumentException if it has a reference to something outside it; the message
-   *     completes "a schema that"
+   *     omits its subject, "a schema that"
    */
   static DraftSevenSchema ofPayload(JsonNode schema) {
     try {
@@ -69,8 +69,8 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
   }
 
   /**
-   * Returns the draft-07 meta-schema. Its formats are ignored, since no keyword that the contract
-   * knows has one (PSC-1).
+   * Returns the draft-07 meta-schema. Its {@code format} checks are off, since they apply only to
+   * keywords that the contract ignores (PSC-1).
    */
   static DraftSevenSchema ofSchemas() {
     return new DraftSevenSchema(registry(false).getSchema(SchemaLocation.of(META_SCHEMA)), false);
@@ -118,7 +118,7 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
 
   /**
    * Returns the violation's path in the value. For a user's schema it returns the path in the
-   * schema instead, since such a schema may validate members that it does not name.
+   * schema instead, since the path in the value could reveal member names from the payload.
    */
   private String location(Error error) {
     if (!userDefined) {

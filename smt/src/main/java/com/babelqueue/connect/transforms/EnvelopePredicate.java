@@ -12,8 +12,8 @@ import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.transforms.predicates.Predicate;
 
 /**
- * The base of predicates that test the envelope. They are false for a null value and for one that
- * cannot hold an envelope, so that a predicate never stops a task.
+ * The base of predicates that test the envelope. They are false for a null value and for a value
+ * whose type cannot hold an envelope, so that a predicate never stops a task.
  *
  * <p>Configured once, then called by the one task thread that owns the chain.
  */

@@ -15,8 +15,8 @@ import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.header.Headers;
 
 /**
- * The base of transforms that read the envelope. It scans the value, and handles an unacceptable
- * one according to the setting {@code unacceptable} (PRJ-3, POI-1).
+ * The base of transforms that read the envelope. It scans the value, and handles an invalid
+ * envelope according to the setting {@code unacceptable} (PRJ-3, POI-1).
  *
  * <p>Configured once, then called by the one task thread that owns the chain.
  */

@@ -92,7 +92,6 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
           .medium(
               "What happens to a number that neither a 64-bit integer nor a double holds exactly: fail raises an error; text keeps its digits, and makes all number fields of a Struct text; round gives the nearest double, but an integer field still fails. format=text and bytes keep every digit.");
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
       Setting.define(
           baseConfig(),

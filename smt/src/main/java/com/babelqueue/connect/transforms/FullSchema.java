@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Derives the Connect schema of {@code schema.types=full} from a JSON Schema: with logical types,
  * maps, defaults and unions.
  *
- * <p>Relaxing a JSON Schema should give an Avro schema that can still read older records. So a
- * record's name depends on its path alone, and all object alternatives of a value share one record,
- * to which a new alternative only adds optional fields. Errors are {@link
- * IllegalArgumentException}s whose message completes "The file". Used once, by one thread.
+ * <p>Relaxing a JSON Schema should give a backward-compatible Avro schema. So an Avro record's name
+ * depends on its path alone. All object alternatives of a value share one Avro record, so a new
+ * alternative only adds optional fields. Errors are {@link IllegalArgumentException}s whose message
+ * omits its subject, "The file". Used once, by one thread.
  */
 final class FullSchema {
 
@@ -45,7 +45,7 @@ final class FullSchema {
    * Creates a converter for one schema file.
    *
    * @param sanitize whether field names are made valid for Avro
-   * @param reader reads the defaults as it will read the bodies
+   * @param reader the reader for message bodies, which also parses the schema's defaults
    */
   FullSchema(
       SchemaReferences file,
@@ -107,8 +107,8 @@ final class FullSchema {
   }
 
   /**
-   * Returns the type for a value's alternatives, not yet marked optional. A value without a fixed
-   * form is JSON text.
+   * Returns the type for a value's alternatives, not yet marked optional. A value that no Connect
+   * type can describe is JSON text.
    */
   private SchemaBuilder type(List<ObjectNode> all, Place place) {
     List<ObjectNode> objects = ofType(all, "object");
@@ -216,8 +216,8 @@ final class FullSchema {
   }
 
   /**
-   * Adds hints for the alternatives that a discriminator selects. They share their fields, but each
-   * keeps its own defaults and members.
+   * Adds hints for the alternatives that a discriminator selects. The alternatives share one
+   * record's fields, so the hints say which defaults and members belong to each.
    */
   private void describeAlternatives(SchemaBuilder record, List<ObjectNode> objects) {
     for (String member : propertyNames(objects)) {

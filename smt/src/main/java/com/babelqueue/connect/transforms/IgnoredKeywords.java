@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the keywords of a schema that {@link PayloadSchema} ignores (PSC-1, PSC-2), so that nobody
- * relies on them. An instance serves one schema and one thread.
+ * Finds the keywords of a schema that {@link PayloadSchema} ignores (PSC-1, PSC-2), so that the
+ * user can be warned. An instance serves one schema and one thread.
  */
 final class IgnoredKeywords {
-  /** Marks a field that is encrypted between producer and consumer (PSC-7). */
+  /** The schema keyword that marks a field as encrypted between producer and consumer (PSC-7). */
   static final String SENSITIVE = "x-gdpr-sensitive";
 
   /**
-   * The keywords that are not reported. They restrict nothing in any dialect, or only together with
-   * a keyword that is reported.
+   * The keywords that are ignored without a warning. In every dialect they restrict nothing, or
+   * only together with a keyword that does cause a warning.
    */
   private static final Set<String> SILENT =
       Set.of(

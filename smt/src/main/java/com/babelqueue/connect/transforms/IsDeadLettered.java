@@ -6,7 +6,7 @@ import org.apache.kafka.connect.connector.ConnectRecord;
 
 /**
  * True for a record whose body has a {@code dead_letter} block (DL-1), whether or not the envelope
- * is acceptable otherwise. A body that does not decode has none.
+ * is acceptable otherwise. False for a body that is not a JSON object.
  *
  * <p>For one thread at a time, as Connect calls it.
  *

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * always gives the same bytes, so a redelivery keeps its identity across the two formats.
  *
  * <p>Data without an envelope field goes into extra keys of {@code meta}: {@code mesh_node}, {@code
- * mesh_schema}, and {@code mesh_time} and {@code mesh_causation_id} if the envelope's own field
- * cannot reproduce the text. Immutable.
+ * mesh_schema}, and {@code mesh_time} and {@code mesh_causation_id} if {@code created_at} or {@code
+ * trace_id} cannot reproduce the header's exact text. Immutable.
  *
  * @param wrapField the member name that wraps a payload that is not an object; null refuses such a
  *     payload

@@ -21,8 +21,9 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates mesh events, builds them from their structured form, and converts between the mesh
- * format and the BabelQueue envelope (MESH-1 to MESH-10, K-MESH-1 to K-MESH-5).
+ * Validates mesh events, a module-to-module format of subject, headers and JSON payload. It also
+ * builds them from a single JSON object, and converts them to and from BabelQueue envelopes (MESH-1
+ * to MESH-10, K-MESH-1 to K-MESH-5).
  *
  * <p>Records with a null value, or already in the target form, pass unchanged. A value of bytes or
  * text keeps its type; a Map or Struct that changes becomes bytes. Connect calls it from one thread
@@ -38,7 +39,6 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
 
   private static final EscapingLogger LOG = EscapingLogger.of(MeshEvent.class);
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF = MeshSettings.DEFINITION;
 
   private static final String REASON = "no_mesh_event";
@@ -128,7 +128,7 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
   }
 
   /**
-   * Warns once of a causation id that does not have the form of an event id, which is allowed
+   * Warns once if a causation id is not formatted like an event id. The event is still accepted
    * (MESH-10).
    */
   private void report(@Nullable String causationId) {

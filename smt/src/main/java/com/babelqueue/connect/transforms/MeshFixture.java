@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the structured form of a mesh event, as the shared fixture has it: one object with {@code
- * module}, {@code key}, {@code body}, {@code headers} and optionally {@code node}. Stateless.
+ * Reads a mesh event for {@code mode=from-fixture}, from one JSON object with {@code module},
+ * {@code key}, {@code body}, {@code headers} and optionally {@code node}. Stateless.
  */
 final class MeshFixture {
   private MeshFixture() {}

@@ -12,7 +12,7 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers of a mesh event, checked (MESH-4, MESH-5). Immutable.
+ * The validated headers of a mesh event (MESH-4, MESH-5). Immutable.
  *
  * @param eventId 32 lower-case hexadecimal digits
  * @param source the module that emitted the event

@@ -8,7 +8,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The settings of {@link MeshEvent}, checked. Immutable. */
+/** The validated settings of {@link MeshEvent}. Immutable. */
 final class MeshSettings {
   private static final Pattern MEMBER = Pattern.compile("[A-Za-z0-9_-]+");
 

@@ -10,7 +10,10 @@ import java.time.temporal.ChronoField;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Times of mesh events: RFC 3339 text and milliseconds since the epoch (MESH-5). Stateless. */
+/**
+ * Converts a mesh event's time between RFC 3339 text and milliseconds since the epoch (MESH-5).
+ * Stateless.
+ */
 final class MeshTime {
   /** Matches a fraction of more than nine digits, which RFC 3339 allows but Java cannot parse. */
   private static final Pattern BEYOND_NANOS = Pattern.compile("(\\.\\d{9})\\d+");

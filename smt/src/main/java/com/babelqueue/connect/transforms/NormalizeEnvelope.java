@@ -32,7 +32,6 @@ public final class NormalizeEnvelope<R extends ConnectRecord<R>> extends Envelop
           .low(
               "Whether to remove insignificant white space from a value of bytes or text. A Map or Struct is unaffected.");
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF = Setting.define(headerlessConfig(), COMPACT);
 
   private final ForbiddenKeyWarnings warnings = new ForbiddenKeyWarnings();

@@ -131,15 +131,14 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
                   + " and the topic's max.message.bytes, or the converted record fails the task.");
 
   /**
-   * The limit of absent fields. Avro needs a byte for each absent field, so more than the default
-   * would exceed Kafka's default record size.
+   * The limit of absent fields. Avro needs a byte for each absent field, so a Struct with more than
+   * the default 2^20 would exceed Kafka's default record size limit.
    */
   static final Setting<Integer> MAX_ABSENT_FIELDS =
       Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))
           .low(
               "The most fields that one Struct, including nested ones, may fill with null or a default. A body that omits more is refused, which protects the worker's heap.");
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(
           Setting.define(

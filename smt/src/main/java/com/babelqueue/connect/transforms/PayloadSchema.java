@@ -17,16 +17,18 @@ import org.jspecify.annotations.Nullable;
  * {@code required}, {@code properties} and {@code additionalProperties: false}, with {@code array}
  * one schema as {@code items}, with {@code string} a {@code minLength} in code points, with {@code
  * integer} and {@code number} a {@code minimum}. All else, including {@code maxLength}, {@code
- * format} and {@code $ref}, is ignored, and so is a keyword without its type.
+ * format} and {@code $ref}, is ignored, and so is a keyword whose schema lacks the matching {@code
+ * type}.
  *
  * <p>A value marked {@code x-gdpr-sensitive} may be text whatever its type, since it is encrypted
  * in transit (PSC-7).
  *
- * <p>networknt's validator checks payloads only on request. In version 2.0.8 it treats {@code [1]}
- * and {@code [1.0]} as different in a {@code const} (PSC-6), checks {@code type} before {@code
- * const} and {@code enum} (PSC-2), considers {@code 1e999999999} less than 1, and writes that
- * number out in full to compare it with an {@code enum}, so eleven bytes of a payload would stop a
- * worker. It still checks that a file is a valid schema; see {@link DraftSevenSchema#ofSchemas}.
+ * <p>networknt's validator checks payloads only with {@code keywords=draft-07}, because version
+ * 2.0.8 departs from the contract. It treats {@code [1]} and {@code [1.0]} as different in a {@code
+ * const} (PSC-6), and checks {@code type} before {@code const} and {@code enum} (PSC-2). It
+ * considers {@code 1e999999999} less than 1, and writes that number out in full to compare it with
+ * an {@code enum}, which would stop a worker. That library always checks that a file is a valid
+ * schema; see {@link DraftSevenSchema#ofSchemas}.
  */
 final class PayloadSchema {
   private enum Type {
@@ -51,7 +53,7 @@ final class PayloadSchema {
     }
 
     /**
-     * Whether a number is whole, as 1.0 is (PSC-3). It is never expanded, whatever its exponent.
+     * Whether a number is whole, as 1.0 is (PSC-3). The check is cheap even for a huge exponent.
      */
     private static boolean isWhole(JsonNode value) {
       if (!value.isNumber()) {

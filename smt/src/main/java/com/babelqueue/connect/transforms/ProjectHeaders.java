@@ -52,7 +52,6 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
               "Source of bq-attempts: body takes the envelope's attempts field; keep-header keeps the"
                   + " last bq-attempts header of the record when it is a non-negative integer.");
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF = Setting.define(baseConfig(), TIMESTAMP, ATTEMPTS);
 
   private final Clock clock;

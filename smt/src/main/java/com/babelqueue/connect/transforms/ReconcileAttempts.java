@@ -57,7 +57,6 @@ public final class ReconcileAttempts<R extends ConnectRecord<R>> extends Envelop
           .medium(
               "Where the reconciled attempts are written: header sets bq-attempts, body changes only the envelope's attempts field, and both sets both.");
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
       Setting.define(baseConfig(), RULE, COUNT_HEADER, WRITE);
 

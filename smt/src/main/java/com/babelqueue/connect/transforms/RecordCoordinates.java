@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Derives an id for a record that stays the same when the record is read again. Stateless.
  *
  * <p>A record from Kafka is identified by its original topic, partition and offset. Several source
- * records may share a source offset, so their key and value count too. A source record without an
- * offset gets a random id, because consumers would drop one of two messages with the same id
- * (IDM-1).
+ * records may share a source offset, so their id also depends on key and value. A source record
+ * without an offset gets a random id, because consumers would drop one of two messages with the
+ * same id (IDM-1).
  */
 final class RecordCoordinates {
   private RecordCoordinates() {}

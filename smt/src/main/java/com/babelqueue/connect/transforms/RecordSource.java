@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a record that a setting takes a value from: {@code header:name}, {@code field:path},
- * {@code key}, {@code key:path}, or a keyword of that setting. Immutable.
+ * {@code key}, {@code key:path}, or a keyword such as {@code coordinates}. Immutable.
  *
  * @param kind the text before the colon
  * @param name the text after the colon; empty if there is none

@@ -19,7 +19,7 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up headers and members of key and value of one record. For one thread. */
+/** Looks up one record's headers, and members of its key and value. Not thread-safe. */
 final class RecordView {
   private final ConnectRecord<?> record;
 
@@ -90,8 +90,8 @@ final class RecordView {
   }
 
   /**
-   * Follows a path into the field that has a member's sanitized name. It is the last resort, since
-   * only {@code schema.types=full} records which member a field holds.
+   * Follows a path into the field that has a member's sanitized name. This fallback is needed
+   * because only {@code schema.types=full} stores a field's original member name.
    *
    * @param reader reads the rest of the path in that field
    * @return null unless the value is a Struct with such a field

@@ -15,8 +15,9 @@ import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the records that a validating transform refuses. It fails, drops them, or routes them to
- * another topic with the reason in headers and nothing else changed (POI-2). Immutable.
+ * Handles the records that a validating transform refuses. It raises an error, drops them, or
+ * routes them to another topic with the reason in headers and nothing else changed (POI-2).
+ * Immutable.
  */
 final class RefusedRecords {
 
@@ -73,10 +74,10 @@ final class RefusedRecords {
    * Handles a refused record according to {@code behavior}.
    *
    * @param code the reason's stable code
-   * @param reason completes "The record at … " and never quotes its content
+   * @param reason text that follows the words "The record at … " and never quotes its content
    * @return the routed record, or null if it is dropped
    * @throws DataException if the behavior is to fail, or the record would be routed to its own
-   *     topic, where it would pass for a valid one
+   *     topic, where it would be mistaken for a valid record
    */
   <R extends ConnectRecord<R>> @Nullable R refuse(R record, String code, String reason) {
     if (behavior == Behavior.FAIL) {

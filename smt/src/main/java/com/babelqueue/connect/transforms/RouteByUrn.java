@@ -15,8 +15,8 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a record to the topic that its message's URN is mapped to. The URN is the body's, never a
- * header's (PRJ-4, POI-3).
+ * Sends a record to the topic that its message's URN is mapped to. The URN is read from the body,
+ * never from a header (PRJ-4, POI-3).
  *
  * <p>For one thread at a time, as Connect calls it.
  *
@@ -87,7 +87,6 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
           .medium(
               "What happens when a route produces a topic name that Kafka refuses: legalize replaces illegal characters, such as the colons of ${urn}, with _ and cuts at 249 characters; fail raises an error.");
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
       Setting.define(
           headerlessConfig(),

@@ -39,8 +39,8 @@ final class ScalarSchemas {
   private ScalarSchemas() {}
 
   /**
-   * Returns the choices' scalar types for one Avro union, which may have each underlying type only
-   * once.
+   * Returns the Connect types of the scalar alternatives, as branches of one Avro union. A union
+   * may have each underlying type only once.
    *
    * @return a new mutable list; null if no union can distinguish the choices
    */

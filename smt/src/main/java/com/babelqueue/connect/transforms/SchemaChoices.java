@@ -13,10 +13,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the combinators of a JSON Schema. A value of a schema is a value of one of its
- * <em>choices</em>: schemas with one {@code type} at most, and without {@code $ref}, {@code allOf},
- * {@code anyOf} and {@code oneOf} at their top. Errors are {@link IllegalArgumentException}s whose
- * message completes "The file". For one thread.
+ * Flattens a JSON Schema into a list of alternatives, called <em>choices</em>. Each choice has at
+ * most one {@code type}, and its top-level {@code $ref}, {@code allOf}, {@code anyOf} and {@code
+ * oneOf} are resolved. Errors are {@link IllegalArgumentException}s whose message omits its
+ * subject, "The file". Not thread-safe.
  */
 final class SchemaChoices {
 

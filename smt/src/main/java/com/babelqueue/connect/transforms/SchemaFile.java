@@ -31,7 +31,7 @@ final class SchemaFile {
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
 
-  /** The error text for a schema that is too deep; it completes "The file". */
+  /** The error text for a schema that is too deep; it follows the words "The file". */
   static final String TOO_DEEP =
       "is nested too deeply; use fewer levels, and at most "
           + SchemaReferences.MAX_REF_CHAIN
@@ -56,7 +56,8 @@ final class SchemaFile {
   /**
    * The schema as standard JSON in UTF-8.
    *
-   * @throws IllegalArgumentException with the cause and the line; the message completes "The file"
+   * @throws IllegalArgumentException with the cause and the line; the message omits its subject,
+   *     "The file"
    */
   static byte[] read(Path file) {
     try {
@@ -95,7 +96,7 @@ final class SchemaFile {
 
   /**
    * Describes a parse error without Jackson's message, which quotes the file. A setting can name
-   * any file of the worker.
+   * any file on the worker, so quoting could leak secrets.
    */
   private static String cause(JsonProcessingException e) {
     if (e instanceof JsonEOFException) {

@@ -18,9 +18,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the references of one JSON Schema file, for both {@code schema.types}: pointers, anchors,
- * and the {@code $id} of the schemas that are bundled in it. It reads no other file and no URL.
- * Errors are {@link IllegalArgumentException}s whose message completes "The file". For one thread.
+ * Resolves {@code $ref} within one JSON Schema file, for {@code schema.types=basic} and {@code
+ * full}. A reference may be a JSON pointer, an anchor, or the {@code $id} of a bundled schema. It
+ * reads no other file and no URL. Errors are {@link IllegalArgumentException}s whose message omits
+ * its subject, "The file". Not thread-safe.
  */
 final class SchemaReferences {
 
@@ -37,7 +38,8 @@ final class SchemaReferences {
   /**
    * The file, or a schema in it that has an address of its own.
    *
-   * @param bundled whether it is a definition, which only a reference leads into
+   * @param bundled whether it is under {@code $defs} or {@code definitions}, and so reachable only
+   *     by reference
    */
   private record Resource(
       URI address,
@@ -72,9 +74,10 @@ final class SchemaReferences {
   }
 
   /**
-   * Begins to follow the {@code $ref} of a part of the file, until {@link #leave}.
+   * Resolves a subschema's {@code $ref}. Until {@link #leave}, another reference to the same target
+   * counts as recursive.
    *
-   * @return its target; null if it has no reference, or a recursive one, which has no fixed form
+   * @return the target; null if the reference is absent or recursive
    */
   @Nullable JsonNode enter(JsonNode schema) {
     String reference = schema.path("$ref").textValue();

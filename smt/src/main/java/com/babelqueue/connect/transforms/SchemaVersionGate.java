@@ -37,7 +37,6 @@ public final class SchemaVersionGate<R extends ConnectRecord<R>> extends RecordT
           .medium(
               "Header that carries the schema version. Records of other connectors may use the header x-schema-version (RabbitMQ) or bq_schema_version (Artemis).");
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(Setting.define(new ConfigDef(), HEADER));
 

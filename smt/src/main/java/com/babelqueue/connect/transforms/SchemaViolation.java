@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SchemaViolation(@Nullable String location, String keyword, @Nullable String member) {
 
-  /** Returns a violation without a known location; the text completes "refuses it:". */
+  /** Returns a violation without a known location; {@code fault} is its whole description. */
   static SchemaViolation unplaced(String fault) {
     return new SchemaViolation(null, fault, null);
   }

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An object with {@code properties} is a Struct, with fields in file order that are optional
  * unless {@code required}; a list with {@code items} is an array; string, boolean, integer and
  * number are STRING, BOOLEAN, INT64 and FLOAT64. An untyped {@code enum} or {@code const} of texts
- * only is STRING. Anything else has no fixed form, and becomes optional text that holds the value
- * as JSON.
+ * only is STRING. Anything else becomes optional text that holds the value as JSON.
  *
  * <p>A nullable type gives the same field, but optional. A value marked {@code x-gdpr-sensitive} is
  * text whatever its type, since it is encrypted in transit (PSC-7). Immutable.

@@ -64,7 +64,6 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
   private static final Setting<String> KEY_SCHEMA_NAME =
       Setting.text("key.schema.name", "MessageKey").low("The name of the key's Struct.");
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(
           Setting.define(new ConfigDef(), FIELDS, SCHEMA_NAME, KEY_FIELDS, KEY_SCHEMA_NAME));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * True for a record whose envelope has one of the given URNs, whether or not it is otherwise
- * acceptable. The URN is the body's, trimmed (ALIAS-1 to ALIAS-4, PRJ-4).
+ * acceptable. The URN is read from the body and trimmed (ALIAS-1 to ALIAS-4, PRJ-4).
  *
  * <p>The only wildcard is a star, since a regular expression could take for ever on untrusted
  * input. Connect calls it from one thread at a time.
@@ -33,7 +33,6 @@ public final class UrnMatches<R extends ConnectRecord<R>> extends EnvelopePredic
           .high(
               "The URNs or patterns that match. They are case-sensitive, and * stands for any text.");
 
-  /** The settings of this predicate. */
   public static final ConfigDef CONFIG_DEF = Setting.define(new ConfigDef(), URNS);
 
   private List<WildcardPattern> urns = List.of();

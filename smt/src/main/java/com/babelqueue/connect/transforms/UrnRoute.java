@@ -27,8 +27,8 @@ record UrnRoute(WildcardPattern urns, TopicTemplate topic) {
   /**
    * Reads routes.
    *
-   * @param texts each {@code pattern=template}; the last equals sign separates, so a URN may hold
-   *     others, and colons
+   * @param texts each {@code pattern=template}; it is split at the last equals sign, so a URN may
+   *     contain equals signs and colons
    * @throws ConfigException naming the setting and the route
    */
   static List<UrnRoute> parse(String setting, List<String> texts) {

@@ -12,7 +12,9 @@ import java.util.Set;
 final class UrnRoutes {
   private static final int MAX_CACHED_URNS = 1_000;
 
-  /** The longest URN that is cached, since producers choose the URNs. */
+  /**
+   * The longest URN that is cached. Producers control the URNs, and could otherwise fill the heap.
+   */
   private static final int MAX_CACHED_URN_LENGTH = 500;
 
   private final List<UrnRoute> routes;

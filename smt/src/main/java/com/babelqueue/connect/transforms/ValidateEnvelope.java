@@ -33,7 +33,6 @@ public final class ValidateEnvelope<R extends ConnectRecord<R>> extends Validati
               "Extra checks on an acceptable envelope: none, or producer for BabelQueue's JSON Schema for producers, which requires the field job (urn alone is not enough), attempts, all five meta keys, UUIDs as"
                   + " trace_id and meta.id, a known meta.lang, a complete dead_letter.");
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(Setting.define(new ConfigDef(), SCHEMA));
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The base of transforms that validate an envelope: a record passes unchanged or is refused; see
- * {@link RefusedRecords}. All of them refuse an unacceptable envelope, and a value that cannot hold
- * one (POI-1); a null value passes.
+ * {@link RefusedRecords}. All of them refuse an unacceptable envelope, and a value whose type
+ * cannot hold an envelope (POI-1); a null value passes.
  *
  * <p>Configured once, then called by the one task thread that owns the chain.
  */
@@ -22,7 +22,7 @@ abstract class ValidatingTransform<R extends ConnectRecord<R>> extends RecordTra
    * Why a record is refused.
    *
    * @param code stable, for headers
-   * @param description completes "The record at … "
+   * @param description text that follows the words "The record at … "
    */
   private record Fault(String code, String description) {}
 
@@ -67,8 +67,8 @@ abstract class ValidatingTransform<R extends ConnectRecord<R>> extends RecordTra
   /**
    * Validates an acceptable envelope further.
    *
-   * @return text that completes "The record at … " and quotes nothing of the envelope but its URN;
-   *     null if it is valid
+   * @return text that follows the words "The record at … " and quotes nothing of the envelope but
+   *     its URN; null if it is valid
    */
   abstract @Nullable String faultOf(Envelope envelope);
 }

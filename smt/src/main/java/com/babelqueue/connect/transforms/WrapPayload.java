@@ -34,7 +34,6 @@ public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransfo
       "Make a BabelQueue envelope of any record, with URN, id, trace and data from settings, headers, key"
           + " or fields.";
 
-  /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF = WrapSettings.CONFIG_DEF;
 
   private final EnvelopeScanner scanner = new EnvelopeScanner();
@@ -137,8 +136,8 @@ public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransfo
   }
 
   /**
-   * Returns the first text that a source finds in the record. The keyword {@code coordinates} ends
-   * the search with null.
+   * Returns the text of the first listed header, field or key that has a value. The keyword {@code
+   * coordinates} ends the search with null.
    */
   private static @Nullable String first(List<RecordSource> sources, RecordView view) {
     for (RecordSource source : sources) {

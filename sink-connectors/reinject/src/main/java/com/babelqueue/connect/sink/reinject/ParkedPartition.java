@@ -8,8 +8,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one partition between their consumption and their acknowledged write, in order
- * (REI-6, REI-7). Owned by the task thread.
+ * Holds one retry-topic partition's records, in order, until Kafka acknowledges their write to the
+ * work topic (REI-6, REI-7). Owned by the task thread.
  *
  * <p>After a failed write, no write starts until all writes in flight have their result. The failed
  * records then return to the front, in order. So no result can belong to an earlier attempt.
@@ -26,10 +26,10 @@ final class ParkedPartition {
    */
   private final Deque<Parked> writing = new ArrayDeque<>();
 
-  /** How many of {@link #writing} have no result yet. */
+  /** How many records in {@link #writing} have no result yet. */
   private int unresolved;
 
-  /** Whether one of {@link #writing} has failed. */
+  /** Whether a write in {@link #writing} has failed. */
   private boolean failing;
 
   ParkedPartition(TopicPartition at) {
@@ -44,7 +44,10 @@ final class ParkedPartition {
     waiting.add(new Parked(this, offset, decision));
   }
 
-  /** Returns the next record to write, or null if none waits or a failure is being resolved. */
+  /**
+   * Returns the next record to write, or null if none waits or a write has failed while others are
+   * still in flight.
+   */
   @Nullable Parked next() {
     return failing ? null : waiting.peek();
   }
@@ -105,10 +108,10 @@ final class ParkedPartition {
   }
 
   /**
-   * Returns the offset to commit: the lowest offset of an unwritten record. That need not be the
-   * oldest record, since a consumer rewinds if a log was truncated or recreated.
+   * Returns the offset to commit: the lowest offset of an unwritten record. A later record can have
+   * a lower offset, since a consumer rewinds if a log was truncated or recreated.
    *
-   * @param consumed Connect's position
+   * @param consumed the offset that Connect proposes to commit
    */
   long committable(long consumed) {
 

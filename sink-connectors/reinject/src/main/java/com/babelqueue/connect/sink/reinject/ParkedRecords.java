@@ -25,8 +25,9 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a task's records, writes those that are due, and tracks which offsets are done. Owned by
- * the task thread; write results arrive from the producer's thread through a queue.
+ * Holds a task's retry-topic records, writes each to its work topic once its delay has passed, and
+ * tracks which offsets are done. Owned by the task thread; write results arrive from the producer's
+ * thread through a queue.
  */
 final class ParkedRecords {
   /**
@@ -76,8 +77,8 @@ final class ParkedRecords {
   }
 
   /**
-   * Accepts records. An offset seen before is accepted too, since it means that the log was
-   * truncated or recreated: this task never asks Connect to redeliver (CONNECT-7).
+   * Queues records for writing, even at an offset seen before. This task never asks Connect to
+   * redeliver, so a repeated offset is a new record in a truncated or recreated log (CONNECT-7).
    *
    * @throws ConnectException if a record cannot be copied
    */
@@ -145,7 +146,7 @@ final class ParkedRecords {
   }
 
   /**
-   * Applies the results that have arrived.
+   * Applies the write results that have arrived from the producer.
    *
    * @throws ConnectException on a failure that an operator must fix
    */

@@ -35,8 +35,8 @@ record RedriveCheckpoint(String selection, int partitions, long end, long redriv
   }
 
   /**
-   * Returns the checkpoint as a metadata suffix. It has no space, so that earlier releases still
-   * recognize the preceding version.
+   * Returns the checkpoint as a metadata suffix. The suffix contains no space, so that earlier
+   * releases still recognize the plugin version that precedes it.
    */
   String suffix() {
     return ";run/1:" + selection + ":" + partitions + ":" + end + ":" + redriven;

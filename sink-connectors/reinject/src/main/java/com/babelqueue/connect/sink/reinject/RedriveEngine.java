@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * Runs a task in mode redrive: feeds Connect's records to a {@link Redrive}, and pauses a partition
  * while its records cannot be written. Owned by the task thread.
  *
- * <p>The committed offset stays at the first skipped dead letter, so that the same connector finds
- * that dead letter with another filter. The ledger records which later dead letters were redriven.
- * A {@link RedriveCheckpoint} in the offset's metadata keeps a restart from beginning another
- * redrive.
+ * <p>The committed offset stays at the first skipped dead letter, so that the connector reads it
+ * again after its filter is changed. The {@link Ledger} records which later dead letters were
+ * redriven. A {@link RedriveCheckpoint} in the offset's metadata keeps a restart from beginning
+ * another redrive.
  */
 final class RedriveEngine implements TaskEngine {
   private static final EscapingLogger LOG = EscapingLogger.of(RedriveEngine.class);
@@ -64,8 +64,8 @@ final class RedriveEngine implements TaskEngine {
   private long busyAt;
 
   /**
-   * Whether a summary is pending. False until the task has a partition, since joining the group can
-   * take arbitrarily long.
+   * Whether the redrive's summary has yet to be logged. False until the task has a partition, since
+   * joining the group can take arbitrarily long.
    */
   private boolean summaryDue;
 
@@ -128,7 +128,7 @@ final class RedriveEngine implements TaskEngine {
     }
     partition.unread.clear();
     if (connectorPaused.getAsBoolean()) {
-      // Releases the ledger's lock, for which another redrive may wait.
+      // Finishing the batch releases the partition's ledger lock, which another redrive may need.
       redrive.settle(WRITE_WAIT);
     } else if (!redrive.isFlushed()
         && redrive.flush(WRITE_WAIT) == PartitionRedrive.Progress.DONE) {
@@ -271,7 +271,7 @@ final class RedriveEngine implements TaskEngine {
   private final class Assigned {
     private final TopicPartition at;
 
-    /** Records that came while the ledger could not be read, or during a backoff. */
+    /** Unprocessed records that arrived while the ledger could not be read, or during a backoff. */
     private final List<SinkRecord> unread = new ArrayList<>();
 
     /** The partition's redrive, or null until the ledger is read. */
@@ -336,12 +336,12 @@ final class RedriveEngine implements TaskEngine {
     }
   }
 
-  /** The engine's lookups in Kafka. */
+  /** Reads from Kafka the state that a partition's redrive starts from. */
   @FunctionalInterface
   interface Lookups {
     RedriveLedgers.Start of(TopicPartition partition) throws BrokerException, InterruptedException;
 
-    /** Logs which of a dry run's targets would refuse its records without a key. */
+    /** Warns, after a dry run, of target topics that would refuse records without a key. */
     default void warnOfKeyless(Set<String> targets) {}
   }
 }

@@ -23,8 +23,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what earlier redrives and tasks have stored: the ledger of each dead-letter topic, once,
- * and the connector's checkpoints. Owned by the task thread.
+ * Reads the progress of earlier redrives: each dead-letter topic's {@link Ledger}, which is loaded
+ * once, and the connector's checkpoints. Owned by the task thread.
  */
 final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(RedriveLedgers.class);
@@ -182,8 +182,8 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       if (!TopicLedger.isForbidden(e)) {
         throw e;
       }
-      // Continue without a ledger, since the permissions documented for release 1.0.0 must still
-      // suffice.
+      // Continue without a ledger: users who set up their ACLs for release 1.0.0 have none for the
+      // ledger topic.
       LOG.warn(
           "Kafka denies access to topic {}, so this redrive copies skipped dead letters to the end of {},"
               + " and another redrive returns the same dead letters again. Grant Create, Read and"
@@ -196,8 +196,8 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   }
 
   /**
-   * Imports the connector's offsets into the ledger, if permitted. Only other redrives need the
-   * import; this connector starts at its offsets anyway.
+   * Marks in the ledger what this connector redrove before it had a ledger, if Kafka permits. Only
+   * other redrives need this, since the connector resumes at its committed offsets.
    */
   private void takeOver(TopicLedger ledger, boolean store)
       throws BrokerException, InterruptedException {

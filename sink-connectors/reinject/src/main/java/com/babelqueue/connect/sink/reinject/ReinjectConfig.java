@@ -218,7 +218,10 @@ final class ReinjectConfig extends RotatableConfig {
     return ConnectorSettings.of(this).list(Keys.TOPICS);
   }
 
-  /** Returns all topics that records return to. */
+  /**
+   * Returns the destination topics: {@code work.topics}, and those that the consumed topics are
+   * named after.
+   */
   Set<String> workTopics() {
     Set<String> work = new TreeSet<>(nameableTopics());
     topics().forEach(topic -> workTopicOf(topic).ifPresent(work::add));
@@ -226,8 +229,9 @@ final class ReinjectConfig extends RotatableConfig {
   }
 
   /**
-   * Returns the topics that a record may name as its target (REI-9). The work topics of other
-   * consumed topics are excluded, so that one team's producers cannot reach another team's topic.
+   * Returns the topics that a record may name as its target (REI-9). Only {@code work.topics}
+   * counts, not the work topics that {@code topics} implies, so that one team's producers cannot
+   * reach another team's topic.
    */
   Set<String> nameableTopics() {
     return Set.copyOf(WORK_TOPICS.of(this));

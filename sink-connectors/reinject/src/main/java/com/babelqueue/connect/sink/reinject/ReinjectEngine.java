@@ -13,9 +13,9 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Runs a task in mode retry. It pauses partitions with waiting records, so that polling continues
- * (REI-7), and sets Connect's poll timeout to when the next record is due. Owned by the task
- * thread.
+ * Runs a task in mode retry. While records wait for their delay, it pauses their partitions instead
+ * of blocking the consumer's poll (REI-7). It sets Connect's poll timeout to when the next record
+ * is due. Owned by the task thread.
  */
 final class ReinjectEngine implements TaskEngine {
   /** The poll interval for write results. */
@@ -82,8 +82,8 @@ final class ReinjectEngine implements TaskEngine {
   public Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> consumed) {
     parked.awaitWrites(COMMIT_WAIT_MS);
-    // Set the timeout again: a connector pause may have caused this commit and discarded the last
-    // timeout (CONNECT-32).
+    // Set the poll timeout again: if pausing the connector triggered this commit, Connect has
+    // discarded the last timeout (CONNECT-32).
     context.timeout(1);
     return parked.committable(pause.limit(consumed));
   }

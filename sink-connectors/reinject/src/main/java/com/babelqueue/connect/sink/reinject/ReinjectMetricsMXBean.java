@@ -17,8 +17,8 @@ public interface ReinjectMetricsMXBean {
   Map<String, Long> getRedriven();
 
   /**
-   * Skipped dead letters that a redrive copied to the end of their topic, by that topic. Only a
-   * redrive without permission for its ledger topic does so.
+   * Skipped dead letters that a redrive copied to the end of their topic, by that topic. A redrive
+   * copies them only if it is denied the ledger topic that tracks its progress.
    */
   Map<String, Long> getRestored();
 

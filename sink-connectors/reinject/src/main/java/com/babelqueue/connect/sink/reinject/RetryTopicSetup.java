@@ -14,8 +14,9 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares the retry topics when the connector starts: creates missing ones if allowed, and warns
- * of those whose delays depend on producers' clocks (TIER-2). Stateless.
+ * Prepares the retry topics when the connector starts: creates missing topics if allowed, and warns
+ * of topics with CreateTime timestamps, whose delays depend on producers' clocks (TIER-2).
+ * Stateless.
  */
 final class RetryTopicSetup {
   private static final EscapingLogger LOG = EscapingLogger.of(RetryTopicSetup.class);

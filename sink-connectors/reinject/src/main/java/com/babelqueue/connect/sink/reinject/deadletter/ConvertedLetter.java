@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recovers the body of a dead letter that a source's converter serialized, without the converter or
  * its registry. An Avro or Protobuf value ends with the body's bytes, and a JSON value ends with
- * the body as a string; {@link DeadLetterHeaders#BODY} identifies the right candidate. Stateless.
+ * the body as a string; the length and checksum in {@link DeadLetterHeaders#BODY} confirm the
+ * match. Stateless.
  */
 final class ConvertedLetter {
   private static final String APICURIO = "apicurio.";
@@ -70,8 +71,8 @@ final class ConvertedLetter {
   static @Nullable CarriedRecord original(CarriedRecord stored) {
     byte[] value = stored.value();
     Diagnosis why = Diagnosis.of(stored, null);
-    // A dead letter whose origin is a Kafka topic stays unchanged, even if that record was itself a
-    // dead letter.
+    // A dead letter whose origin is a Kafka topic stays unchanged, even if the record consumed
+    // there was a source's converted dead letter.
     if (value == null
         || why.originTopic() != null
         || stored.header(DeadLetterHeaders.REASON) == null) {
@@ -119,13 +120,13 @@ final class ConvertedLetter {
   }
 
   /**
-   * Extracts the body of a record that a transform routed in an earlier release, or after another
-   * project's source. No header describes the body, so the value must exactly match a known
-   * converter format.
+   * Extracts the body of a record that a transform dead-lettered, either in an earlier release or
+   * in another project's source connector. Such a record has no {@code bq-error-body} header, so
+   * its value must exactly match a known converter format.
    */
   private static byte @Nullable [] ofRouted(byte[] value, String reason) {
     String start = new String(value, 0, Math.min(value.length, JSON_FRAME.length()), ISO_8859_1);
-    // A body that really is a JSON string has the reason NOT_AN_OBJECT.
+    // With the reason NOT_AN_OBJECT, a JSON string is the body itself, not a converter's Base64.
     if (start.equals(JSON_FRAME)
         || (start.startsWith("\"") && !reason.equals(Refusal.NOT_AN_OBJECT.code()))) {
       JsonNode json = json(value);
@@ -141,7 +142,10 @@ final class ConvertedLetter {
     return body == null ? avroBytes(value, 1 + Long.BYTES) : body;
   }
 
-  /** Returns the rest of a value if an Avro length prefix matches it, and otherwise null. */
+  /**
+   * Decodes Avro bytes at {@code from}; null unless their length prefix covers exactly the rest of
+   * the value.
+   */
   private static byte @Nullable [] avroBytes(byte[] value, int from) {
     long zigzag = 0;
     for (int at = from; at < Math.min(value.length, from + 5); at++) {

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Selects dead letters. An empty list and a null time match all. Immutable.
  *
  * @param reasons each matches a {@link Diagnosis#reason} or a {@link Diagnosis#category}
- * @param queues each matches an origin with or without its broker
- * @param from written at this time or later
- * @param until written before this time
+ * @param queues patterns for the origin, such as {@code orders} or {@code sqs:orders}
+ * @param from the earliest dead-lettering time, inclusive
+ * @param until the latest dead-lettering time, exclusive
  */
 public record DeadLetterFilter(
     Set<String> reasons,

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeadLetterJoiner {
   /**
-   * The limit of unfinished dead letters. Each source task writes one dead letter at a time, so any
-   * excess is left over from crashes.
+   * The most dead letters that may await further parts. Each source task writes one dead letter at
+   * a time, so more can only be left over from crashes.
    */
   private static final int MAX_OPEN = 64;
 
@@ -50,7 +50,8 @@ public final class DeadLetterJoiner {
   private final Consumer<StoredDeadLetter> next;
 
   /**
-   * A scanner that accepts an empty list as an envelope's data, since a sink may have accepted one.
+   * The envelope scanner. It accepts an empty list as {@code data}, since sinks may accept that
+   * too.
    */
   private final EnvelopeScanner scanner =
       new EnvelopeScanner(EnvelopeScanner.DEFAULT_MAX_DEPTH, true);
@@ -118,8 +119,8 @@ public final class DeadLetterJoiner {
   }
 
   /**
-   * Whether the key contains the dead letter's id, which a key converter may have wrapped in quotes
-   * or a schema.
+   * Whether the source generated the record's key. A generated key contains the dead letter's id,
+   * which a key converter may have wrapped in quotes or a schema.
    */
   private static boolean hasGeneratedKey(CarriedRecord record) {
     String id = record.header(DeadLetterHeaders.ID);
@@ -159,8 +160,8 @@ public final class DeadLetterJoiner {
   }
 
   /**
-   * Frees memory above the limit, from the oldest dead letters, which are the least likely to be
-   * completed.
+   * Discards buffered bodies until they fit the memory limit. The oldest dead letters go first,
+   * since they are the least likely to be completed.
    */
   private void release(Parts newest) {
     if (newest.bytes > maxBytes) {
@@ -262,8 +263,8 @@ public final class DeadLetterJoiner {
     byte[] original = null;
     if (envelope != null
         && content.headers().stream().anyMatch(header -> Diagnosis.owns(header.key()))) {
-      // With error headers, the body is the original message unless the encoding header says
-      // otherwise.
+      // In a record with error headers, the body is the original message unless bq-error-encoding
+      // says that a connector has spliced or wrapped it.
       original = PoisonRecord.original(envelope, content.header(DeadLetterHeaders.ENCODING));
     } else if (envelope != null && envelope.isDeadLettered()) {
       // Scan leniently: the writer of the dead_letter block may have accepted an envelope that the

@@ -19,9 +19,8 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a record is a dead letter, in the same terms for each format: this project's headers,
- * Connect's headers, and the {@code dead_letter} block of an envelope. All of it is untrusted
- * input.
+ * Says why a record was dead-lettered. It is parsed from this project's error headers, Connect's
+ * error headers, or an envelope's {@code dead_letter} block. All fields are untrusted input.
  *
  * @param reason the most specific code, such as {@code missing_urn}; {@link #UNKNOWN} without one
  * @param category the reason in a {@code dead_letter} block's terms (DL-4), such as {@code poison}
@@ -95,8 +94,8 @@ public record Diagnosis(
             message.isEmpty() ? header.apply("exception.class.name") : message,
             topic.isEmpty() ? UNKNOWN : KAFKA + topic,
             offset.isEmpty() ? "" : header.apply("partition") + "-" + offset);
-    // Connect names the interface SinkTask as the class, so only the exception identifies our
-    // sinks.
+    // Connect's class header always says SinkTask, so our sinks are recognized by their
+    // DataException.
     return inTask && header.apply("exception.class.name").endsWith(".DataException")
         ? plain.ofSink(message, POISON)
         : plain;
@@ -143,7 +142,8 @@ public record Diagnosis(
       }
       return last;
     } catch (IOException e) {
-      // The body exceeds the parser's limits, but the scanner has already found the reason.
+      // The body exceeds Jackson's limits. The dead-letter reason is still known from the envelope
+      // scan.
       return MissingNode.getInstance();
     }
   }

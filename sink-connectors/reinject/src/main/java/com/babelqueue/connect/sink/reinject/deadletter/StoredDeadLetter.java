@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param content key, body and headers; without a body unless it is {@link State#WHOLE}
  * @param bytes the size of the body, or of the available parts
  * @param envelope what the scanner found in the stored body, acceptable or not; null without a body
- * @param converted the record as a typed source's converter wrote it, without a value if it is a
- *     part; null for all others
+ * @param converted the record as a source's converter, such as Avro's, serialized it, without a
+ *     value if it is a part; null if no converter changed it
  */
 public record StoredDeadLetter(
     TopicPartition partition,
@@ -46,8 +46,8 @@ public record StoredDeadLetter(
   }
 
   /**
-   * Returns the record to copy back into the dead-letter topic, in its converter's or SDK's form if
-   * it has one.
+   * Returns the record as its writer stored it, including any converter's or SDK's wrapping, for
+   * copying back into the dead-letter topic.
    */
   public CarriedRecord stored() {
     if (converted != null) {
@@ -58,7 +58,10 @@ public record StoredDeadLetter(
         : CarriedRecord.of(content.key(), envelope.body(), content.headers());
   }
 
-  /** Whether the body was extracted from a poison record, so that it is redriven unchanged. */
+  /**
+   * Whether the body was unwrapped from a {@code PoisonRecord}, the dead letter of a non-envelope.
+   * Such a body is redriven unchanged.
+   */
   public boolean isRestored() {
     return envelope != null && envelope.body() != content.value();
   }
@@ -93,7 +96,7 @@ public record StoredDeadLetter(
     return content.headers().stream().filter(header -> !Diagnosis.owns(header.key())).toList();
   }
 
-  /** Returns the position, never the content. */
+  /** Returns topic, partition and offset, never the content. */
   @Override
   public String toString() {
     return "topic %s, partition %d, offset %d"

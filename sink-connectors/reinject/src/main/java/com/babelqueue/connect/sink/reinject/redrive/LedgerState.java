@@ -18,8 +18,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that results from a ledger topic's entries, in order. Every reader computes the same
- * state, so locks need no other coordination. Not thread-safe.
+ * The redriven offsets and partition locks, computed by replaying a ledger topic's entries in
+ * order. Every reader computes the same state, so locks need no other coordination. Not
+ * thread-safe.
  *
  * <p>A lock entry names the offset up to which its writer had read. The lock is granted unless
  * another lock was granted since that offset. A writer requests a lock only when the previous lock
@@ -72,7 +73,7 @@ final class LedgerState {
     ObjectNode entry = entry(partition).put("unlock", owner);
     ArrayNode list = entry.putArray("redriven");
     ranges.forEach(offsets -> list.addArray().add(offsets[0]).add(offsets[1]));
-    // Compaction must keep every entry that has offsets.
+    // An entry with offsets gets a unique key, so that compaction keeps it.
     String name = ranges.isEmpty() ? "unlock" : ranges.get(0)[0] + "/" + owner;
     return new Entry(range.id() + "/" + partition + "/" + name, entry.toString());
   }
@@ -100,7 +101,7 @@ final class LedgerState {
   }
 
   /**
-   * Applies the next entry. A malformed one is ignored, so that it blocks no redrive.
+   * Applies the next entry. A malformed entry is ignored, so that it blocks no redrive.
    *
    * @throws BrokerException for an entry of a later release, which may name redriven records
    */
@@ -164,7 +165,7 @@ final class LedgerState {
     return lock != null && clock.millis() < lock.expires() ? lock.owner() : null;
   }
 
-  /** Whether this attempt got the last lock, even if it has expired. */
+  /** Whether the partition's latest lock was granted to {@code owner}, even if it has expired. */
   boolean wasGranted(int partition, String owner) {
     Lock lock = locks.get(partition);
     return lock != null && lock.owner().equals(owner);

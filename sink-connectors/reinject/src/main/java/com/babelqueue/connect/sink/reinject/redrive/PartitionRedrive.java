@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * nothing, and repeats one batch at most (RDV-5). Not thread-safe.
  */
 public final class PartitionRedrive {
-  /** The batch size, which is the documented limit on duplicates. */
+  /** The most records in a batch, and thus the documented limit on duplicates after a crash. */
   public static final int BATCH_RECORDS = 1_000;
 
   private static final long BATCH_BYTES = 8L * 1024 * 1024;
@@ -90,7 +90,7 @@ public final class PartitionRedrive {
       return;
     }
     if (putsBack() && record.header(DeadLetterHeaders.PART) != null) {
-      // A joined dead letter would be too large to copy back.
+      // Copy each part back to the dead-letter topic separately; joined, they would be too large.
       putBack(
           Skip.TOO_LARGE, new RedriveReport.Example(partition, offset, Diagnosis.UNKNOWN), record);
     } else {
@@ -101,7 +101,7 @@ public final class PartitionRedrive {
     }
   }
 
-  /** Takes no more records, and counts the dead letters whose remaining parts did not come. */
+  /** Stops accepting records, and counts dead letters with missing parts as skipped. */
   public void finish() {
     finished = true;
     if (!run.isSpent()) {
@@ -227,7 +227,7 @@ public final class PartitionRedrive {
       } catch (BrokerException e) {
         write.result.complete(Optional.of(e));
       }
-      // Each write to a missing topic blocks for a second before it fails.
+      // End the batch at a failure, since each write to a missing topic blocks for a second.
       if (write.result.isDone() && write.mustBeRepeated()) {
         return;
       }

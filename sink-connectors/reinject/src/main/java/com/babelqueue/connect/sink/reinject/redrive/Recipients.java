@@ -15,24 +15,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the sink that gets a redriven record (RDV-7). Other sinks skip the record, so it is written
- * only if that sink is seen reading the topic. Not thread-safe.
+ * Finds the sink that gets a redriven record (RDV-7). All other sinks skip the record, so it is
+ * written only if the addressed sink's consumer group is reading the topic. Not thread-safe.
  */
 public final class Recipients {
   /** The sink name that stands for every reader of the topic. */
   public static final String ALL = "*";
 
   /**
-   * The maximum number of consumer group lookups per sink. Redrives often follow a change of the
-   * sink, whose tasks are then rejoining their group.
+   * The maximum number of consumer group lookups per sink. Lookups are repeated because a redrive
+   * often follows a reconfiguration of the sink, while its tasks are still rejoining their group.
    */
   private static final int LOOKUPS = 20;
 
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   /**
-   * How many sinks get repeated lookups. A dead letter is untrusted input, and each unknown group
-   * costs the full wait.
+   * How many sinks get repeated lookups. It is limited because dead letters can name any number of
+   * unknown groups, and each costs all {@link #LOOKUPS}.
    */
   private static final int MAX_AWAITED_SINKS = 4;
 
@@ -98,8 +98,8 @@ public final class Recipients {
           "No running sink with consumer group %s reads topic %s.".formatted(named.group(), work));
     } catch (BrokerException e) {
       if (!e.isRetriable() && chosen.isEmpty()) {
-        // Continue without the check, since the permissions documented for earlier releases must
-        // still suffice.
+        // Skip the check: users who set up their ACLs for earlier releases may not describe the
+        // group.
         warnings.add(
             "Kafka denies access to group %s, so that sink's dead letters reach every sink of topic %s. Grant Describe on that group."
                 .formatted(named.group(), named.topic()));
@@ -155,7 +155,8 @@ public final class Recipients {
   }
 
   /**
-   * Returns a group's address, or null unless it reads the work topic or one of its return topics.
+   * Returns where to send records for a consumer group; null if the group reads neither the work
+   * topic nor its own return topic.
    */
   private @Nullable ReturnAddress addressOf(String group, String work)
       throws BrokerException, InterruptedException {

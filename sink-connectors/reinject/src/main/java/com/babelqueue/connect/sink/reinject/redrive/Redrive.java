@@ -56,8 +56,8 @@ public final class Redrive {
   }
 
   /**
-   * Returns the size limit of a joined body. Its parts, the whole and the producer's copy are in
-   * memory at once.
+   * Returns the size limit of a joined body. The limit is at most an eighth of the heap, since the
+   * parts, the joined body and the producer's copy are in memory at once.
    */
   public static long largestBody() {
     return Math.min(MAX_RECORD_BYTES, Runtime.getRuntime().maxMemory() / 8);
@@ -149,7 +149,7 @@ public final class Redrive {
         && (scanned.isDeadLettered() || scanned.body()[scanned.dataStart()] != '[');
   }
 
-  /** Stops counting selected dead letters that were not written after all. */
+  /** Subtracts selected but unwritten dead letters from the count towards the maximum. */
   void unselect(int count) {
     selected -= count;
   }

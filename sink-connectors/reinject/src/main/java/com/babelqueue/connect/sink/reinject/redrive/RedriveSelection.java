@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 
 /**
- * Which dead letters a redrive returns. Immutable.
+ * Selects the dead letters to redrive. Immutable.
  *
  * @param format whether messages other than envelopes are returned too
  * @param max the maximum number of dead letters; 0 for all (RDV-1)

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The topic and form of redriven records. Immutable.
  *
  * @param topic the configured topic; if empty, each record returns to its origin
- * @param workTopics topics that a record may name
+ * @param workTopics further topics that a record may name as its origin
  * @param bypass whether the replay bypass header is added (RDV-6)
  * @param createdAt whether the timestamp is the envelope's (KFK-10) rather than now
  */
@@ -31,7 +31,7 @@ public record RedriveTarget(
    */
   public static final String OF_SINK = ".sink";
 
-  /** The headers that belong to the failed delivery. */
+  /** The headers that describe the failed delivery, which a redrive removes. */
   private static final Set<String> DELIVERY_HEADERS =
       Set.of(
           ContractHeaders.ATTEMPTS,
@@ -40,7 +40,9 @@ public record RedriveTarget(
           ContractHeaders.SINK,
           ContractHeaders.REPLAY_BYPASS);
 
-  /** The trace headers. A redriven envelope starts a new trace (HDR-9). */
+  /**
+   * The trace headers, which are removed because a redriven envelope starts a new trace (HDR-9).
+   */
   private static final Set<String> TRACE_HEADERS =
       Set.of(ContractHeaders.TRACEPARENT, ContractHeaders.TRACESTATE);
 
@@ -102,9 +104,9 @@ public record RedriveTarget(
 
   /**
    * Builds the record for an envelope, without its {@code dead_letter} block and attempts, and with
-   * newly projected headers (KFK-10).
+   * {@code bq-} headers derived afresh from its fields (KFK-10).
    *
-   * @param keepHeaders whether the message's other headers follow the projected headers
+   * @param keepHeaders whether the message's other headers follow the derived headers
    * @param now in ms since the epoch; Kafka rejects a timestamp that is far ahead
    */
   ProducerRecord<byte[], byte[]> envelope(

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.sink.reinject.redrive;
 
-/** Why a redrive left a dead letter where it is. */
+/** The reasons why a redrive skips a dead letter. */
 public enum Skip {
   ALREADY_REDRIVEN("already redriven"),
   NOT_SELECTED("not matched by the filter"),

@@ -34,14 +34,14 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a dead-letter topic's ledger in a compacted topic, such as {@code _orders.dlq.redriven}.
- * Group offsets could not hold the ledger: they expire, and cannot say which records a filter
- * skipped. Not thread-safe.
+ * Stores the ledger, the record of which dead letters were redriven, in a compacted topic, such as
+ * {@code _orders.dlq.redriven}. Group offsets could not hold the ledger: they expire, and cannot
+ * say which records a filter skipped. Not thread-safe.
  */
 public final class TopicLedger implements Ledger, AutoCloseable {
   /**
-   * The offset metadata with which a redrive connector shows that a ledger covers the earlier
-   * records.
+   * The metadata that a redrive connector commits with its offsets if it uses a ledger. The ledger
+   * then says which earlier records were redriven.
    */
   public static final String OFFSET_METADATA = "ledger/1";
 
@@ -54,7 +54,9 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   private final TopicRange range;
   private final LedgerState state;
 
-  /** The ledger topic's partition. It changes only before the topic is known to exist. */
+  /**
+   * The ledger topic's partition. It may switch to the fallback topic until {@link #exists} is set.
+   */
   private TopicPartition log;
 
   /** The owner id of this redrive's last lock attempt, by partition. */
@@ -97,7 +99,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   }
 
   private static String shortened(String deadLetterTopic) {
-    // Entries name their topic's id, so two long names can share a ledger.
+    // Truncation may give two topics the same ledger. That is safe, since each entry has its
+    // topic's id.
     int length = Math.min(deadLetterTopic.length(), MAX_TOPIC_LENGTH - SUFFIX.length() - 1);
     return deadLetterTopic.substring(0, length);
   }
@@ -172,7 +175,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
       try {
         create(fallbackTopicOf(range.topic()));
       } catch (BrokerException e) {
-        // A topic policy's error explains more than a missing ACL for the fallback topic.
+        // Prefer the first error: a topic policy's refusal explains more than a missing ACL for the
+        // fallback topic.
         throw isForbidden(refusal) && !e.isRetriable() ? refusal : e;
       }
     }
@@ -180,9 +184,9 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   }
 
   /**
-   * Whether a failure may be a refusal of the topic's name. Falling back after a temporary or
-   * user-specific failure would split the ledger in two. Event Hubs never accepts the usual name,
-   * and does not document its error.
+   * Whether a failure may be a refusal of the topic's name. Using the fallback name after a
+   * temporary or user-specific failure would split the ledger across two topics. Event Hubs never
+   * accepts the usual name, and does not document its error.
    */
   private boolean mayRefuseTheName(@Nullable Throwable failure) {
     return kafka.isEventHubs()
@@ -229,7 +233,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
         .committed(group)
         .forEach(
             (partition, committed) -> {
-              // The connector commits its version; an offset that a person has set has no metadata.
+              // A connector without a ledger commits its version as metadata; a manually set offset
+              // has none.
               if (partition.topic().equals(range.topic())
                   && committed.metadata().matches("\\d+\\.\\d+\\.\\d+\\S*")
                   && !containsAllBefore(partition.partition(), committed.offset())) {
@@ -320,7 +325,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
       if (!records.isEmpty()) {
         progressAt = System.nanoTime();
       } else if (System.nanoTime() - progressAt > kafka.timeout().toNanos()) {
-        // The next consumer starts from the bootstrap addresses, in case the brokers have moved.
+        // Close the consumer, so that its replacement starts from the bootstrap addresses, in case
+        // the brokers have moved.
         close();
         throw kafka.timedOut("reading topic " + log.topic());
       }
@@ -335,7 +341,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
         try {
           state.apply(record.offset(), record.timestamp(), record.value());
         } catch (BrokerException e) {
-          // So that a retry does not skip the entry.
+          // Rewind, so that a retry does not skip this entry.
           consumer().seek(log, record.offset());
           throw e;
         }
@@ -345,7 +351,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
       return records;
     } catch (KafkaException e) {
       if (e instanceof AuthenticationException || e instanceof TimeoutException) {
-        // The next consumer has the rotated credentials, and finds brokers that have moved.
+        // Close the consumer, so that its replacement picks up rotated credentials and moved
+        // brokers.
         close();
       }
       throw kafka.failed("reading topic " + log.topic(), e);

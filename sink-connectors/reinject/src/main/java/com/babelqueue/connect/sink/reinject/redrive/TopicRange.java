@@ -40,8 +40,8 @@ public record TopicRange(String topic, String id, List<Long> starts, List<Long> 
     return Optional.of(
         new TopicRange(
             topic,
-            // An all-zero topic id is unambiguous if no other topic shares the ledger, and earlier
-            // releases have stored that id.
+            // Unless another topic may share the ledger, keep Kafka's topic id even if it is all
+            // zeros, since earlier releases stored that id.
             TopicLedger.mayBeShared(topic)
                 ? PartitionIds.ofTopic(description)
                 : description.topicId().toString(),

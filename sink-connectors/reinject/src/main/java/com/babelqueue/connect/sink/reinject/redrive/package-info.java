@@ -1,7 +1,7 @@
 /**
  * Returns each dead letter to its topic once (RDV-1 to RDV-6), for the connector and for the
  * command line. Start with {@link com.babelqueue.connect.sink.reinject.redrive.Redrive}, which
- * decides about a dead letter; {@link
+ * decides whether and where each dead letter is redriven; {@link
  * com.babelqueue.connect.sink.reinject.redrive.PartitionRedrive} writes in batches, and {@link
  * com.babelqueue.connect.sink.reinject.redrive.TopicLedger} remembers what was returned.
  */
