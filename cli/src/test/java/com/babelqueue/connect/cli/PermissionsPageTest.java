@@ -69,18 +69,18 @@ class PermissionsPageTest {
 
   @ParameterizedTest
   @CsvSource({
-    "RedisSource redis.queues=a kafka.topic=shop.${env:STAGE}.orders, topics that shop.${env:STAGE}.orders.dlq",
-    "RedisSource redis.queues=${env:QUEUE} kafka.topic=shop.${queue}, topics that shop.${env:QUEUE}",
-    "RedisSink topics=shop.${env:STAGE}.orders, topics that shop.${env:STAGE}.orders",
-    "RedisSink topics=shop.${STAGE}.orders, topics that shop.${STAGE}.orders",
-    "RedisSink topics.regex=shop-${env:STAGE}-.*, topics that shop-${env:STAGE}-.*",
-    "RedisSink topics=a consumer.override.group.id=shop-${env:STAGE}, groups that shop-${env:STAGE}"
+    "RedisSource redis.queues=a kafka.topic=shop.${env:STAGE}.orders, topics that match shop.${env:STAGE}.orders.dlq",
+    "RedisSource redis.queues=${env:QUEUE} kafka.topic=shop.${queue}, topics that match shop.${env:QUEUE}",
+    "RedisSink topics=shop.${env:STAGE}.orders, topics that match shop.${env:STAGE}.orders",
+    "RedisSink topics=shop.${STAGE}.orders, topics that match shop.${STAGE}.orders",
+    "RedisSink topics.regex=shop-${env:STAGE}-.*, topics that match shop-${env:STAGE}-.*",
+    "RedisSink topics=a consumer.override.group.id=shop-${env:STAGE}, groups that match shop-${env:STAGE}"
   })
   void aPlaceholderGetsARemarkAndNoGrant(String settings, String remark) throws IOException {
     Run run = acls(settings);
 
     assertThat(run.out()).doesNotContain("shop");
-    assertThat(run.err()).contains(remark + " stands for");
+    assertThat(run.err()).contains(remark + ".");
   }
 
   @Test

@@ -236,7 +236,7 @@ final class Acls {
       // A prefixed grant would cover all topics, or those of every environment, so the user
       // decides.
       notes.add(
-          "Also grant %s to %s on the %ss that %s stands for."
+          "Also grant %s to %s on the %ss that match %s."
               .formatted(
                   String.join(" and ", operations),
                   user,

@@ -224,7 +224,8 @@ public final class ApplyCommand implements Callable<Integer> {
       }
     }
     if (consequences.size() > MAX_WARNINGS) {
-      terminal.note("warning: --json has " + (consequences.size() - MAX_WARNINGS) + " more.");
+      terminal.note(
+          "warning: --json lists " + (consequences.size() - MAX_WARNINGS) + " more warnings.");
     }
   }
 

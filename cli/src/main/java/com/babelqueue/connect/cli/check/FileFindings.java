@@ -177,7 +177,8 @@ final class FileFindings {
       }
     }
     Optional<String> obstacle = checkKafka(servers, readable, topology, deployed);
-    obstacle.ifPresent(why -> report.addUnchecked("Its topics were not checked. " + why));
+    obstacle.ifPresent(
+        why -> report.addUnchecked("The connector's topics were not checked. " + why));
     for (ConnectorState connector : readable) {
       ProducerTip.ofFile(
               connector,

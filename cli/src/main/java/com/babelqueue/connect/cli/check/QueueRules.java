@@ -141,7 +141,7 @@ final class QueueRules {
                         old ->
                             Finding.warning(
                                 broker.subscriptionKey(),
-                                "The %s %s of %s is new and %s, although a source has read there as %s"
+                                "The %s %s of %s is new and %s, although a source has already consumed there under the name %s"
                                     .formatted(
                                         Description.noun(queue),
                                         own.name,

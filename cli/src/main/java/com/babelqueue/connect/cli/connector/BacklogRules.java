@@ -115,7 +115,7 @@ final class BacklogRules {
                             member.host().replaceFirst("^/", ""),
                             named
                                 ? ""
-                                : ", as when another Connect cluster has a sink of this name"),
+                                : ", possibly a sink of the same name in another Connect cluster"),
                     named
                         ? "Stop that consumer first, or choose another group."
                         : "Stop that consumer first, or give this sink another name."));

@@ -200,7 +200,8 @@ public final class ConnectorFile {
   }
 
   private static CommandFailure repeated(TextFile saved, String key, String where) {
-    return new CommandFailure(saved.file() + " sets " + key + " again" + where + ". Remove one.");
+    return new CommandFailure(
+        saved.file() + " sets " + key + " again" + where + ". Remove one of the two entries.");
   }
 
   private static List<Entry> ofJson(Path file, JsonNode root) {

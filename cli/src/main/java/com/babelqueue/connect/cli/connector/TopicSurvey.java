@@ -61,7 +61,7 @@ public final class TopicSurvey {
     if (names.isEmpty()) {
       String key = connector.isSource() ? Keys.KAFKA_TOPIC : Keys.TOPICS_REGEX;
       String reason =
-          connector.isSource() ? "depends on each queue or message" : "no match was seen";
+          connector.isSource() ? "depends on each queue or message" : "no matching topic was found";
       survey.update(
           connector.setting(key),
           topic -> topic.reason = settings.isUnknown(key) ? "from a config provider" : reason);

@@ -145,8 +145,8 @@ final class DeadLetterView {
     return switch (letter.state()) {
       case WHOLE -> null;
       case INCOMPLETE ->
-          "The body or a part of it is missing or damaged. Unless the detail says where the message is,"
-              + " look for a later copy: an interrupted source writes all parts again.";
+          "The body or a part of it is missing or damaged. Unless the Detail field says where the message is,"
+              + " look for a later copy in this topic: an interrupted source writes all parts again.";
       case NOT_LOADED ->
           "The body of %s does not fit in memory. Raise the heap to five times that size, for example with JAVA_OPTS=-Xmx2g."
               .formatted(Terminal.count(letter.bytes(), "byte"));

@@ -116,7 +116,7 @@ final class ListCommand extends TopicCommand {
       terminal.note(
           kafka.topics().contains(usual)
               ? topic + " looks like a work topic. Did you mean " + usual + "?"
-              : "This is a work topic, or a sink wrote it without errors.deadletterqueue.context.headers.enable=true.");
+              : "These records have no dead-letter headers. Either this is not a dead-letter topic, or a sink wrote it without errors.deadletterqueue.context.headers.enable=true.");
     }
     return 0;
   }

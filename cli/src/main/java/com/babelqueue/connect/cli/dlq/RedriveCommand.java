@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "redrive",
-    description = "Return dead letters to their topic, each once. A dry run unless --yes.",
+    description = "Send each dead letter back to its topic once. A dry run without --yes.",
     footer = {
       "",
       "Examples:",
@@ -66,7 +66,7 @@ final class RedriveCommand extends TopicCommand {
   @Option(
       names = {"-y", "--yes"},
       order = 0,
-      description = "Write the records.")
+      description = "Redrive instead of doing a dry run.")
   boolean yes;
 
   @Option(names = "--max", order = 10, paramLabel = "N", description = "Stop after N dead letters.")
@@ -92,7 +92,7 @@ final class RedriveCommand extends TopicCommand {
       split = ",",
       paramLabel = "TOPIC",
       description =
-          "Let dead letters return to this work topic although the dead-letter topic is not named after it.")
+          "Allow redriving to this original topic even if the dead-letter topic's name differs from it.")
   List<String> workTopics = new ArrayList<>();
 
   @Option(
@@ -106,7 +106,7 @@ final class RedriveCommand extends TopicCommand {
       order = 14,
       paramLabel = "FORMAT",
       description =
-          "auto (default): all messages, with envelopes reset; raw: all messages, unchanged; babelqueue: only envelopes.")
+          "auto (default): all messages, resetting envelopes' attempts; raw: all messages, unchanged; babelqueue: only envelopes.")
   MessageFormat format = MessageFormat.AUTO;
 
   @Option(
@@ -127,7 +127,7 @@ final class RedriveCommand extends TopicCommand {
       order = 17,
       paramLabel = "NAME",
       description =
-          "Skip dead letters that this redrive connector handled without keeping a ledger.")
+          "Skip dead letters that this connector redrove without recording them in a ledger topic.")
   List<String> earlierConnectors = new ArrayList<>();
 
   /** Whether to stop; set by the shutdown hook's thread. */
@@ -226,7 +226,7 @@ final class RedriveCommand extends TopicCommand {
                 + connector
                 + " has no offsets in "
                 + topic
-                + " that are not accounted for.");
+                + " that the redrive ledger lacks, so --after-connector has no effect.");
       }
     }
     // A group with offsets but no redrive ledger may be an earlier redrive, or a sink that forwards

@@ -113,7 +113,7 @@ final class RedriveSummary {
           "The message has to pass through its source connector again: with --to, name a topic that a sink sends to the queue. See docs/avro.md.";
       case NO_SINK ->
           "Start the sink that this dead letter is for, or name another sink with --sink; --sink '*' is for every sink.";
-      case INCOMPLETE -> "dlq show says where its message may be.";
+      case INCOMPLETE -> "Run dlq show on this dead letter to see where the full message may be.";
       case TOO_LARGE ->
           "Raise max.message.bytes of the target topic, or save the message with dlq show --body.";
     };

@@ -172,7 +172,7 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "The connector's name. Default: like orders-from-sqs.")
+      description = "The connector's name. Default: generated, such as orders-from-sqs.")
   @Nullable String name;
 
   @Option(
@@ -265,7 +265,7 @@ public final class InitCommand implements Callable<Integer> {
     if (queueName.isBlank()
         || !(TopicTemplate.isLegal(first(topicName)) || topicName.contains("${"))) {
       throw usage(
-          "The queue needs a name, and the topic a name of letters, digits, '.', '_' and '-'");
+          "The queue name must not be empty, and the topic name may contain only letters, digits, '.', '_' and '-'");
     }
     if (region != null && !broker.equals(BrokerFacts.SQS)) {
       throw usage("--region is for sqs only; use --address");

@@ -69,7 +69,7 @@ final class CamelHeaders {
       conversion.set("headers.rename", "CamelHeader.*=*");
       conversion.note(keepProperties(conversion));
       conversion.note(
-          "A header that reads like a number is sent as text." + SinkRecords.typesHint(conversion));
+          "A header with a numeric value is sent as text." + SinkRecords.typesHint(conversion));
     }
     if (isSpring(conversion)) {
       keepSpringsContentType(conversion);

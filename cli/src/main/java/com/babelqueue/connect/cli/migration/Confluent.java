@@ -199,7 +199,7 @@ final class Confluent implements Vendor {
     }
     conversion.set("headers.rename", REDELIVERED);
     conversion.note(
-        "The message's own headers get no prefix here. By Confluent's manual every header had the prefix rabbitmq., in a form that is not verified."
+        "The message's own headers get no prefix here. According to Confluent's manual, every header had the prefix rabbitmq.; the exact names are not verified."
             + " Compare a record, then adapt and add --set 'headers.rename="
             + REDELIVERED
             + ",rabbitmq.*=rabbitmq.*,*=rabbitmq.*'");
@@ -261,7 +261,7 @@ final class Confluent implements Vendor {
     conversion.old.take(ROUTING_KEY);
     if (!allMapped && !exchange.isEmpty()) {
       conversion.ask(
-          "rabbitmq.topic.queue.map leaves some topics to rabbitmq.exchange, and one sink cannot write both to queues and to an exchange."
+          "rabbitmq.topic.queue.map does not cover every topic, so the rest went to rabbitmq.exchange, and one sink cannot write both to queues and to an exchange."
               + " To send those topics straight to a queue, add --set rabbitmq.exchange= --set rabbitmq.routing.key=QUEUE."
               + (listed
                   ? " Or convert twice: with --set topics=%s, and with --set topics=%s --name NEW --set %s=OLD-GROUP."

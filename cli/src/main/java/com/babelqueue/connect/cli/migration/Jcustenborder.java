@@ -54,7 +54,10 @@ final class Jcustenborder implements Vendor {
               : old.flagValue("kafka.topic");
       String queues = conversion.queues() + "," + old.flagValue(conversion.queueSetting());
       if (topic.isEmpty() && !topics.keySet().containsAll(OldSettings.split(queues))) {
-        conversion.askFor("kafka.topic", "TOPIC", MAPPING + " lacks a queue of rabbitmq.queues.");
+        conversion.askFor(
+            "kafka.topic",
+            "TOPIC",
+            MAPPING + " has no topic for one of the queues in rabbitmq.queues.");
       }
       RabbitMqConversion.topics(conversion, topic.isEmpty() ? topics : Map.of(), topic);
       return;
@@ -76,7 +79,7 @@ final class Jcustenborder implements Vendor {
     if (!allowed.equals(topic)) {
       conversion.set("kafka.topic.allowed", allowed);
       conversion.note(
-          "Messages choose their topic. Narrow kafka.topic.allowed to the topics that you expect, and set kafka.bootstrap.servers, or one missing topic stalls all messages.");
+          "The topic is chosen from each message. Narrow kafka.topic.allowed to the topics that you expect, and set kafka.bootstrap.servers, or one missing topic stalls all messages.");
     }
   }
 

@@ -114,12 +114,12 @@ public record Migration(
               + ". Add --name NAME with the name that it has on the worker.");
     } else if (!name.equals(former) && redirection.hasTopic()) {
       conversion.ask(
-          "This connector would use the old one's queue. For a trial, add --queue trial. To keep that queue, use --set in place of --topic.");
+          "This connector would use the old connector's queue. For a trial, add --queue trial. To keep that queue, use --set in place of --topic.");
     } else if (!name.equals(former)
         && redirection.hasQueue()
         && (conversion.source || managedSink || former.isEmpty())) {
       conversion.ask(
-          "This connector would use the old one's topic. For a trial, add --topic trial. To keep that topic, use --set in place of --queue.");
+          "This connector would use the old connector's topic. For a trial, add --topic trial. To keep that topic, use --set in place of --queue.");
     } else if (!former.isEmpty() && !former.equals(name)) {
       conversion.note(
           "Under its new name this connector does not replace "

@@ -103,7 +103,7 @@ final class RabbitMqConversion {
       conversion.set("rabbitmq.exchange", exchange);
       conversion.copy(routingKey, "rabbitmq.routing.key");
       conversion.note(
-          "A message without a bound queue is retried. To let RabbitMQ drop it, add --set rabbitmq.unroutable=drop");
+          "A message that the exchange cannot route to a queue is retried. To let RabbitMQ drop it, add --set rabbitmq.unroutable=drop");
     }
   }
 

@@ -94,9 +94,9 @@ final class LocalWorker {
       this.plugin = given -> PluginPath.call(type, () -> opened.apply(given));
     } else if (connector.isSource()) {
       throw new CommandFailure(
-          "Only the connector's own code knows what "
+          "Cannot preview the source "
               + settings.text(Keys.CLASS)
-              + " makes of a message. preview takes the sources of this project, and any sink.");
+              + " because it is not a BabelQueue connector. preview supports BabelQueue's sources, and any sink.");
     } else {
       unknown.accept(
           settings.text(Keys.CLASS) + " is not run. The record that it would get is shown.");

@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
     description = "Show what a connector does with sample messages, without a worker or a broker.",
     footer = {
       "",
-      "Exits with 1 if the connector has a problem, whatever becomes of the samples.",
+      "Exits with 1 if the settings have a problem, but not if a sample fails.",
       "",
       "Examples:",
       "  babelqueue-connect preview orders.json order.txt --plugin-path plugins",
@@ -67,7 +67,7 @@ public final class PreviewCommand implements Callable<Integer> {
    */
   private final Set<String> general = new LinkedHashSet<>();
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "The connector, as for check.")
+  @Parameters(index = "0", paramLabel = "FILE", description = "The connector file.")
   Path file = Path.of("");
 
   @Parameters(
@@ -228,7 +228,7 @@ public final class PreviewCommand implements Callable<Integer> {
       throw new CommandFailure(
           "The connector cannot start: "
               + cause
-              + ". Give a local file or the value of a config provider with --set.");
+              + ". If a setting names a worker's file or a config provider, override it with --set.");
     }
     return Optional.empty();
   }

@@ -147,7 +147,7 @@ final class RecordPart {
       JsonNode typed = parsed(Objects.requireNonNull(bytes));
       if (typed.isMissingNode()) {
         throw new IllegalArgumentException(
-            setting + " is not run, so give what it would decode as JSON in the sample");
+            setting + " is not run in a preview, so write the decoded data as JSON in the sample");
       }
       return convert(
           json(typed.size() == 2 && typed.has("schema") && typed.has("payload")),

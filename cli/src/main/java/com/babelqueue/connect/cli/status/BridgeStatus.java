@@ -202,7 +202,10 @@ public final class BridgeStatus {
       } else if (connector.isSource()) {
         movements.put(name, movement.ofSource(connector, own));
       } else {
-        movements.put(name, Flow.unknown("its offsets do not show its progress; dlq list does."));
+        movements.put(
+            name,
+            Flow.unknown(
+                "offsets do not show this connector's progress. For a redrive, run dlq list."));
       }
     }
   }
@@ -305,7 +308,7 @@ public final class BridgeStatus {
     return new Flow(
         isKafkaDown() ? Flow.Kind.STALLED : Flow.Kind.UNKNOWN,
         errors.isEmpty()
-            ? "Kafka was not asked. Add --bootstrap-server."
+            ? "Kafka was not queried. Add --bootstrap-server."
             : errors.iterator().next());
   }
 

@@ -92,7 +92,8 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
     return reportsStalls
         ? Flow.FLOWING
         : Flow.unknown(
-            waiting + ", and has not committed just now. See with --watch whether the lag falls.");
+            waiting
+                + ", and committed no offset during this check. Run status --watch to see whether the lag falls.");
   }
 
   /**
@@ -147,7 +148,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
       if (Collections.frequency(tasks, member.clientId()) > 1) {
         return Optional.of(
             Flow.unknown(
-                "group %s has a task twice. Unless a worker has just died, another Connect cluster has a sink of this name, which takes records from this sink. Rename one of the sinks."
+                "consumer group %s has two members with the same task's client id. Unless a worker has just died, a sink of the same name in another Connect cluster is taking this sink's records. Rename one of the sinks."
                     .formatted(sink.group())));
       }
     }
@@ -171,12 +172,13 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
 
   private static Flow denied(String resource) {
     return Flow.unknown(
-        "Kafka does not show "
+        "Kafka denies access to "
             + resource
             + ". Grant Describe on that resource to the user of --command-config.");
   }
 
   private static Flow foreign() {
-    return Flow.unknown("nothing moved, and only BabelQueue's connectors can be asked why.");
+    return Flow.unknown(
+        "no records moved during this check, and only BabelQueue's connectors report whether they are idle or stalled.");
   }
 }

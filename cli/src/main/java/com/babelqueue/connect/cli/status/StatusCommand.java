@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "status",
-    description = "Show whether messages flow, why not, lag and dead letters.",
+    description = "Show message flow, causes of stalls, lag and dead letters.",
     footer = {
       "",
       "Exits with 1 if a connector has failed or stalls.",

@@ -202,7 +202,7 @@ final class Validations implements AutoCloseable {
       attempt.result().cancel(true);
       attempts.remove(connector.config());
       return Result.unknown(
-          "the worker did not try its broker in time. Run status with the connector's name, or raise --timeout.");
+          "the worker did not finish testing the broker connection in time. Run status with the connector's name, or raise --timeout.");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof CommandFailure failure) {
         return Result.unknown("the worker did not validate the connector. " + failure.getMessage());
@@ -228,9 +228,9 @@ final class Validations implements AutoCloseable {
     broker.tried = true;
     if (timedOutFor != null) {
       return Result.unknown(
-          "a server did not respond for "
+          "the connection test timed out for connector "
               + timedOutFor
-              + ", which has the same broker, so this connector was not tried.");
+              + ", which has the same broker, so this connector was not tested.");
     }
     Optional<ConfigValue> problem = firstProblem(result);
     if (problem.isEmpty()) {
@@ -255,7 +255,8 @@ final class Validations implements AutoCloseable {
       config.remove(CheckKey.TASKS.key());
       if (firstProblem(ask(connector, config)).isPresent()) {
         return Result.unknown(
-            "its broker was not tried, since the worker refuses its settings: " + message);
+            "the broker connection was not tested, since the worker refuses the connector's settings: "
+                + message);
       }
     }
     String setting = problem.get().name();

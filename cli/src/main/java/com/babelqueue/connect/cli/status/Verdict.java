@@ -51,7 +51,7 @@ final class Verdict {
     if (!tasks.silent().isEmpty()) {
       String silent = "its task does not respond at worker " + String.join(", ", tasks.silent());
       return waiting && (!connector.isSource() || movement.isIdle())
-          ? Flow.stalled("messages wait, and " + silent + "." + REASSIGNMENT)
+          ? Flow.stalled("messages are waiting, and " + silent + "." + REASSIGNMENT)
           : Flow.unknown(silent + ". That worker is down, or cannot be reached from here.");
     }
     Flow flow =

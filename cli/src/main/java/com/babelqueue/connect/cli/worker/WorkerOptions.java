@@ -72,7 +72,8 @@ public final class WorkerOptions {
     if (credentials != null && !credentials.contains(":")) {
       String password = context.variable("BABELQUEUE_WORKER_PASSWORD");
       if (password == null) {
-        throw new CommandFailure("The user has no password. Set BABELQUEUE_WORKER_PASSWORD.");
+        throw new CommandFailure(
+            "No password was given for the worker's user. Set BABELQUEUE_WORKER_PASSWORD.");
       }
       credentials += ":" + password;
     }
