@@ -14,14 +14,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
 
   /**
-   * The largest window, the client's default. The client refills half at a time, which allows about
-   * 25,000 messages a second at a 20 ms round trip.
+   * The largest prefetch window, which is the client's default. The client refills half the window
+   * at a time, which allows about 25,000 messages a second at a 20 ms round trip.
    */
   static final int MAX_WINDOW = 1_000;
 
   /**
-   * Limits one queue's prefetch window to the task's capacity divided by this. A quarter is plenty,
-   * since the client refills credit early.
+   * The divisor that limits one queue's prefetch window to a quarter of the task's capacity. A
+   * quarter is enough, since the client refills credit early.
    */
   static final int SET_ASIDE = 4;
 

@@ -55,7 +55,7 @@ final class ArtemisQueueListing implements SelectiveListing {
   }
 
   /**
-   * Notes the cluster's other nodes in the survey. Describing a queue does that too, but a wildcard
+   * Adds the cluster's other nodes to the survey. Describing a queue also adds them, but a wildcard
    * may match no queue.
    */
   @Override

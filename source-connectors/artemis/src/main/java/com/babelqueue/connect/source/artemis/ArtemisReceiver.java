@@ -22,11 +22,11 @@ import java.util.function.LongSupplier;
  *
  * <p><b>Delivery counts.</b> Requeuing uses AMQP's {@code released}, which leaves the count
  * unchanged. The message returns to its position unless its address has a {@code redelivery-delay}.
- * After a lost connection the broker counts everything delivered on it, prefetched messages
- * included, up to its {@code max-delivery-attempts} ({@link DeliveryLimits}). Closing a consumer or
- * the connection counts nothing.
+ * After a lost connection the broker counts a delivery for each unsettled or prefetched message, up
+ * to {@code max-delivery-attempts} ({@link DeliveryLimits}). Closing a consumer or the connection
+ * counts nothing.
  *
- * <p>Threads as {@link Receiver} says.
+ * <p>{@link Receiver} documents the threading rules.
  */
 final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, QueueSession> {
   /**

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * How a source consumes: from queues, or from topics through a subscription. Immutable.
  *
  * @param toTopics whether the names are those of topics
- * @param subscription the durable subscription; null for one that ends with its consumer
+ * @param subscription the durable subscription; null for a subscription that ends with its consumer
  * @param selector which messages to read; null for all
  * @param names the broker's name for each queue that the settings spell differently
  */
@@ -62,8 +62,8 @@ record Attachment(
   }
 
   /**
-   * Creates a consumer. Runs on any thread, although JMS does not guarantee that sessions allow
-   * this.
+   * Creates a consumer. May run on any thread, although JMS does not guarantee that sessions are
+   * thread-safe.
    */
   MessageConsumer consume(Session session, String name, ArtemisFailures failures)
       throws BrokerException {

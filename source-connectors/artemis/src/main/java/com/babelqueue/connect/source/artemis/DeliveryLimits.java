@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Knows each queue's {@code max-delivery-attempts}, and warns where Artemis drops a message that
- * reaches it. Each queue is looked up once in a task's life. Owned by the engine's thread.
+ * Caches each queue's {@code max-delivery-attempts}, and warns if Artemis would drop messages at
+ * that limit. Each queue is looked up once in a task's life. Owned by the engine's thread.
  */
 final class DeliveryLimits {
 
@@ -103,8 +103,8 @@ final class DeliveryLimits {
    *
    * @param attempts 0 for no limit
    * @param kept whether a message at the limit is known to go to a dead-letter queue
-   * @param steadyConsumer whether closing the consumer could pass the queue to a standby, or have
-   *     it purged or deleted; true if the queue cannot be looked up
+   * @param steadyConsumer whether closing the consumer could activate a standby consumer, or purge
+   *     or delete the queue; true if the queue cannot be looked up
    */
   record Limit(int attempts, boolean kept, boolean steadyConsumer) {
     static final Limit NONE = new Limit(0, false, false);

@@ -57,8 +57,8 @@ final class Prefixes {
         ManagementLookup.keptPrefix(SETTING, name)
             .ifPresent(finding -> PluginFindings.report(config, finding));
         checkKind(name, attachment);
-        // Keep an acceptor's prefix on a topic, since existing subscriptions have it in their
-        // names.
+        // Keep a topic's prefix if the acceptor defines it, since existing subscriptions' names
+        // include the prefix.
         if (!attachment.toTopics() || !lookup.hasAcceptorPrefix(plain)) {
           names.put(written, name.name() + written.substring(plain.length()));
         }

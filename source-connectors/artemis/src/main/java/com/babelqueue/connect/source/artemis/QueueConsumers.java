@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  * The consumers of a session, one per queue, opened and closed on demand. Only consumers that have
  * signalled a message are polled, so idle queues cost no time.
  *
- * <p>The {@link CreditAllocator} sets their prefetch windows. If even one prefetched message per
- * queue is too much, the consumers pull each message instead.
+ * <p>The {@link CreditAllocator} sets their prefetch windows. If there is no capacity for one
+ * prefetched message per queue, the consumers pull each message instead.
  *
  * <p>Credit is revoked by closing the consumer; the broker then requeues what the client had
- * buffered, without counting a delivery. Messages already taken can still be settled. A queue that
- * a standby could take over, or that the broker could purge or delete, keeps its consumer while
- * paused or idle.
+ * buffered, without counting a delivery. Messages already taken can still be settled. A paused or
+ * idle consumer stays open if closing it could activate a standby consumer, or purge or delete the
+ * queue.
  *
  * <p>Owned by the engine's thread.
  */
@@ -48,8 +48,8 @@ final class QueueConsumers {
   static final Duration REQUEUE_DELAY = Duration.ofMillis(200);
 
   /**
-   * The longest wait for closed links to detach. One message may stay unsettled for minutes, and
-   * must not stall other messages.
+   * The longest wait for closed links to detach. A link detaches only when its messages are
+   * settled, which may take minutes and must not stall other messages.
    */
   private static final Duration DETACH_TIMEOUT = Duration.ofSeconds(30);
 
@@ -93,7 +93,7 @@ final class QueueConsumers {
   /** Whether the consumers have no prefetch. */
   private boolean pulling;
 
-  /** The ticker value before which no new consumers are created. */
+  /** The earliest time, by the monotonic ticker, for creating new consumers. */
   private long openFrom;
 
   /** The index of the queue being pulled from, when there is no prefetch. */
@@ -221,8 +221,8 @@ final class QueueConsumers {
   }
 
   /**
-   * Whether to wait before subscribing again. A closed consumer's link stays until its messages are
-   * settled, and detaching it would also end a new link to the same subscription.
+   * Whether to wait before subscribing again. A closed consumer's link stays attached until its
+   * messages are settled, and its detach would also end a new link to the same subscription.
    */
   private boolean awaitsDetach(long now) {
     return attachment.toTopics() && now - openFrom < DETACH_TIMEOUT.toNanos();
@@ -409,7 +409,7 @@ final class QueueConsumers {
 
     @Nullable MessageConsumer consumer;
 
-    /** The ticker value before which no consumer is created, since the broker is requeuing. */
+    /** The earliest time for a new consumer, which lets the broker finish requeuing. */
     long openFrom = ticker.getAsLong();
 
     int unsettled;

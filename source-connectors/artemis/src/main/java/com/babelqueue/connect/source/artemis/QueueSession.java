@@ -22,8 +22,8 @@ import org.apache.qpid.jms.JmsConnection;
  * One connection with its JMS sessions and consumers, from its opening to its loss.
  *
  * <p><b>Limit.</b> The client grants new credit as soon as a message is taken, whatever is still
- * unsettled. So capacity for the consumers' prefetch is reserved, and prefetched and unsettled
- * messages together stay within {@code max.in.flight.messages}.
+ * unsettled. So capacity is reserved for the consumers' prefetch, which keeps prefetched and
+ * unsettled messages together within {@code max.in.flight.messages}.
  *
  * <p>Owned by the engine's thread, except {@link #signal}.
  */
@@ -35,8 +35,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   private static final String SETTLEMENT = "JMS_AMQP_ACK_TYPE";
 
   /**
-   * The queues per session. The client visits all of a session's consumers for each message
-   * received.
+   * The number of queues per JMS session, limited because the client visits all of a session's
+   * consumers for each message received.
    */
   private static final int QUEUES_PER_SESSION = 50;
 
@@ -157,8 +157,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     // capacity to receive.
     int reserved =
         consumers.areWithoutPrefetch() ? 0 : Math.min(credit.reserved(), maxInFlight / 2);
-    // A paused queue may have used all capacity, so use the engine's limit, which is raised for the
-    // other queues.
+    // A paused queue may hold all capacity. Use maxMessages then, which includes extra capacity for
+    // the other queues.
     int free = credit.hasPaused() ? maxMessages : maxInFlight - unsettled - reserved;
     if (free <= 0) {
       signals.signal.await(wait);
@@ -170,8 +170,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   }
 
   /**
-   * After an overflow, releases the first message with an empty body, which may have been dropped,
-   * and all later messages. Returns the earlier messages.
+   * Returns the messages before the first empty body, and releases the rest. After the byte budget
+   * overflows, an empty body may be a dropped body.
    */
   private List<Delivery> withBodies(List<Delivery> taken) throws BrokerException {
     List<Delivery> whole =
@@ -206,7 +206,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     consumers.close();
   }
 
-  /** Settles exactly these messages. */
+  /** Settles the given messages individually. */
   void settle(List<Delivery> deliveries, AmqpOutcome outcome) throws BrokerException {
     signals.signal.checkConnection();
     try {

@@ -26,9 +26,7 @@ final class ReaderId extends IdGenerator {
   private final String name;
   private String id;
 
-  /**
-   * The ticker value of the first refusal since the last connection; null if there was no refusal.
-   */
+  /** When the broker first refused the id since the last connection; null if it has not. */
   private @Nullable Long refusedSince;
 
   ReaderId(ArtemisSourceConfig config) {

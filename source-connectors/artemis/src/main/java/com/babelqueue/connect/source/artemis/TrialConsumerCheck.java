@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates a source's queues without changing them. Only a consumer shows whether the user may
- * consume, but it also creates a missing queue, and may displace a task. So each queue is looked up
- * first, and gets a trial consumer only if that is harmless. Used once, by one thread.
+ * consume, but attaching a consumer creates a missing queue, and may displace a running task's
+ * consumer. So each queue is looked up first, and gets a trial consumer only if that is harmless.
+ * Used once, by one thread.
  */
 final class TrialConsumerCheck {
   private static final String SETTING = ArtemisSourceConfig.QUEUES.key();
@@ -71,7 +72,8 @@ final class TrialConsumerCheck {
   }
 
   /**
-   * Returns the names to which a trial consumer may attach; all if the broker cannot be queried.
+   * Returns the queues to which a trial consumer may safely attach; all queues if the broker cannot
+   * be queried.
    */
   private List<String> harmless(List<String> names) throws BrokerException, JMSException {
     if (ArtemisConnections.isClassic(connection)) {

@@ -57,7 +57,7 @@ record AckHandle(
     return position.batchIndex() >= 0 && ((MessageIdAdv) id).getBatchSize() > 1;
   }
 
-  /** The ids to acknowledge, or to have redelivered. */
+  /** Returns the ids that acknowledgements and redelivery requests must name. */
   List<MessageId> entries() {
     return chunks.isEmpty() ? List.of(id) : chunks;
   }
@@ -69,7 +69,7 @@ record AckHandle(
   /**
    * A message's storage position, which is the same for a redelivery.
    *
-   * @param batchIndex the message's index in its producer's batch; -1 without one
+   * @param batchIndex the message's index in its producer's batch; -1 if unbatched
    */
   record Position(long ledger, long entry, int partition, int batchIndex) {
     /** The position of the message's batch. */

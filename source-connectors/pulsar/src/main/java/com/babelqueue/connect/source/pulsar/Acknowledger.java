@@ -47,7 +47,7 @@ final class Acknowledger {
    * Acknowledges exactly these messages, even within a producer's batch. Failures are retried while
    * there is time, since the client reconnects by itself.
    *
-   * @return what the caller has to {@link #release}
+   * @return the failed messages, which the caller must {@link #release}
    */
   List<Unsettled> acknowledge(List<Delivery> deliveries) {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
@@ -147,7 +147,7 @@ final class Acknowledger {
    *
    * <p>On an Exclusive or Failover subscription, the consumers are replaced instead. A negative
    * acknowledgement would make the cluster redeliver everything, and a client that was about to
-   * reconnect would discard all of it as stale, forever (apache/pulsar#20032).
+   * reconnect would permanently discard those redeliveries as stale (apache/pulsar#20032).
    */
   void release(List<Delivery> deliveries) {
     deliveries.forEach(delivery -> batches.returned(AckHandle.of(delivery)));

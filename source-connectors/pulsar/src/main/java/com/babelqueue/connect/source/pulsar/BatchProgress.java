@@ -13,25 +13,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which messages of a partly settled producer batch are settled. By default a cluster tracks
- * only whole batches: releasing one message redelivers all, until the whole batch is acknowledged.
+ * only whole batches: releasing one message redelivers its whole batch.
  *
- * <p>A subscription reset must redeliver the whole batch, but the client is not told of it. So a
- * batch's progress is dropped in two cases: the cluster may have the whole batch's acknowledgement
- * and the connection has since ended, as it does at each reset; or the acknowledged entry before
- * the batch is redelivered.
+ * <p>A subscription reset must redeliver the whole batch, but the client is not told of resets. So
+ * a batch's progress is dropped on either sign of a reset. One sign is a disconnect after the whole
+ * batch's acknowledgement was sent. The other is a redelivery of the acknowledged entry before the
+ * batch.
  *
  * <p>Guarded by the receiver's lock.
  */
 final class BatchProgress {
-  /** The most entries in each map. A limit is needed, since another consumer may finish a batch. */
+  /**
+   * The most entries in each map. Batches that another consumer finishes would otherwise stay
+   * forever.
+   */
   private static final int MAX_ENTRIES = 10_000;
 
   private final Map<Position, Batch> batches = BoundedMap.byInsertion(MAX_ENTRIES);
 
-  /** For each topic, a message of the entry whose acknowledgement was stored last. */
+  /** For each topic, a message from the most recently acknowledged entry. */
   private final Map<String, AckHandle> lastAcknowledged = BoundedMap.byInsertion(MAX_ENTRIES);
 
-  /** Partly settled batches, by the acknowledged entry before them. */
+  /** Partly settled batches, keyed by the acknowledged entry that precedes each. */
   private final Map<Position, Batch> following = BoundedMap.byInsertion(MAX_ENTRIES);
 
   /**
@@ -75,8 +78,8 @@ final class BatchProgress {
   }
 
   /**
-   * Ties a batch's progress to the current connection, once the cluster may have it fully
-   * acknowledged.
+   * Makes a batch's progress expire with the current connection, once acknowledgements for all its
+   * messages were sent.
    */
   void bind(AckHandle handle, PulsarSession session) {
     Batch batch = batches.get(handle.position().batch());

@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Incomplete messages may take half of {@code max.in.flight.bytes}, or the size of one message.
  * Beyond that some payloads are evicted. When the last chunk of such a message arrives, reading
- * stops, the consumers are replaced, and the broker redelivers its chunks, which then stay in
- * memory.
+ * stops, and the consumers are replaced. The broker then redelivers the message's chunks, which now
+ * stay in memory.
  *
- * <p>A message that stalls is read again once, since another consumer may have had or acknowledged
- * the rest. If it stays incomplete, its chunks are delivered one by one as unreadable.
+ * <p>A stalled message is read again once, since another consumer may have received or acknowledged
+ * the missing chunks. If the message stays incomplete, its chunks are delivered one by one as
+ * unreadable.
  *
  * <p>Guarded by the receiver's lock.
  */
@@ -41,8 +42,8 @@ final class ChunkAssembler {
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
   /**
-   * The longest wait for acknowledgements before replacing the consumers, since a held message is
-   * not acknowledged.
+   * The longest wait for acknowledgements before replacing the consumers. The engine may hold a
+   * message unacknowledged indefinitely.
    */
   private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -74,13 +75,13 @@ final class ChunkAssembler {
 
   private final Deque<Delivery> ready = new ArrayDeque<>();
 
-  /** The chunked message whose rereading required new consumers. This message is never evicted. */
+  /** The chunked message that new consumers must read again. It is never evicted. */
   private @Nullable Key awaited;
 
   /** When new consumers became necessary, by {@link #clock}; null while they are not. */
   private @Nullable Long blockedAt;
 
-  /** Nanoseconds spent reading. */
+  /** The assembler's clock, in nanoseconds. It advances only while the task polls. */
   private long clock;
 
   private long checkedAt;
@@ -211,7 +212,10 @@ final class ChunkAssembler {
     return !ready.isEmpty();
   }
 
-  /** Whether reading must stop until the consumers are replaced, so that no message overtakes. */
+  /**
+   * Whether reading must stop until the consumers are replaced, so that later messages do not
+   * overtake the reread message.
+   */
   boolean isBlocked() {
     return blockedAt != null;
   }

@@ -30,7 +30,10 @@ final class ChunkPins {
   private final PulsarSourceConfig config;
   private final boolean shared;
 
-  /** Topics and partitions that have delivered a chunk since they were last freed. */
+  /**
+   * The topics and partitions that have delivered a chunk since {@link #free} last cleared their
+   * pins.
+   */
   private final Set<String> topics = ConcurrentHashMap.newKeySet();
 
   ChunkPins(PulsarSourceConfig config) {

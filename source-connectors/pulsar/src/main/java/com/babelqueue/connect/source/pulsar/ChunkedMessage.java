@@ -32,7 +32,7 @@ final class ChunkedMessage {
   long progressAt;
 
   /**
-   * @param note the entry note of any of the message's chunks
+   * @param note the chunking metadata of any of the message's chunks
    */
   ChunkedMessage(String source, EntryNote note, DeliveryReader reader) {
     this.source = source;
@@ -114,7 +114,8 @@ final class ChunkedMessage {
   }
 
   /**
-   * Returns the joined message. It must be complete, and either in memory or too large.
+   * Joins the chunks into a delivery. The message must be complete, and either in memory or
+   * oversized.
    *
    * @param arrived the chunk that completed it
    */

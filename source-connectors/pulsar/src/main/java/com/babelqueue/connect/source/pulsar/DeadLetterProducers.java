@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  * messages that were delivered too often (PUL-4, GATE-7). Body, schema, properties, keys and event
  * time are kept; the reason is an added property.
  *
- * <p>The dead-letter topic gets a subscription, since without one a cluster keeps no messages, and
- * by default deletes the topic.
+ * <p>The dead-letter topic gets a subscription, since otherwise a cluster keeps no messages, and by
+ * default deletes the topic.
  *
  * <p>Producers are created on first use and live as long as the client. The settling thread and the
- * client's threads both use them, so they are guarded by this.
+ * client's threads both use them, under this object's lock.
  */
 final class DeadLetterProducers {
-  /** The property for the reason, named as on a Kafka dead-letter topic. */
+  /** The message property for the rejection reason, named like the Kafka dead-letter header. */
   private static final String REASON = "bq-error-reason";
 
   private final PulsarClient client;

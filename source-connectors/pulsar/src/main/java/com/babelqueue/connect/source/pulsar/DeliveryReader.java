@@ -36,9 +36,7 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
     return size > largestMessage;
   }
 
-  /**
-   * Converts a message that is complete in one entry, or an entry that cannot be joined into one.
-   */
+  /** Converts an unchunked message, or an entry that cannot be assembled into a message. */
   Delivery delivery(Taken taken) {
     Message<byte[]> message = taken.message();
     AckHandle handle = AckHandle.of(taken.source(), message);

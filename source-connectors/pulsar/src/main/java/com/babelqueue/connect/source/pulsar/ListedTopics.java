@@ -16,8 +16,8 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks which of the configured topics exist, and keeps polling for awaited ones. For one thread
- * at a time.
+ * Checks which of the configured topics exist, and keeps polling for the missing topics. Not
+ * thread-safe.
  */
 final class ListedTopics {
   /** The policy for a topic that does not exist. */

@@ -11,8 +11,8 @@ import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
 
 /**
- * Frees the bodies that {@link ByteBudget} refuses, before the client queues their messages.
- * Thread-safe.
+ * Drops the message bodies that exceed the {@link ByteBudget}, before the client queues their
+ * messages. Thread-safe.
  */
 final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
 
@@ -40,8 +40,8 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
   }
 
   /**
-   * Whether a message is unbatched or first in its batch. Only such a message is refused: batches
-   * are redelivered whole, so a truncated batch would never get through.
+   * Whether a message is unbatched or first in its batch. The byte budget may refuse only such a
+   * message: batches are redelivered whole, so a truncated batch would never get through.
    */
   private static boolean startsEntry(Message<?> message) {
     return Position.of(message.getMessageId()).batchIndex() <= 0;

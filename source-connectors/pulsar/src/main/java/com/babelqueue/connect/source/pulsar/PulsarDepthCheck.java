@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the subscription's backlog in each topic. For one thread. */
+/** Reads the subscription's backlog in each topic. Not thread-safe. */
 record PulsarDepthCheck(TopicStats stats, List<String> topics, String subscription)
     implements DepthCheck {
   @Override

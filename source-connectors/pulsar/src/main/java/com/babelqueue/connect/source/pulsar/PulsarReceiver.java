@@ -28,23 +28,24 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Handles.</b> A message id belongs to a subscription, not to a connection, so there is only
  * one epoch. The cluster redelivers what is unsettled when the client reconnects, and a producer's
  * whole batch when one of its messages is released. Redeliveries of messages in flight or already
- * settled are dropped. So neither causes duplicates, unless another consumer gets the messages.
+ * settled are dropped. So reconnects and releases cause no duplicates, unless another consumer gets
+ * the messages.
  *
- * <p><b>Batches.</b> A receive takes what the client holds, up to the free capacity; the client's
- * batch receive has a size that is fixed when subscribing.
+ * <p><b>Batches.</b> A receive takes what the client holds, up to the free capacity. The client's
+ * batch receive is unsuitable, since its size is fixed when subscribing.
  *
  * <p><b>Suspension</b> closes the consumers, since permits cannot be revoked. While messages are
- * unsettled, a consumer without permits replaces the closed one, to settle them. The cluster then
- * also offers them to other consumers, so the consumer stays if the in-flight limit has already
- * ended its permits, as when Kafka stalls. The consumer of an Exclusive or Failover subscription
- * always stays, since a standby would take over permanently.
+ * unsettled, a consumer without permits replaces the closed one, to settle them. The replacement
+ * makes the cluster offer those messages to other consumers. It is therefore skipped if the
+ * in-flight limit already withholds permits, as when Kafka stalls. The consumer of an Exclusive or
+ * Failover subscription always stays, since a standby would take over permanently.
  *
  * <p><b>Stop.</b> Closing the consumers requeues everything at once and in order, unlike negative
  * acknowledgements, which are delayed. If no other consumer is connected, the cluster then resets
  * the redelivery counts.
  *
- * <p>Threads as {@link Receiver} says. All state is guarded by this; no thread holds the lock while
- * it waits for messages or for settlement responses.
+ * <p>{@link Receiver} documents the threading rules. All state is guarded by this; no thread holds
+ * the lock while it waits for messages or for settlement responses.
  */
 final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, PulsarSession> {
   static final long ONLY_EPOCH = 0;
@@ -52,7 +53,10 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   /** The most settlements in a batch; one call acknowledges a whole list. */
   private static final int SETTLEMENT_BATCH = 500;
 
-  /** One topic may prefetch a third of the capacity; the rest is for unsettled messages. */
+  /**
+   * The credit rules: one topic may prefetch a third of the capacity; the rest is for unsettled
+   * messages.
+   */
   private static final CreditTerms TERMS = CreditTerms.refilledOnTake(Integer.MAX_VALUE, 3);
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(1);
@@ -321,8 +325,8 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   }
 
   /**
-   * Keeps a message whose dead-letter copy failed. If released, it would be redelivered every 100
-   * ms, forever.
+   * Returns true: a message whose dead-letter copy failed stays in flight. If released, it would be
+   * redelivered every 100 ms, forever.
    */
   @Override
   public boolean keepsUnrejected() {

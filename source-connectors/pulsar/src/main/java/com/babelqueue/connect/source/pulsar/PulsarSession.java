@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  * A client and its subscriptions. The client outlives the consumers, which are closed while nobody
  * reads. Guarded by the receiver's lock.
  *
- * <p>Unsettled and prefetched messages, which the cluster both counts as delivered, together stay
+ * <p>The cluster counts both unsettled and prefetched messages as delivered. Together they stay
  * within {@link SourceConfig#MAX_IN_FLIGHT_MESSAGES}, which is below the cluster's limit per
- * consumer. Two things may exceed it: a producer's batch, which arrives whole, and the client's
- * minimum prefetch for each of many topics.
+ * consumer. Two things may exceed that setting: a producer's batch, which arrives whole, and the
+ * client's minimum prefetch for each of many topics.
  */
 final class PulsarSession implements PushReceiver.Session {
 
@@ -69,10 +69,13 @@ final class PulsarSession implements PushReceiver.Session {
   /** The open subscriptions; empty after {@link #leave}. */
   private final List<TopicSubscription> subscriptions = new ArrayList<>();
 
-  /** The index of the topic at which the next take begins, so that none starves. */
+  /** The index of the topic at which the next take begins, so that no topic starves. */
   private int turn;
 
-  /** The value of {@link #reservedAtMost} when this take began; 0 once the consumers are paused. */
+  /**
+   * The capacity reserved for prefetch, as {@link #beginTaking} computed it; 0 once the consumers
+   * are paused.
+   */
   private int reservedForTake;
 
   /**
@@ -85,8 +88,8 @@ final class PulsarSession implements PushReceiver.Session {
   private int least;
 
   /**
-   * Whether topics are waiting for their turn in {@link #rotation}, which does not wake the
-   * receiver.
+   * Whether topics are waiting for permits from {@link #rotation}. The receiver must then poll,
+   * since no signal follows.
    */
   private boolean rotating;
 
@@ -141,8 +144,8 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   /**
-   * Whether one subscription timed out while another works. Probes do not subscribe, so only this
-   * reveals a single unresponsive topic.
+   * Whether one subscription timed out while another works. Connection probes do not subscribe, so
+   * only this check reveals a single unresponsive topic.
    */
   private boolean timedOutAlone(BrokerException failure) {
     return (Causes.find(failure, TimeoutException.class).isPresent()
@@ -178,8 +181,8 @@ final class PulsarSession implements PushReceiver.Session {
 
   /**
    * Changes a topic's prefetch window. Only replacing the consumer frees an idle topic's permits.
-   * That would hand an Exclusive or Failover subscription to a standby, so such a consumer keeps
-   * its permits, uncounted.
+   * An Exclusive or Failover consumer is not replaced, since a standby would take over; its permits
+   * are just no longer counted.
    */
   private void apply(Grant<String> grant, long now) {
     String topic = grant.queue();
@@ -284,7 +287,7 @@ final class PulsarSession implements PushReceiver.Session {
     return rotating;
   }
 
-  /** Sends the permits that the client may have withheld. */
+  /** See {@link TopicSubscription#repeatPermits}. */
   void repeatPermits() {
     subscriptions.forEach(TopicSubscription::repeatPermits);
   }
@@ -335,7 +338,10 @@ final class PulsarSession implements PushReceiver.Session {
     subscriptions.forEach(subscription -> subscription.pause(true));
   }
 
-  /** Prepares a series of {@link #take}s, so that they need not each visit every topic. */
+  /**
+   * Computes the reserved capacity once for a series of {@link #take} calls, and moves on to the
+   * next topic.
+   */
   void beginTaking() {
     turn = (turn + 1) % Math.max(1, subscriptions.size());
     reservedForTake = Math.max(1, reservedAtMost());
@@ -395,7 +401,7 @@ final class PulsarSession implements PushReceiver.Session {
         .findFirst();
   }
 
-  /** Identifies the present consumer of a topic and its connection, for {@code equals}. */
+  /** Returns a value that changes whenever a topic's consumer is replaced or disconnected. */
   Object connection(String source) {
     return subscriptions.stream()
         .filter(subscription -> subscription.name().equals(source))
@@ -442,8 +448,8 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   /**
-   * Replaces the consumers with new ones without permits. The new consumers can still settle
-   * messages already taken, which the cluster also redelivers.
+   * Replaces the consumers with new ones without permits. Messages already taken can still be
+   * settled, although the cluster also redelivers them.
    */
   void renewSubscriptions() {
     leave();

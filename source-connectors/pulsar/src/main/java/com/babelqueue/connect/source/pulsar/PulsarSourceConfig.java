@@ -98,14 +98,14 @@ public final class PulsarSourceConfig extends SourceConfig {
                   + "Prefetched messages count towards both limits; only a producer's last batch, which arrives whole, may exceed the limits.");
 
   /**
-   * The default of {@code max.in.flight.messages}. A few producer batches, which arrive whole,
-   * would fill the common default.
+   * The default of {@code max.in.flight.messages}. It is higher than for most sources, since a few
+   * producer batches, which arrive whole, would fill a lower limit.
    */
   private static final int DEFAULT_IN_FLIGHT = 10_000;
 
   /**
-   * The key of a consumer setting that {@link ChunkAssembler} applies instead of the client, like
-   * {@code CHUNK_EXPIRY}.
+   * The key of the client's limit of incomplete chunked messages. {@link ChunkAssembler} applies
+   * this limit and {@code CHUNK_EXPIRY} itself.
    */
   private static final String MAX_PENDING_CHUNKED =
       PassThrough.CONSUMER.prefix() + "maxPendingChunkedMessage";
@@ -280,7 +280,10 @@ public final class PulsarSourceConfig extends SourceConfig {
     return PassThrough.CONSUMER.of(this);
   }
 
-  /** Creates a client factory that classifies failures as if these settings had never worked. */
+  /**
+   * Creates a new client factory, whose failure classification assumes no earlier successful
+   * connection.
+   */
   PulsarClients clients() {
     return new PulsarClients(settings, queuesSetting(), SUBSCRIPTION_TYPE.key());
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Guarded by the receiver's lock, except for {@link #current}.
  */
 final class SkippedTopics {
-  /** The time between listings, the same as the client's search for new topics. */
+  /** The time between topic listings, equal to the client's topic discovery interval. */
   private static final Duration INTERVAL = Duration.ofSeconds(30);
 
   private final SkippedQueues skipped = new SkippedQueues();

@@ -26,7 +26,7 @@ final class StaleCopies {
     this.unsettled = unsettled;
   }
 
-  /** Notes that new consumers have replaced those that brought the unsettled messages. */
+  /** Records that the consumers were replaced, so all unsettled messages will be redelivered. */
   void consumersReplaced() {
     acknowledgedOn.clear();
     expected.clear();

@@ -72,7 +72,7 @@ final class TopicPattern {
     };
   }
 
-  /** Expands a name to {@code tenant/namespace/name}; a short one gets the pattern's namespace. */
+  /** Expands a name to {@code tenant/namespace/name}; a short name gets the pattern's namespace. */
   private String path(String entry) {
     return entry.contains("/") ? withoutScheme(entry) : namespace() + "/" + entry;
   }
@@ -115,7 +115,7 @@ final class TopicPattern {
   }
 
   /**
-   * The matches that are skipped, by the last part of their names.
+   * Returns why each skipped topic is skipped, keyed by its local name.
    *
    * @param topics the full names of the namespace's topics, without partitions
    */

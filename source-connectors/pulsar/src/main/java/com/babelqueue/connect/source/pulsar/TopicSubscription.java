@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * One consumer of a topic, or of a pattern's topics, from subscribing to closing.
  *
  * <p>Pulsar pushes within the permits that the client sends for the free space in its queue. A
- * permit cannot be revoked, so the queue is small, and a paused client sends none. {@link #queue}
- * limits how many messages the client may prefetch.
+ * permit cannot be revoked, so the queue is small, and a paused client sends no permits. {@link
+ * #queue} limits how many messages the client may prefetch.
  *
  * <p>Guarded by the receiver's lock.
  */
@@ -46,7 +46,7 @@ final class TopicSubscription {
   private final WakeupSignal wakeup;
   private final CompletableFuture<Consumer<byte[]>> subscribing;
 
-  /** Whether {@link #await} has seen the consumer. */
+  /** Whether {@link #await} has confirmed that subscribing succeeded. */
   private boolean subscribed;
 
   /** The pending receive, until its message is taken; null if there is none. */
@@ -62,8 +62,8 @@ final class TopicSubscription {
   private boolean permitted;
 
   /**
-   * The client's last disconnect time in ms, as of when permits were sent. A disconnect voids
-   * permits.
+   * The client's last disconnect time in ms, recorded when permits were sent. A later disconnect
+   * voids those permits.
    */
   private long lastDisconnectMillis;
 
@@ -181,8 +181,8 @@ final class TopicSubscription {
 
   /**
    * Sends a permit that the client may have withheld. The client frees a message's permit only
-   * after handing the message over, possibly after {@link #pause} has sent the other permits, and
-   * then no message would ever arrive. Has no effect if no permit was withheld.
+   * after handing the message over. If {@link #pause} ran first, that permit is never sent and
+   * delivery stalls. Has no effect if no permit was withheld.
    */
   void repeatPermits() {
     // While a receive is pending, the client holds no message that still uses a permit.
@@ -212,7 +212,7 @@ final class TopicSubscription {
 
   /**
    * Signals when the future is done. Callers must check this future, not the one from {@code
-   * whenComplete}: that completes after the signal, so they could wait for a signal already given.
+   * whenComplete}: the latter completes after the signal, so a caller could miss the signal.
    */
   private void signalAfter(CompletableFuture<?> future) {
     CompletableFuture<?> unused = future.whenComplete((result, failure) -> wakeup.wakeup());
@@ -258,8 +258,8 @@ final class TopicSubscription {
 
   /**
    * Acknowledges messages; the future completes when the cluster has stored that. Fails while
-   * disconnected, since the client would report success, keep the ids in memory, and lose them with
-   * the worker.
+   * disconnected: the client would report success but only buffer the ids, which a worker crash
+   * would lose.
    *
    * @param topic the messages' topic, with its partition
    */
@@ -281,8 +281,8 @@ final class TopicSubscription {
   }
 
   /**
-   * Whether any of the consumer's topics is connected, or it has none. Call only after {@link
-   * #await}.
+   * Whether any of the consumer's topics is connected; also true without topics. Call only after
+   * {@link #await}.
    */
   boolean isConnected() {
     List<? extends Consumer<byte[]>> parts = ClientInternals.partsOf(consumer());

@@ -29,7 +29,7 @@ final class WriterSchemas {
   /** The size counted for a cache entry in addition to its text. */
   private static final int ENTRY_OVERHEAD = 256;
 
-  /** The errors with which a broker that is up fails to read one schema. */
+  /** The errors that mean one schema is unreadable, rather than an outage. */
   private static final Set<Class<?>> UNREADABLE =
       Set.of(
           PulsarClientException.class,

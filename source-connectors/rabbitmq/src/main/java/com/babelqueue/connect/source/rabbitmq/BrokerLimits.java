@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The broker's limits on consuming. Clients cannot query them, so they are learned from the reason
- * with which the broker closes a connection that exceeds one.
+ * The broker's limits on consuming. Clients cannot query them, so each is parsed from the close
+ * reason of a connection that exceeded it.
  *
  * <p>It outlives connections. Owned by the engine's thread.
  */
@@ -22,7 +22,7 @@ final class BrokerLimits {
   private static final Pattern CONSUMERS =
       Pattern.compile("reached maximum \\(([1-9]\\d{0,8})\\) of consumers per channel");
 
-  /** The close reason with which CloudAMQP's shared plans limit unacknowledged messages. */
+  /** Matches the close reason for too many unacknowledged messages on CloudAMQP's shared plans. */
   private static final Pattern UNACKNOWLEDGED =
       Pattern.compile("Too many unacked messages \\(max ([1-9]\\d{0,8})\\)");
 

@@ -32,16 +32,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The consumers of a connection, one per queue, with the windows from the {@link CreditAllocator}.
  * AMQP fixes the prefetch when a consumer starts, so changing a window replaces the consumer. A
- * quorum queue requeues what is in transit to a cancelled consumer, out of order and at the cost of
- * a delivery; so a consumer is replaced only when its window is used up, or it is idle.
+ * quorum queue requeues what is in transit to a cancelled consumer, out of order and with a raised
+ * delivery count. So a consumer is replaced only when it is idle or its window is full.
  *
- * <p>Two kinds of queue react to the end of a consumer (SOURCE-19). A single-active-consumer queue
- * keeps its consumer and window. A queue that may be auto-delete gets its next consumer before the
- * old one ends; without a window, the new consumer is a <b>placeholder</b> with a prefetch of one.
+ * <p>Cancelling a consumer has side effects on two kinds of queue (SOURCE-19). A
+ * single-active-consumer queue keeps its consumer and window. A queue that may be auto-delete gets
+ * its next consumer before the old one ends; without a window, the new consumer is a
+ * <b>placeholder</b> with a prefetch of one.
  *
  * <p>Waiting for each consumer's response would cost a round trip per queue. So only a channel's
- * first consumer is registered with the client; cancelling it last confirms that the other
- * consumers, in {@link #unregistered}, have ended.
+ * first consumer is registered with the client; the others, in {@link #unregistered}, use no-wait.
+ * The first is cancelled last, and its response confirms that all have ended.
  *
  * <p>Owned by the engine's thread.
  */
@@ -68,15 +69,18 @@ final class ChannelConsumers {
   private final Map<String, Running> running = new HashMap<>();
 
   /**
-   * The unregistered consumers by tag, including ended ones, which may still get deliveries. The
-   * client's threads read it.
+   * The consumers started with no-wait, by tag. Includes ended consumers, which may still get
+   * deliveries. The client's threads read it.
    */
   private final Map<String, QueueConsumer> unregistered = new ConcurrentHashMap<>();
 
   /** For each queue, the tag of the one ended consumer still in {@link #unregistered}. */
   private final Map<String, String> endedTags = new HashMap<>();
 
-  /** The running consumers that are {@link QueueConsumer#park parked}. */
+  /**
+   * The placeholder consumers that drop their one message and so have no credit; see {@link
+   * QueueConsumer#park}.
+   */
   private final Set<Running> parked = new HashSet<>();
 
   private long tags;
@@ -99,7 +103,8 @@ final class ChannelConsumers {
   private volatile long roundTrip;
 
   /**
-   * Consecutive timeouts of {@link #awaitUsedUp}, which then backs off, since it delays messages.
+   * The number of consecutive timeouts of {@link #awaitUsedUp}. Each doubles the backoff, since
+   * waiting delays messages.
    */
   private int timedOutWaits;
 
@@ -132,7 +137,10 @@ final class ChannelConsumers {
     return !consumer.placeholder && !inspected.of(consumer.queue()).singleActiveConsumer();
   }
 
-  /** Whether the queue must never be without a consumer, and its channel has capacity for two. */
+  /**
+   * Whether a new consumer must start before the old one ends: the queue may be auto-delete, and
+   * its channel allows another consumer.
+   */
   boolean mustOverlap(String queue) {
     return inspected.of(queue).mayAutoDelete() && channels.haveSpareConsumer();
   }
@@ -151,7 +159,8 @@ final class ChannelConsumers {
   }
 
   /**
-   * Starts, replaces and cancels consumers, as far as the allocator's changes are safe now.
+   * Starts, replaces and cancels consumers to apply those of the allocator's window changes that
+   * are safe now.
    *
    * @param mayStart whether queues without a consumer get one
    */
@@ -214,8 +223,8 @@ final class ChannelConsumers {
   }
 
   /**
-   * Reports queues whose window stays filled by held messages. A window grows only with throughput,
-   * so these windows would never grow.
+   * Tells the allocator which queues' windows stay full of unsettled messages. Windows otherwise
+   * grow only with throughput, which these queues lack.
    */
   private void reportStarved() {
     long now = System.nanoTime();
@@ -265,8 +274,8 @@ final class ChannelConsumers {
     running.keySet().forEach(queue -> inUse.add(channels.of(queue)));
     List<Running> started = new ArrayList<>();
     for (Grant<String> grant : grants) {
-      // When queues take turns, register each consumer: its response arrives after the deliveries
-      // to earlier ones.
+      // When queues get credit in turns, wait for each consumer's response, which arrives after the
+      // deliveries to earlier consumers.
       boolean registered = inUse.add(channels.of(grant.queue())) || credit.takesTurns();
       started.add(create(grant.queue(), grant.window(), registered));
     }
@@ -274,7 +283,10 @@ final class ChannelConsumers {
     started.forEach(this::granted);
   }
 
-  /** Starts a parked placeholder on each queue that {@link #mustOverlap}, on a new connection. */
+  /**
+   * Starts a placeholder consumer on each queue that may be auto-delete, so that the previous
+   * connection can close.
+   */
   void startPlaceholders(List<String> queues) throws BrokerException {
     List<Running> started =
         queues.stream().filter(this::mustOverlap).map(queue -> create(queue, 1, true)).toList();
@@ -311,7 +323,10 @@ final class ChannelConsumers {
     credit.granted(consumer.queue(), consumer.window, creditAt);
   }
 
-  /** Sets the prefetch and starts a consumer. Any thread, but one at a time for each channel. */
+  /**
+   * Sets the prefetch and starts a consumer. May run on any thread, but not concurrently for one
+   * channel.
+   */
   private void begin(Running active) throws BrokerException {
     Channel channel = active.consumer.getChannel();
     try {
@@ -361,7 +376,7 @@ final class ChannelConsumers {
     }
   }
 
-  /** Revokes the queues' windows for a pause. Afterwards, all that was pushed is in the buffer. */
+  /** Revokes the queues' windows for a pause. Afterwards, every pushed message is in the buffer. */
   void suspend() throws BrokerException, InterruptedException {
     replace(
         running.values().stream()
@@ -383,8 +398,8 @@ final class ChannelConsumers {
             window == 0 && consumer.window == 1
                 ? consumer
                 : create(consumer.queue(), Math.max(1, window), consumer.tag == null);
-        // When queues take turns, the buffer cannot hold even one message per queue, so park the
-        // placeholder.
+        // When queues get credit in turns, the buffer cannot hold one message per queue, so the
+        // placeholder must drop its message.
         asPlaceholder(consumer.next, window == 0 && credit.takesTurns());
       }
       if (consumer.next != consumer) {
@@ -419,7 +434,7 @@ final class ChannelConsumers {
     }
   }
 
-  /** Cancels a consumer, once its successor has begun. Any thread, like {@link #begin}. */
+  /** Cancels a consumer, once its successor has begun. Threading is as for {@link #begin}. */
   private void cancel(Running active) throws BrokerException {
     if (active.next != null) {
       begin(active.next);
@@ -475,7 +490,10 @@ final class ChannelConsumers {
      */
     boolean placeholder;
 
-    /** The consumer that begins before this one ends, if its queue needs that. */
+    /**
+     * The successor that starts before this consumer ends; null unless the queue may be
+     * auto-delete.
+     */
     @Nullable Running next;
 
     Running(QueueConsumer consumer, int window, @Nullable String tag) {

@@ -25,11 +25,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The channels of one connection, and so the lifetime of their delivery tags: an epoch. The session
- * ends when any channel closes.
+ * The channels of one connection. Their delivery tags are valid only in this session, which is one
+ * epoch. The session ends when any channel closes.
  *
- * <p>All calls come from the engine's thread, which waits for any other thread that uses a channel;
- * {@link #signal} is for any thread.
+ * <p>Only the engine's thread calls this class, except for {@link #signal}. It waits for any helper
+ * thread that uses a channel.
  */
 final class ChannelSession implements PushReceiver.Session {
   private static final int CLOSE_TIMEOUT_MS = 2_000;
@@ -130,7 +130,7 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Checks or declares one queue. Among several, each gets a new channel if possible, since a
+   * Checks or declares one queue. With several queues, each gets a new channel if possible, since a
    * channel handles one request at a time.
    */
   private String declare(String queue, RabbitMqSourceConfig config) throws BrokerException {
@@ -191,11 +191,12 @@ final class ChannelSession implements PushReceiver.Session {
   /**
    * Whether the messages that the buffer refused may be requeued, which requires all buffered
    * messages to be taken. They are requeued by closing the channels, since only that keeps their
-   * order with messages in transit, and costs each exactly one delivery.
+   * order with messages in transit, and raises each delivery count by exactly one.
    */
   @Override
   public boolean mayRequeueOverflow() {
-    // Each acknowledgement may still bring a message that an earlier overflow has requeued.
+    // Each acknowledgement grants credit, so messages that an earlier overflow requeued may still
+    // arrive.
     return buffer.size() == 0
         && (!credit.budget().isRecovering()
             || consumers.gaveNoCreditFor(ChannelConsumers.CREDIT_SPENT));
@@ -215,7 +216,7 @@ final class ChannelSession implements PushReceiver.Session {
 
   /**
    * Cancels the consumers of a suspended session once nothing can be in transit. A quorum queue
-   * would requeue such messages out of order, and at the cost of a delivery.
+   * would requeue messages in transit out of order, and raise their delivery count.
    */
   void cancelIfSuspended() throws BrokerException, InterruptedException {
     buffer.signal().check();
@@ -231,8 +232,8 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Whether the only queue is empty; the count's response arrives after all deliveries. False for
-   * several queues, since each would take a round trip.
+   * Whether the task's only queue is empty with nothing in transit; the message count arrives after
+   * all earlier deliveries. False for several queues, since each would take a round trip.
    */
   private boolean hasSentAll() throws BrokerException {
     if (queues.size() != 1) {
@@ -254,8 +255,8 @@ final class ChannelSession implements PushReceiver.Session {
   /**
    * Waits until the queues have no consumer, and so have requeued a closed channel's messages. A
    * consumer started sooner would get later messages first. If other clients consume too, there is
-   * no order to keep, and the wait times out. {@link #handOver} has already waited for a queue that
-   * always has a consumer.
+   * no order to keep, and the wait times out. {@link #handOver} has already waited for possibly
+   * auto-delete queues, which always have a consumer.
    */
   void awaitRequeued(Collection<String> overflowed, Duration limit)
       throws BrokerException, InterruptedException {
@@ -340,8 +341,8 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Requeues messages: before {@link #drain} exactly these, oldest first, and afterwards everything
-   * unsettled, by closing the channels. A quorum queue without a delivery limit moves individually
+   * Requeues these messages, oldest first. After {@link #drain}, closes the channels instead, which
+   * requeues everything unsettled. A quorum queue without a delivery limit moves individually
    * requeued messages to its tail, but keeps the positions of a closed channel's messages. A
    * classic queue always keeps positions.
    */
@@ -370,9 +371,9 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Closes this session if it was left open for the next session, once the next has a consumer on
-   * each queue that may be auto-delete. Classic queues have requeued this session's messages on
-   * return.
+   * Starts the next session's consumers on queues that may be auto-delete, and then closes this
+   * session. Does nothing unless this session was left open for that purpose. On return, classic
+   * queues have requeued this session's messages.
    */
   void handOver(ChannelSession next) throws BrokerException {
     if (!overlaps) {

@@ -24,7 +24,8 @@ record DeliveryLimit(int count, boolean deadLetters) {
       ValueCheck.ofText("empty, -1, or a number of deliveries", DeliveryLimit::check);
 
   /**
-   * Resolves a quorum queue's limit as RabbitMQ does: the lower one wins, and negative means none.
+   * Resolves a quorum queue's limit as RabbitMQ does: the lower of argument and policy wins;
+   * negative means unlimited.
    *
    * @param argument the queue argument's limit; null if unset, like {@code policy}
    * @param limitedByDefault whether the broker applies a default limit

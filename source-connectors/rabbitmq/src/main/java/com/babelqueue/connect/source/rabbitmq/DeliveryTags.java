@@ -20,7 +20,7 @@ final class DeliveryTags {
 
   /**
    * The tags below {@link #highest} that were not added, since the bodies of their messages were
-   * dropped. They are unsettled for the broker, so no frame may span them.
+   * dropped. Those messages are still unsettled, so no {@code multiple} frame may cover them.
    */
   private final NavigableSet<Long> gaps = new TreeSet<>();
 

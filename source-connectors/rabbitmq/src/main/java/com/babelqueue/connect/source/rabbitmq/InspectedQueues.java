@@ -36,7 +36,6 @@ final class InspectedQueues {
     }
   }
 
-  /** The queues that have a trait. */
   List<String> with(Predicate<QueueTraits> trait) {
     return traits.keySet().stream().filter(queue -> trait.test(of(queue))).toList();
   }

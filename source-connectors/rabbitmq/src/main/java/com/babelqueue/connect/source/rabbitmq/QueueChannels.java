@@ -53,7 +53,7 @@ final class QueueChannels {
     int count = count(queues.size(), limits.queuesPerChannel(), connection);
     int maxPerChannel = (queues.size() + count - 1) / count;
     if (maxPerChannel > limits.consumersPerChannel()) {
-      // Fail now: each further attempt would count towards the received messages' delivery limit.
+      // Fail permanently: each retry would raise the delivery count of the messages received.
       throw BrokerException.unusable(
           RabbitMqSourceConfig.QUEUES.key(),
           "this task has "

@@ -53,7 +53,10 @@ final class QueueConsumer extends DefaultConsumer {
   /** See {@link #firstPosition()}. Written by the client's thread. */
   private volatile @Nullable Long firstPosition;
 
-  /** See {@link #park}. Written by the engine's thread. */
+  /**
+   * Whether this consumer drops its next message; see {@link #park}. Written by the engine's
+   * thread.
+   */
   private volatile boolean parked;
 
   /**
@@ -68,7 +71,10 @@ final class QueueConsumer extends DefaultConsumer {
    */
   private @Nullable String tag;
 
-  /** Whether the client knows this consumer, and so reports its end. Owned like {@link #tag}. */
+  /**
+   * Whether the client knows this consumer, and so reports its end. Threading is as for {@link
+   * #tag}.
+   */
   private boolean registered;
 
   /**
@@ -127,9 +133,9 @@ final class QueueConsumer extends DefaultConsumer {
 
   /**
    * Makes a consumer with a prefetch of one drop its next message's body and leave the message
-   * unacknowledged. The consumer then has no credit and takes no memory, which AMQP 0-9-1 offers in
-   * no other way. Only for a classic queue, where a requeue keeps the order and counts towards no
-   * limit.
+   * unacknowledged. This is the only way in AMQP 0-9-1 to keep a consumer that has no credit and
+   * uses no memory. Use it only on a classic queue, where a requeue keeps the order and counts
+   * towards no limit.
    */
   void park() {
     parked = true;
@@ -146,7 +152,7 @@ final class QueueConsumer extends DefaultConsumer {
 
   /**
    * Requeues the dropped message, so that the queue's first message arrives next. If no message was
-   * dropped yet, the consumer stays parked, since a message that overtook others may be in transit.
+   * dropped yet, the consumer stays parked, since an out-of-order message may be in transit.
    *
    * @param tags the channel's tags
    */
@@ -206,7 +212,7 @@ final class QueueConsumer extends DefaultConsumer {
 
   /**
    * The stream offset of the first message, buffered or refused; null before the first message, and
-   * for queues.
+   * for non-stream queues.
    */
   @Nullable Long firstPosition() {
     return firstPosition;
@@ -305,7 +311,7 @@ final class QueueConsumer extends DefaultConsumer {
 
   /**
    * Returns a message's delivery count; 0 if unknown. The header is trusted only on a redelivery:
-   * on a first delivery it comes from a publisher that republished the message.
+   * on a first delivery, a republishing client has copied it.
    */
   private int deliveryCount(Envelope envelope, List<NativeHeader> headers) {
     if (envelope.isRedeliver()) {

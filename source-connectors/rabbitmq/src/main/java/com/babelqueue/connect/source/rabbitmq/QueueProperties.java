@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A client cannot query them. But the broker refuses a declaration with other properties, and
  * names the first difference with both values. The probe passes a number as the dead-letter
- * exchange, so it is always refused and never creates a queue. The same works for the arguments
- * that RabbitMQ compares later: the single active consumer, and last the leader locator.
+ * exchange, so it is always refused and never creates a queue. Further probes do the same with the
+ * arguments that RabbitMQ compares later: the single active consumer, and finally the leader
+ * locator.
  *
  * @param autoDelete whether the queue is deleted when its last consumer ends
  * @param deadLetters whether its arguments name a dead-letter exchange
@@ -42,7 +43,7 @@ record QueueProperties(
 
   private static final String LEADER_LOCATOR = "x-queue-leader-locator";
 
-  /** The most probes of one queue, more than the properties that brokers compare. */
+  /** The limit of probes per queue, above the number of properties that brokers compare. */
   private static final int MAX_PROBES = 24;
 
   /** Matches a refusal's property name, and its quoted current value unless that is none. */
@@ -65,7 +66,7 @@ record QueueProperties(
       // Another broker words its refusal differently, and may close the connection with it.
       return Optional.empty();
     }
-    // A probe can get stuck at an argument that it cannot reproduce; the next probe then targets an
+    // Probing stops at an argument whose value it cannot reproduce; the next round then targets an
     // argument that RabbitMQ compares earlier.
     List<String> lasts = List.of(LEADER_LOCATOR, SINGLE_ACTIVE_CONSUMER, DEAD_LETTER_EXCHANGE);
     for (String last : lasts.subList(quorum ? 0 : 1, lasts.size())) {
@@ -120,7 +121,7 @@ record QueueProperties(
    * Returns the broker's reason for refusing the declaration; empty if it is not about the
    * properties.
    *
-   * @param last the argument that is sent as a number, so that the broker never gets past it
+   * @param last the argument that is sent as a number, so that the declaration always fails
    */
   private static String refusal(
       String queue,

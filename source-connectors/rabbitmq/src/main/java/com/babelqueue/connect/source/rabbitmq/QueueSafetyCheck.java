@@ -31,13 +31,12 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that queues can be read without loss: they exist, the user may read them, they are streams
- * exactly if the settings say so, they are not auto-delete, and they dead-letter rejected messages.
+ * Checks that queues can be read without loss: each must exist, be readable, have the configured
+ * type (stream or not), not be auto-delete, and dead-letter rejected messages.
  *
  * <p>AMQP cannot query any of this. So the broker gets requests with arguments that no queue
  * accepts, and its refusal reveals the facts; nothing is consumed or declared. Used by one thread;
- * the probes run in parallel, or many remote queues would exceed the time for a start or
- * validation.
+ * the probes run in parallel, so that a start or validation with many queues does not time out.
  */
 final class QueueSafetyCheck {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueSafetyCheck.class);
@@ -162,7 +161,8 @@ final class QueueSafetyCheck {
   }
 
   /**
-   * Returns a queue's kind if its properties are hidden; empty if they are not, or it is skipped.
+   * Returns a queue's kind if its properties are hidden; empty if they are visible, or the task
+   * skips the queue.
    */
   private Optional<Kind> kindIfHidden(String queue) throws BrokerException {
     if (QueueProperties.of(queue, false, connection, failures).isPresent()) {
@@ -204,7 +204,7 @@ final class QueueSafetyCheck {
     return false;
   }
 
-  /** Whether any queue has ready messages, or an unknown count. */
+  /** Whether any queue has ready messages, or cannot be counted. */
   boolean findsMessages() throws BrokerException {
     return ask(config.queues(), this::hasMessages).contains(true);
   }
@@ -309,8 +309,8 @@ final class QueueSafetyCheck {
         quorum,
         limit,
         properties.filter(QueueProperties::singleActiveConsumer).isPresent(),
-        // A wildcard matches no auto-delete queue. On other brokers, the consumer in
-        // requireReadable has already caused such a queue's deletion.
+        // A wildcard matches no auto-delete queue. On brokers other than RabbitMQ, the trial
+        // consumer in requireReadable would already have deleted such a queue.
         !quorum
             && properties.isEmpty()
             && !NamedQueues.isMatch(config, queue)
@@ -345,7 +345,7 @@ final class QueueSafetyCheck {
                   : "must be empty, since queue " + queue + " is not a stream",
               e);
         }
-        // A long queue name pushes the type out of the truncated reply; assuming a quorum queue is
+        // With a long queue name, the truncated reply lacks the type; assuming a quorum queue is
         // safe.
         return isStream || refusal.endsWith("rabbit_classic_queue") ? Kind.OTHER : Kind.QUORUM;
       }

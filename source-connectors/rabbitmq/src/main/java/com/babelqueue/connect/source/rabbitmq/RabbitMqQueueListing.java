@@ -52,8 +52,8 @@ final class RabbitMqQueueListing implements SelectiveListing {
   }
 
   /**
-   * Whether a sink created this delay queue. Every release names it after the queue into which its
-   * messages expire.
+   * Whether a sink created this delay queue. Every connector version names a delay queue after the
+   * queue into which its messages expire.
    */
   private static boolean isOurDelayQueue(JsonNode queue) {
     String name = queue.path("name").asText();
@@ -73,8 +73,8 @@ final class RabbitMqQueueListing implements SelectiveListing {
   }
 
   /**
-   * Adds to the survey why matches are skipped. Names the origin of each dead-letter queue, since
-   * the target of a wait queue also counts as a dead-letter queue.
+   * Adds to the survey why matches are skipped. Names the queue that feeds each dead-letter queue,
+   * since a work queue that receives delayed retries also looks like a dead-letter queue.
    */
   @Override
   public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Pushing begins with the first {@link #receive}, also after a {@link #suspend}, so that nothing
  * is taken while nobody polls. The prefetch of all queues together stays within {@link
- * SourceConfig#MAX_IN_FLIGHT_MESSAGES}, except for one message of each of many queues. There are no
- * locks; if the broker closes a channel for its consumer_timeout, a new epoch begins.
+ * SourceConfig#MAX_IN_FLIGHT_MESSAGES}, except that with many queues, each may add one message.
+ * Messages have no locks; if the broker closes a channel for its consumer_timeout, a new epoch
+ * begins.
  *
- * <p>Threads as {@link Receiver} says.
+ * <p>{@link Receiver} documents the threading rules.
  */
 final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, ChannelSession> {
   /**
@@ -80,9 +81,10 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
             limits,
             epoch(),
             connections.open());
-    // This runs here and not in check(), so that the last session stays open if one queue fails.
+    // Inspect the queues here and not in check(), so that the last session stays open if one queue
+    // fails.
     try {
-      // The inspection finds a missing queue too, and with many queues each check takes seconds.
+      // Skip the existence check if the inspection covers it; with many queues it takes seconds.
       if (!inspected.isEmpty() || config.declaration().declares() || config.queues().size() == 1) {
         opened.declareQueues(config);
       }
@@ -182,7 +184,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   }
 
   /**
-   * Prepares for closing and returns nothing, since closing the channels requeues what was pushed.
+   * Prepares for closing and returns nothing, since closing the channels requeues the prefetched
+   * messages.
    */
   @Override
   public List<Delivery> drain(Duration wait) throws BrokerException, InterruptedException {

@@ -139,7 +139,10 @@ public final class RabbitMqSourceConfig extends SourceConfig {
     return limit == null || limit.isEmpty() ? null : Long.valueOf(limit);
   }
 
-  /** The first key whose value is reject. Call only if {@link #rejects()}. */
+  /**
+   * Returns the first policy setting whose value is {@code reject}. Call only if {@link
+   * #rejects()}.
+   */
   String rejectingSetting() {
     return Stream.of(POISON_POLICY.key(), OVERSIZE_POLICY.key(), DROPPED_RECORDS.key())
         .filter(key -> "reject".equalsIgnoreCase(getString(key)))

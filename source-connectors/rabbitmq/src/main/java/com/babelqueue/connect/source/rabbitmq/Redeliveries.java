@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** How a broker requeues messages, and counts that on quorum queues. */
+/** How each broker version requeues messages, and counts redeliveries on quorum queues. */
 enum Redeliveries {
   /** RabbitMQ up to 4.2, where every requeue raises {@code x-delivery-count}. */
   UP_TO_4_2,

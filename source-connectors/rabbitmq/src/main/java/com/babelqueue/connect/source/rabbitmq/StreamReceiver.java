@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * is sent as soon as the engine takes the message. A new connection continues after the last
  * message taken, and the engine's deliveries stay valid.
  *
- * <p>Threads as {@link Receiver} says.
+ * <p>{@link Receiver} documents the threading rules.
  */
 final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   private static final int CLOSE_TIMEOUT_MS = 2_000;
@@ -46,8 +46,9 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   private final Map<String, Object> next = new HashMap<>();
 
   /**
-   * Supplies the capacity, which streams share evenly: messages are acknowledged when taken, so an
-   * idle stream holds nothing back. Owned by the engine's thread, like the next field.
+   * The allocator that supplies the total prefetch capacity. Streams share it evenly, since
+   * messages are acknowledged when taken and idle streams block nothing. This field and {@link
+   * #consumers} are owned by the engine's thread.
    */
   private final CreditAllocator<String> allocator;
 
@@ -175,7 +176,10 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     begun = begun == null ? (Long) now : begun;
   }
 
-  /** Declares a stream and starts its consumer. Any thread, but one at a time for each channel. */
+  /**
+   * Declares a stream and starts its consumer. May run on any thread, but not concurrently for one
+   * channel.
+   */
   private void begin(QueueConsumer consumer, int window) throws BrokerException {
     RabbitMqFailures failures = connections.failures();
     Channel channel = consumer.getChannel();
@@ -224,8 +228,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   }
 
   /**
-   * Pins a stream's start to its first delivered offset, since even that message may have been
-   * refused.
+   * Makes a stream restart at its first delivered offset if no message was taken, since the buffer
+   * may have refused that message.
    */
   private void readAgain(QueueConsumer consumer) {
     Long first = consumer.firstPosition();
@@ -251,8 +255,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   }
 
   /**
-   * Switches to one message at a time, so that all messages before one that ends the connection are
-   * read.
+   * Switches to one message at a time, so that a message that breaks the connection does not block
+   * earlier messages.
    */
   @Override
   public void isolate(boolean oneAtATime) {

@@ -19,9 +19,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a quorum queue's order across two stops in a row. The queue puts a closed channel's
- * messages behind those still waiting from an earlier requeue. So a channel that closes amid
- * redeliveries first takes the remaining redeliveries, and requeues all together. Owned by the
+ * Keeps a quorum queue's order when a task stops twice in quick succession. The queue puts a closed
+ * channel's messages behind those still waiting from an earlier requeue. So a channel that closes
+ * amid redeliveries first takes the remaining redeliveries, and requeues all together. Owned by the
  * engine's thread.
  */
 final class WaitingRedeliveries {

@@ -23,22 +23,23 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Keeps a replaced task from changing a queue, which it would do under the same processing list or
- * consumer name as its successor.
+ * Stops a replaced task from changing a queue. Such a task has the same processing list or consumer
+ * name as its successor.
  *
  * <p>A key beside the queue holds {@code <token>:<heartbeat>}. The token is the owner's start time,
  * and each change is a script that first refuses a lower token. So the task that started last wins,
  * even if a failover has restored an older value.
  *
  * <p>The heartbeat's last 15 digits are the number of the owner's last settlement that the server
- * executed. After a lost connection, only that number distinguishes an element that was not removed
- * from an equal element moved in since. The preceding 15 digits are the number of the last
- * settlement sent before the claim. If the network delivers such a settlement later, it is refused:
- * recovery has done its work, and it would remove an equal new message.
+ * executed. After a lost connection, only that number shows whether an element in the processing
+ * list awaits removal, or is a new message with the same content. The preceding 15 digits are the
+ * number of the last settlement sent before the claim. If the network delivers such a settlement
+ * later, the script refuses it: recovery has already handled its elements, so it could only remove
+ * a new message with the same content.
  *
- * <p>Connect stops a replaced task within seconds. A fenced task that keeps running is the only
- * reader, or its clock is behind: it takes the queue back when the heartbeat has stopped for {@link
- * #SILENCE}.
+ * <p>Connect stops a replaced task within seconds. So a fenced task that keeps running is either
+ * the only reader, or has a slow clock. It takes the queue back when the owner's heartbeat has
+ * stopped for {@link #SILENCE}.
  *
  * <p>The engine's thread claims, while no other thread uses the fence; any thread builds scripts.
  */
@@ -86,7 +87,7 @@ final class Fence {
 
   /**
    * The script that claims the queue. If the server is out of memory, a later script stores the
-   * owner key. If the server has lost the key, it may have executed every settlement so far.
+   * owner key. If the server has lost that key, all settlements so far count as possibly executed.
    */
   private static final byte[] CLAIM =
       guarded(
@@ -222,7 +223,7 @@ final class Fence {
     }
   }
 
-  /** Numbers a settlement that is about to be sent. */
+  /** Returns the sequence number for the next settlement. */
   long nextSettlement() {
     return settlements.incrementAndGet();
   }
@@ -258,8 +259,8 @@ final class Fence {
   }
 
   /**
-   * Wraps a command so that only the queue's owner can run it; unchanged if the fence is inactive
-   * or the command too long.
+   * Wraps a command so that only the queue's owner can run it; returns the command unchanged if it
+   * is too long or the fence is inactive.
    */
   CommandArguments guard(CommandArguments command, byte[] onKey) {
     if (!active || command.size() > MAX_UNPACKED_ARGUMENTS) {

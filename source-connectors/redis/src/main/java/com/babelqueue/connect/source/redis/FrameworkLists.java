@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
- * Warns, once for each list, if a job framework uses it differently than the source reads it. Only
- * the key and the first element are examined, since the source's user may not see the framework's
- * other keys. Thread-safe.
+ * Warns once per list if the list seems to belong to a job framework, such as Celery, that the
+ * source would read incorrectly. Only the key and the first element are examined, since the
+ * source's user may not see the framework's other keys. Thread-safe.
  */
 final class FrameworkLists {
 

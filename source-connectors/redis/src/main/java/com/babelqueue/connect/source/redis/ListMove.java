@@ -16,9 +16,9 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * Moves given elements from one list to another in one round trip: by a script, or without a {@link
  * Fence} by a transaction.
  *
- * <p>A Redis transaction has no conditions and no rollback. So an element that it pushed but did
- * not find in the source is removed afterwards, and one that it removed but could not push returns
- * to the source's tail. Used by one thread.
+ * <p>A Redis transaction has no conditions and no rollback. So partial moves are undone afterwards.
+ * An element that was not in the source is removed from the target, and an element whose push
+ * failed returns to the source's tail. Used by one thread.
  */
 final class ListMove {
   /**
@@ -26,8 +26,8 @@ final class ListMove {
    * too large to load is identified by its size; it is usually the oldest, and then LMOVE avoids
    * replicating its bytes.
    *
-   * <p>A move takes no memory, but an out-of-memory server refuses it unless the script has already
-   * written. An LREM that finds nothing counts as a write.
+   * <p>An out-of-memory server refuses a move unless the script has already written. So the script
+   * retries after an LREM that finds nothing, which counts as a write.
    */
   private static final byte[] SCRIPT =
       Fence.guarded(

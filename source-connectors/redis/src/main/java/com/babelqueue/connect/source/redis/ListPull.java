@@ -27,14 +27,14 @@ import redis.clients.jedis.exceptions.JedisException;
  * and blocks only on an empty queue. A moved element is in the processing list even if the response
  * is lost.
  *
- * <p>Redis cannot limit a request by bytes. So a pull starts with a few elements, and then asks for
- * as many as fit by the latest sizes. The script of a {@link Fence} stops at the byte limit;
- * without one, the excess returns to the queue unread.
+ * <p>Redis cannot limit a request by bytes. So a pull starts with a few elements, and later pulls
+ * estimate how many fit from recent sizes. The script of a {@link Fence} stops at the byte limit;
+ * without a fence, the excess returns to the queue unread.
  *
- * <p>A server that is out of memory moves nothing, and would never be drained. Nor does a cluster
- * node while it migrates the lists' hash slot, which lasts forever if interrupted. Elements are
- * then read in place, and removed from the queue when settled ({@link UnmovedElements}). Used by
- * one thread at a time.
+ * <p>A server refuses moves while it is out of memory, or migrating the lists' hash slot. Such a
+ * server would never be drained, and an interrupted migration never ends. So elements are then read
+ * in place, and removed from the queue when settled ({@link UnmovedElements}). Used by one thread
+ * at a time.
  */
 final class ListPull {
   private static final Duration BLOCK = OpenConnections.BLOCK;

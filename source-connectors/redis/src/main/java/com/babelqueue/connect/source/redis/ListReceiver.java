@@ -28,9 +28,9 @@ import redis.clients.jedis.Protocol.Command;
  * this task's processing list, and are removed from it when settled.
  *
  * <p><b>Handles.</b> An element stays in the processing list whatever happens to a connection, so
- * there is only one epoch, and messages in flight are settled after a reconnect. Elements whose
- * move's response was lost are then found in the processing list and requeued. So is everything in
- * it when a task starts, which a crash left there.
+ * there is only one epoch, and messages in flight are settled after a reconnect. If a move's
+ * response was lost, its elements are then found in the processing list and requeued. A starting
+ * task likewise requeues what a crash left in that list.
  *
  * <p><b>Order.</b> Elements leave a queue at the head and are requeued to the head, the oldest
  * last, so a queue that one task reads keeps its order.
@@ -38,17 +38,20 @@ import redis.clients.jedis.Protocol.Command;
  * <p><b>Locks and counts.</b> Redis has neither: no other consumer reads a processing list, and
  * deliveries are not counted (RED-5).
  *
- * <p>A task shares its processing list with the one that it has replaced; see {@link Fence}.
+ * <p>A task uses the same processing list as the task that it replaced; see {@link Fence}.
  */
 final class ListReceiver extends RedisReceiver {
   /** The unacknowledged elements of each queue. */
   private final Map<String, UnacknowledgedElements> unacknowledged = new ConcurrentHashMap<>();
 
-  /** For each queue, the elements received in place because the server could not move them. */
+  /**
+   * For each queue, the elements read directly from the queue, because the server could not move
+   * them to the processing list.
+   */
   private final Map<String, UnmovedElements> unmoved = new ConcurrentHashMap<>();
 
   /**
-   * Elements that were in a processing list before this task or connection, compared by identity.
+   * Elements that an earlier task or connection left in a processing list, compared by identity.
    * Pull threads remove them.
    */
   private final Set<byte[]> leftBehind =

@@ -80,7 +80,7 @@ final class ListRules {
   }
 
   /**
-   * Checks the hash slots on a server with one address, which is probed for sharding.
+   * Checks that a queue's lists share a hash slot if the server is sharded behind a single address.
    *
    * @throws BrokerException if no message could be received
    * @throws redis.clients.jedis.exceptions.JedisException if the connection is lost

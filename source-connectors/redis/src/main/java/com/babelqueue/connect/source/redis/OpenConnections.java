@@ -31,8 +31,8 @@ import redis.clients.jedis.exceptions.JedisException;
  */
 final class OpenConnections {
   /**
-   * How long a command may block: well below a receiver's one second, so that a stop is not
-   * delayed.
+   * How long a command may block: well below the one second allowed for a receiver's call, so that
+   * a stop is not delayed.
    */
   static final Duration BLOCK = Duration.ofMillis(500);
 
@@ -48,8 +48,8 @@ final class OpenConnections {
   private final long largest;
 
   /**
-   * The previous connections, whose commands the server may still execute; null once it no longer
-   * can.
+   * The previous connections, whose commands the server may still execute; null once that is ruled
+   * out.
    */
   private @Nullable OpenConnections earlier;
 
@@ -216,8 +216,8 @@ final class OpenConnections {
 
   /**
    * Closes the connections that the previous task left on any worker, since a half-open connection
-   * may still deliver commands. They are found by name, so nothing is closed if redis.client.name
-   * is set, which other clients may share.
+   * may still deliver commands. They are found by client name. Nothing is closed if
+   * redis.client.name is set, since other clients may share that name.
    */
   void closeNamesakes() throws BrokerException {
     if (!connections.haveOwnName()) {
@@ -238,8 +238,8 @@ final class OpenConnections {
   }
 
   /**
-   * Returns a queue on an earlier connection's node, or one on each node if its queue is no longer
-   * read.
+   * Returns a queue through which to reach an earlier connection's node. If that connection's queue
+   * is no longer read, returns one queue per node.
    */
   private List<String> queuesOnNodeOf(Member member) {
     if (nodes.containsKey(member.queue())) {
@@ -295,11 +295,10 @@ final class OpenConnections {
   /**
    * The connections to one node.
    *
-   * @param free the idle ones; used in turn, since a server may close idle connections
+   * @param free the idle connections; used in turn, so that the server does not time them out
    */
   private record Node(BoundedConnection settling, Queue<BoundedConnection> free) {}
 
-  /** The work that {@link #forEach} does for one queue. */
   @FunctionalInterface
   interface Task {
     void run(QueueLists lists, BoundedConnection lent) throws BrokerException;

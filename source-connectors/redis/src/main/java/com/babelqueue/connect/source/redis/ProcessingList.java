@@ -29,10 +29,9 @@ import redis.clients.jedis.exceptions.JedisException;
  * at the head.
  *
  * <p>An element is found by its content (RED-3); equal elements are interchangeable. The search
- * starts at the nearer end. So its cost depends neither on the queue nor, while messages are
- * settled roughly in order, on how many are in flight, even if some stay behind; it never passes
- * more elements than are in flight. Used by one thread at a time; every call is bounded by the
- * connection's timeout.
+ * starts at the nearer end. It passes at most the elements in flight, whatever the queue's length.
+ * It stays short while messages are settled roughly in order, even if some stay unsettled. Used by
+ * one thread at a time; every call is bounded by the connection's timeout.
  */
 final class ProcessingList {
   /** The elements per transaction, which limits the server's busy time and a round trip's size. */
@@ -53,10 +52,10 @@ final class ProcessingList {
           """);
 
   /**
-   * The script that removes settled elements. Its arguments are the settlement's number; the number
-   * of the settlement that must precede it, if any, since the stored number confirms all lower
-   * numbers; then each element's key index, search direction and content. An out-of-memory server
-   * stores the number only once the script has removed something.
+   * The script that removes settled elements. The first argument is the settlement's number. The
+   * second names the settlement that must have run before, if any, since a stored number confirms
+   * all lower numbers. Each element then adds its key index, search direction and content. An
+   * out-of-memory server stores the number only once the script has removed something.
    */
   private static final byte[] REMOVE =
       Fence.guarded(
@@ -125,8 +124,8 @@ final class ProcessingList {
 
   /**
    * Checks that the user may receive and settle messages, without touching one. The server checks
-   * permissions before syntax, so the move is malformed: a real one would copy and send the first
-   * message, however large.
+   * permissions before syntax, so the test sends a malformed LMOVE. A valid LMOVE would copy and
+   * send the first message, however large.
    *
    * @throws BrokerException naming the setting at fault
    */
@@ -203,7 +202,7 @@ final class ProcessingList {
   }
 
   /**
-   * Requeues the contents of former readers' lists.
+   * Requeues the contents of the processing lists of tasks that no longer read the queue.
    *
    * @param formers lists that nobody reads any more; those that the user may not see are left alone
    * @return how many elements were moved

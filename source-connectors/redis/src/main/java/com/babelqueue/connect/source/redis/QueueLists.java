@@ -10,7 +10,7 @@ import java.util.List;
  * The keys of the three lists that reading a queue needs.
  *
  * @param queue the list that producers push to
- * @param processing one reader's received and unsettled elements
+ * @param processing the list of one task's unsettled elements
  * @param deadLetter the list for rejected messages (RED-10)
  * @param head the end of the queue that has its oldest element. The other two lists always have
  *     their oldest element at the left, whatever the queue's direction

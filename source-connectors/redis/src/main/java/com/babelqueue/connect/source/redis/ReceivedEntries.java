@@ -6,13 +6,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the entries of a stream that the task has received and not settled. That distinguishes
- * them from deliveries whose response was lost, and shows where a deleted group must restart.
+ * Tracks the entries of a stream that the task has received and not settled. Any other pending
+ * entry of this consumer is a delivery whose response was lost. The ids also show where a deleted
+ * group must restart.
  *
  * <p>Thread-safe: a pull thread receives, the engine's thread takes, a third thread settles.
  */
 final class ReceivedEntries {
-  /** The processing stage of an entry. */
+
   enum Stage {
     /** Received from the server, but not yet passed to the engine. */
     RECEIVED,

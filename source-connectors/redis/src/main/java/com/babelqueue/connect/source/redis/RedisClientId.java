@@ -26,7 +26,10 @@ import redis.clients.jedis.exceptions.JedisDataException;
  *     server restarts
  */
 record RedisClientId(String id, String address) {
-  /** Matches a field. Names include dashes, or {@code lib-name} would be read as {@code name}. */
+  /**
+   * Matches one field of CLIENT INFO or CLIENT LIST. Names must include dashes, or {@code lib-name}
+   * would be read as {@code name}.
+   */
   private static final Pattern FIELD = Pattern.compile("([\\w-]+)=(\\S*)");
 
   /**

@@ -35,8 +35,8 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   static final int PULL_THREADS = 16;
 
   /**
-   * One in this many polls of idle queues checks for due messages, which are rare and costly to
-   * query.
+   * The number of idle-queue polls per check for delayed jobs or claimable entries, which are rare
+   * and costly to query.
    */
   private static final int POLLS_PER_DUE_CHECK = 10;
 
@@ -44,8 +44,8 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private static final int SETTLEMENT_BATCH = 1_000;
 
   /**
-   * The divisor of the in-flight limit for one pull: a third is pulled, a third awaits Kafka and a
-   * third is being settled.
+   * The divisor that limits one pull to a third of the in-flight limit: a third is pulled, a third
+   * awaits Kafka and a third is being settled.
    */
   private static final int PARTS = 3;
 
@@ -101,7 +101,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
    * Returns the command that probes an idle queue; its response is 0 or an empty list if there is
    * nothing.
    *
-   * @param due whether to check for messages that have become due again, rather than new ones
+   * @param due whether to check for delayed jobs or claimable entries, rather than new messages
    */
   abstract CommandArguments probe(String queue, boolean due);
 
@@ -158,8 +158,8 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   }
 
   /**
-   * Claims all queues. Runs first, since a replaced task must not even close its successor's
-   * connections.
+   * Takes ownership of each queue's {@link Fence}. Runs first, since a replaced task must not even
+   * close its successor's connections.
    */
   private void claim(OpenConnections opened) throws BrokerException {
     BrokerException failure = null;
@@ -169,7 +169,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
             .computeIfAbsent(lists.queue(), queue -> new Fence(config, lists, started, clock))
             .sendClaim(opened.settling(lists.queue()));
       }
-      // Read every response, so that the heartbeat timeouts of all queues' owners run concurrently.
+      // Continue after a failure, so that the waits for other owners' heartbeats run concurrently.
       for (String queue : config.queues()) {
         try {
           warnOfNoFence(fence(queue).awaitClaim(opened.settling(queue), connections.failures()));

@@ -102,8 +102,8 @@ public final class RedisSourceConfig extends SourceConfig {
   public static final ConfigDef CONFIG_DEF = define();
 
   /**
-   * The divisor for the pulls' share of {@code max.in.flight.bytes}, since the engine still holds
-   * earlier pulls' messages.
+   * The divisor that limits concurrent pulls to a quarter of {@code max.in.flight.bytes}, since the
+   * engine still holds earlier pulls' messages.
    */
   private static final int PULLS_AT_ONCE = 4;
 
@@ -228,8 +228,8 @@ public final class RedisSourceConfig extends SourceConfig {
   }
 
   /**
-   * Returns the lists of a queue's possible former readers. Only reader 0 recovers these lists;
-   * other readers get an empty result.
+   * Returns the lists that may remain from a time when more tasks read this queue. Only reader 0
+   * recovers them; other readers get an empty result.
    */
   List<QueueLists> formerLists(String queue) {
     QueueReader reader = readerOf(queue);
@@ -253,7 +253,6 @@ public final class RedisSourceConfig extends SourceConfig {
     return ListTemplate.fill(getString(setting), queue, connectorName(), reader);
   }
 
-  /** The start position of a new group. */
   private enum StreamOffset {
     FIRST,
     NEXT

@@ -44,7 +44,8 @@ import redis.clients.jedis.resps.StreamGroupInfo;
  */
 public final class RedisSourceConnector extends BridgeSourceConnector {
   /**
-   * The queues to validate on one connection. A thousand queues then take about fifty round trips.
+   * How many queues to validate per connection. A thousand queues then take about fifty round
+   * trips.
    */
   private static final int QUEUES_PER_CONNECTION = 25;
 

@@ -21,8 +21,7 @@ final class Session {
   private final Map<String, OpenQueue> queues = new HashMap<>();
 
   /**
-   * @param fences gives each queue's fence
-   * @param unmoved gives each queue's unmoved elements
+   * @param unmoved gives each queue's elements that were read without being moved
    */
   Session(
       OpenConnections open,
@@ -52,7 +51,9 @@ final class Session {
     return open;
   }
 
-  /** See {@link ListPull#deliverFirst}. Engine's thread, before there are pull threads. */
+  /**
+   * See {@link ListPull#deliverFirst}. Runs on the engine's thread, before the pull threads start.
+   */
   void deliverFirst(String queue, List<byte[]> elements) {
     open(queue).pull().deliverFirst(elements);
   }

@@ -18,9 +18,9 @@ import redis.clients.jedis.Protocol.Command;
 record StreamCommands(QueueLists keys, String group, String consumer) {
   /**
    * The script that counts the entries deleted before the group got them (from Redis 7), and marks
-   * them as read so that they count once. It also returns the group's last delivered id. XINFO
-   * STREAM copies the first and last entry, however large, so validation avoids it by naming no
-   * group.
+   * them as read so that they count once. It also returns the group's last delivered id. Validation
+   * passes no group, which skips XINFO STREAM, since that command copies the first and last entry
+   * however large they are.
    */
   private static final byte[] COUNT_DELETED =
       """
@@ -106,8 +106,8 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
   /**
    * The script that acknowledges entries and deletes those that no group needs any more. If the
    * stream has other groups, the third key holds the first entry that this group acknowledged and
-   * other groups still need; from there on, entries are deleted in order. Older entries, which
-   * Kafka may not have, are never touched.
+   * other groups still need; deletion proceeds in order from that entry. Older entries are never
+   * deleted, since they may not be in Kafka.
    */
   private static final byte[] ACKNOWLEDGE_AND_DELETE =
       Fence.guarded(
@@ -152,7 +152,7 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
           return 0
           """);
 
-  /** An invalid entry id, with which a command only tests its permission. */
+  /** An invalid entry id, used to test permissions without changing anything. */
   private static final String NO_ID = "none";
 
   /**

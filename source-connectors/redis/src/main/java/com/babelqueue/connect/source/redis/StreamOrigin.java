@@ -14,8 +14,8 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Distinguishes a stream that a wildcard found from a later stream under the same key, whose
- * entries may have the same ids. Redis gives streams no identity. Used by one thread at a time.
+ * Detects that a stream matched by a wildcard was deleted and recreated, so that its entry ids may
+ * repeat. Redis gives streams no identity. Used by one thread at a time.
  */
 final class StreamOrigin {
   /** Separates a consumer name from a stream's tag. */
@@ -32,7 +32,10 @@ final class StreamOrigin {
   /** An entry that identifies the stream; null while none is known. */
   private @Nullable Sample sample;
 
-  /** The stream's tag; empty if it was first read without one. */
+  /**
+   * A random suffix that distinguishes this stream from a recreated one; empty if the stream was
+   * first read untagged.
+   */
   private String tag = "";
 
   StreamOrigin(StreamCommands commands) {
@@ -76,7 +79,7 @@ final class StreamOrigin {
     return ((List<?>) connection.executeCommand(range)).stream().map(StreamEntry::of).toList();
   }
 
-  /** Forgets the stream, so that the key's next content counts as a new one. */
+  /** Forgets the stream, so that the key's next content counts as a new stream. */
   void end() {
     sample = null;
     tag = "";
@@ -105,7 +108,8 @@ final class StreamOrigin {
   }
 
   /**
-   * Lists the group's consumers; null if the user lacks the permission, or the server the command.
+   * Lists the group's consumers; null if the user lacks the permission, or the server lacks the
+   * command.
    */
   private @Nullable List<String> consumers(Connection connection) {
     try {
@@ -122,7 +126,7 @@ final class StreamOrigin {
     }
   }
 
-  /** The suffix of an entry's id in its exactly-once identity. */
+  /** Returns the suffix that makes entry ids unique for exactly-once deduplication. */
   String tag() {
     return tag;
   }

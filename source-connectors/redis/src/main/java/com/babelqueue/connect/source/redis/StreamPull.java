@@ -32,8 +32,9 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * Receives from a stream as one consumer of its group: first idle pending entries, then new ones,
  * which keeps the stream's order.
  *
- * <p>A named stream is created if missing. A wildcard's match is not created: while it is missing,
- * pulls return nothing, and a new stream under its key is read from its first entry.
+ * <p>A stream listed by name is created if missing. A stream matched by a wildcard is not created:
+ * while it is missing, pulls return nothing, and a new stream under its key is read from its first
+ * entry.
  *
  * <p>Used by one thread at a time.
  */
@@ -43,7 +44,7 @@ final class StreamPull {
   /** The most pending entries to list, or ids to settle, in one command. */
   private static final int PAGE = 1_000;
 
-  /** The pulls after which a stream that is never empty is scanned for idle pending entries. */
+  /** The number of pulls between scans for idle pending entries, if the stream is never empty. */
   private static final int PULLS_BETWEEN_SCANS = 100;
 
   private static final String FIRST = "0";
@@ -82,7 +83,10 @@ final class StreamPull {
 
   private int pulls;
 
-  /** Whether the user may wait with XREAD, which unlike XREADGROUP changes nothing. */
+  /**
+   * Whether the Redis user may run XREAD, which can wait for entries without changing the group as
+   * XREADGROUP does.
+   */
   private boolean peeks;
 
   /** The group's last delivered id, as of the latest pull. */
@@ -91,7 +95,7 @@ final class StreamPull {
   /**
    * @param deleted counts entries that were deleted before anybody received them
    * @param settling the lock of the thread that settles
-   * @param returned whether the task has read this key earlier, and then dropped it
+   * @param returned whether the task read this key earlier, and then stopped reading it
    */
   StreamPull(
       RedisSourceConfig config,
@@ -110,7 +114,9 @@ final class StreamPull {
     this.start = returned && matched ? FIRST : config.streamStart();
   }
 
-  /** Returns the commands that acknowledge entries. Any thread, like the next three methods. */
+  /**
+   * Returns the commands that acknowledge entries. This method and the next three are thread-safe.
+   */
   List<CommandArguments> acknowledge(List<String> ids) {
     return inPages(
         ids,
@@ -166,7 +172,7 @@ final class StreamPull {
   }
 
   /**
-   * @param reconnected whether the entries that the engine has not taken are lost
+   * @param reconnected whether a reconnect discarded the entries that the engine had not taken
    */
   private void join(BoundedConnection connection, boolean reconnected) {
     delivered = "0-0";

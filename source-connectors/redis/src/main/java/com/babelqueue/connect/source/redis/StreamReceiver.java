@@ -51,7 +51,7 @@ final class StreamReceiver extends RedisReceiver {
    */
   private final Set<String> former = Collections.newSetFromMap(BoundedMap.byInsertion(MAX_FORMER));
 
-  /** The lock shared by the thread that settles and the engine's thread, which renews. */
+  /** The lock that serializes settlements (settling thread) and renewals (engine's thread). */
   private final Object settling = new Object();
 
   StreamReceiver(RedisSourceConfig config, Clock clock) {
@@ -149,7 +149,8 @@ final class StreamReceiver extends RedisReceiver {
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
-    // Skip an unloaded entry of a deleted stream, since only the server could copy it.
+    // Skip an oversized entry of a deleted stream: its body was never loaded, and the server no
+    // longer has it.
     Map<String, List<Delivery>> shares =
         byQueue(
             deliveries.stream()

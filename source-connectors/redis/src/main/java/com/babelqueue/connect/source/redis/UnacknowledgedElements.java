@@ -16,8 +16,8 @@ import java.util.Set;
 
 /**
  * Tracks the elements of a processing list that the task has received and not settled. After a lost
- * connection, that distinguishes them from moves and removals whose response was lost. It also
- * shows which end of the list each element is nearer to.
+ * connection, comparing them with the list reveals moves and removals whose response was lost.
+ * Their order also shows which end of the list to search from.
  *
  * <p>Thread-safe: the engine's thread takes, another thread settles.
  */
@@ -105,8 +105,9 @@ final class UnacknowledgedElements {
    * Compares a processing list with the task's state after a lost connection.
    *
    * @param contents what the list holds, from its head
-   * @param lastSettled the last settlement that the server may have executed; an element that
-   *     equals one settled up to there may be a new message, and is a stray
+   * @param lastSettled the last settlement that the server may have executed; a list element that
+   *     equals an element of this or an earlier settlement may be a new message, and counts as
+   *     unknown
    */
   synchronized Findings compare(List<byte[]> contents, long lastSettled) {
     Map<ByteBuffer, Integer> ours = count(held.keySet());
@@ -167,8 +168,8 @@ final class UnacknowledgedElements {
   }
 
   /**
-   * A finished element, and the end from which to search for it. Not a record, since it holds an
-   * array.
+   * An element to remove from the list, and the end from which to search for it. Not a record,
+   * since it holds an array.
    */
   static final class Removal {
     private final byte[] element;

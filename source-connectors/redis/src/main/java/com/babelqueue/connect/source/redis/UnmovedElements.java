@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Elements of one queue that were received while the server could not move them, and so stay in the
- * queue until settled. Nothing else is received meanwhile, since a pull would read the same
- * elements.
+ * Elements of one queue that were received while the server could not move them to the processing
+ * list, as when it is out of memory. They stay in the queue until settled. Nothing else is received
+ * meanwhile, since a pull would read the same elements.
  *
  * <p>Elements are compared by identity, since several may be equal. Thread-safe: the pull thread
  * adds them, and the engine's thread removes them.

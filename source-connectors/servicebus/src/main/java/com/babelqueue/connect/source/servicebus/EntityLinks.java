@@ -45,7 +45,7 @@ final class EntityLinks implements PushReceiver.Session {
   /** The ticker's value when all entities were last checked. */
   private long advancedAt;
 
-  /** Whether an entity asked at the last check to be checked again soon. */
+  /** Whether an entity needs another check soon; see {@link EntitySource#isDueSoon}. */
   private boolean dueSoon;
 
   EntityLinks(
@@ -138,8 +138,8 @@ final class EntityLinks implements PushReceiver.Session {
   }
 
   /**
-   * Checks all entities after a change or an interval, so that a thousand idle queues do not slow a
-   * busy one.
+   * Checks all entities, but only after a link changed or the check interval passed, so that a
+   * thousand idle queues do not slow a busy queue.
    */
   private void advance(boolean changed, long now) throws BrokerException {
     if (changed || now - advancedAt >= CHECK_INTERVAL.toNanos()) {
@@ -175,8 +175,8 @@ final class EntityLinks implements PushReceiver.Session {
   }
 
   /**
-   * Whether the messages that exceeded the byte budget may be requeued now. Messages in transit
-   * would stay locked, and lose their order.
+   * Whether the messages that exceeded the byte budget may be requeued now. Requeuing too early
+   * would leave messages in transit locked, and out of order.
    */
   @Override
   public boolean mayRequeueOverflow() {
@@ -187,13 +187,14 @@ final class EntityLinks implements PushReceiver.Session {
    * Revokes all credit. Waits for messages in transit, which would otherwise stay locked until
    * their locks expire.
    *
-   * @return the locks of the messages that an overflow has refused
+   * @return the locks of the messages that exceeded the byte budget
    */
   List<LockedMessage> drain(Duration wait) throws BrokerException, InterruptedException {
     inbox.awaitQuiet(MessageStream.QUIET, wait);
     boolean hadCredit = inbox.hasCreditOut();
     sources.forEach(EntitySource::drain);
-    // Waits, since a message abandoned sooner may be sent to a closing link, and stay locked.
+    // Wait for the links to close, or an abandoned message may be redelivered to a closing link and
+    // stay locked.
     if (!config.sessionsEnabled() && (hadCredit || inbox.hasOverflowed())) {
       Thread.sleep((inbox.hasOverflowed() ? LINK_CLOSING : MessageStream.QUIET).toMillis());
     }

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Pauses an entity that is disabled or throttled, or whose link does not open, so that the others
- * continue. Logs the start and the end. Owned by the engine's thread.
+ * Pauses an entity that is disabled or throttled, or whose link does not open, so that other
+ * entities are still read. Logs when a pause starts and ends. Owned by the engine's thread.
  */
 final class EntityPause {
   /** The wait that Service Bus asks for when it throttles; the SDK does not apply it. */

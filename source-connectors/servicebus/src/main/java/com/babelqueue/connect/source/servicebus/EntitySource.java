@@ -11,7 +11,7 @@ interface EntitySource {
    */
   void advance() throws BrokerException;
 
-  /** Whether {@link #advance} should follow soon even if no link begins or ends. */
+  /** Whether {@link #advance} should be called again soon, even if no link opens or closes. */
   default boolean isDueSoon() {
     return false;
   }
@@ -22,7 +22,7 @@ interface EntitySource {
   /** Closes a link that {@link #suspend} or an overflow has left open for messages in transit. */
   default void closeWhenQuiet() {}
 
-  /** Like {@link #suspend}, but before the connection ends, when nothing can be waited for. */
+  /** Revokes credit just before the connection closes, without waiting for messages in transit. */
   default void drain() {
     suspend();
   }

@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Passes one connection's messages from the SDK's threads to the engine's. It holds a {@link
- * PrefetchBuffer}, the count of messages in transit, and the locks of those that the buffer
- * refused. Thread-safe.
+ * PrefetchBuffer}, the count of messages in transit, and the locks of messages that exceeded the
+ * byte budget. Thread-safe.
  */
 final class Inbox {
   /**
@@ -43,7 +43,9 @@ final class Inbox {
   /** The ticker's value when the buffer first refused a message. */
   private long refusedAt;
 
-  /** The ticker's value until which another message of the recent size may be in transit. */
+  /**
+   * The time until which another message may be in transit, estimated from recent message sizes.
+   */
   private long busyUntil;
 
   /** The number of messages that were requested and have not arrived. */
@@ -155,7 +157,7 @@ final class Inbox {
     return onlyChanged.get();
   }
 
-  /** Waits until all requested messages have arrived, or none has for a while. */
+  /** Waits until all requested messages have arrived, or none has arrived for {@code quiet}. */
   void awaitQuiet(Duration quiet, Duration limit) throws BrokerException, InterruptedException {
     long expected;
     synchronized (this) {

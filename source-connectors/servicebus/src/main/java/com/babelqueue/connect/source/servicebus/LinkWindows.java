@@ -50,7 +50,7 @@ final class LinkWindows {
     allocator.remove(link);
   }
 
-  /** Whether some link waits for its turn, so that {@link #grant} is due again soon. */
+  /** Whether a link is waiting for credit, so that {@link #grant} must run again soon. */
   boolean hasWaiting() {
     return allocator.hasWaiting();
   }
@@ -122,8 +122,8 @@ final class LinkWindows {
   }
 
   /**
-   * Returns a link's window. A session's window is capped, since all its messages may wait behind a
-   * held message.
+   * Returns a link's window. A session's window is capped, since one message that the engine holds
+   * back blocks the whole session.
    */
   private int window(CreditedLink link, MessageStream stream) {
     int window = allocator.window(link);

@@ -7,7 +7,8 @@ import com.babelqueue.connect.source.Delivery;
  * The handle for settling a message: the SDK's object with the lock token, and the link that
  * delivered it.
  *
- * @param stream may have ended; the lock of a message without a session stays valid
+ * @param stream the link, which may have closed; a message's lock then stays valid unless it
+ *     belongs to a session
  */
 record LockedMessage(ServiceBusReceivedMessage message, MessageStream stream) {
   static LockedMessage of(Delivery delivery) {

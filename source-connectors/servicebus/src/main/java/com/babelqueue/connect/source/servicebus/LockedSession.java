@@ -9,14 +9,12 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * One session from its accept to its release. Keeps the session locked, and reports when it may
- * yield to another session. Closing its link returns the messages that the engine has not seen, in
- * order and without counting a delivery. Owned by the engine's thread.
+ * An accepted Service Bus session. Renews the session's lock, and reports when the session may be
+ * released in favour of another (yield). Closing its link returns the messages that the engine has
+ * not seen, in order and without counting a delivery. Owned by the engine's thread.
  */
 final class LockedSession implements CreditedLink {
-  /**
-   * The time with credit and without a message after which a session counts as having no backlog.
-   */
+  /** How long a session with credit must stay silent to count as empty. */
   private static final Duration QUIET = Duration.ofMillis(100);
 
   /**
@@ -52,7 +50,7 @@ final class LockedSession implements CreditedLink {
   /** The value of {@link MessageStream#delivered()} at {@link #busyAt}. */
   private long deliveredBefore;
 
-  /** When the session began to yield; null unless it does. */
+  /** When the session began to yield; null before that. */
   private @Nullable Long yieldedAt;
 
   /**
@@ -109,7 +107,8 @@ final class LockedSession implements CreditedLink {
   }
 
   /**
-   * Updates the session's activity, and stops taking messages once it has yielded for long enough.
+   * Updates the session's activity, and stops taking messages {@link #LAST_MESSAGES} after the
+   * session began to yield.
    */
   void advance(long now) {
     if (stream.isBusy() || stream.delivered() != deliveredBefore) {
@@ -122,7 +121,7 @@ final class LockedSession implements CreditedLink {
     windows.check(this);
   }
 
-  /** Whether a held message blocks this session. */
+  /** Whether this session is blocked by a message that the engine holds back. */
   boolean isPaused() {
     return stream.isPaused();
   }
@@ -147,7 +146,8 @@ final class LockedSession implements CreditedLink {
   }
 
   /**
-   * Yields the session's slot. It gets no more credit, and is over once its messages are settled.
+   * Makes way for another session. This session gets no more credit, and ends once its messages are
+   * settled.
    */
   void yieldSlot(long now) {
     yieldedAt = now;

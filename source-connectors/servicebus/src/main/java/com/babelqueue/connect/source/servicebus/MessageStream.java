@@ -23,10 +23,12 @@ import reactor.core.publisher.BaseSubscriber;
  * the lock of the {@link Inbox}.
  */
 final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
-  /** The time without a message after which no requested message is assumed to be in transit. */
+  /** How long a link must be silent before nothing is assumed to be in transit. */
   static final Duration QUIET = Duration.ofMillis(150);
 
-  /** The assumed transfer time on a slow network or busy peer: 100 kB a second. */
+  /**
+   * The assumed transfer time per byte on a slow network or busy peer, equal to 100 kB a second.
+   */
   private static final long NANOS_PER_BYTE = 10_000;
 
   /** The cap on the assumed transit time, well within the shortest recommended lock. */
@@ -38,8 +40,8 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   private final Inbox inbox;
 
   /**
-   * Whether the SDK has subscribed. An SDK thread or the engine's thread writes the volatile
-   * fields; any thread reads them.
+   * Whether the SDK has subscribed. Like all volatile fields here, it is written by an SDK thread
+   * or the engine's thread, and read by any thread.
    */
   private volatile boolean subscribed;
 
@@ -52,8 +54,8 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   private volatile long lastActivity;
 
   /**
-   * The ticker's value at the last message, or at the first request after the link ran out of
-   * credit.
+   * When the wait for a message began: at the last arrival, or when credit was granted after
+   * running out.
    */
   private volatile long waitingSince;
 
@@ -81,7 +83,10 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
    */
   private long deliveredAt;
 
-  /** Whether a held message blocks this session; owned by the engine's thread. */
+  /**
+   * Whether this session is blocked by a message that the engine holds back; owned by the engine's
+   * thread.
+   */
   private boolean paused;
 
   private MessageStream(
@@ -274,7 +279,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
 
   /** Releases a session, whose messages are then available again in order. */
   void leave() {
-    // A message that reached the engine after the link's end could not be settled.
+    // Ignore further arrivals first, since they cannot be settled once the link has closed.
     stopTaking();
     close();
     inbox.drop(this);

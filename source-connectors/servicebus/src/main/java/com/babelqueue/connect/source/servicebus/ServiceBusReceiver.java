@@ -24,10 +24,10 @@ import java.util.stream.Collectors;
  * lock token (ASB-2).
  *
  * <p><b>Handles.</b> Without sessions a lock token outlives a link that we close, and is then used
- * through the entity's management node. After a lost connection Service Bus may or may not honour
- * it, so there is only one epoch: settling is tried, and a refused token is an unsettled message. A
- * session's lock ends with its link, so each connection is an epoch, and the messages of a link
- * that has closed are reported as unsettled.
+ * through the entity's management node. After a lost connection Service Bus may still honour the
+ * token, so there is only one epoch. Settling is tried, and a message whose token is refused is
+ * reported as unsettled. A session's lock ends with its link, so each connection is an epoch, and
+ * the messages of a link that has closed are reported as unsettled.
  *
  * <p><b>Order.</b> One link keeps the order of a queue or session. Without sessions, a message that
  * is redelivered (lock expired, {@code dropped.records=release}) may follow later ones that were in

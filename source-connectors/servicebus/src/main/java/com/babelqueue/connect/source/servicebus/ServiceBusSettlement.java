@@ -47,7 +47,7 @@ final class ServiceBusSettlement {
   private static final Duration THROTTLED_PAUSE = Duration.ofMillis(200);
 
   /**
-   * The number of retries of a throttled settlement. Together they end before a 30 s lock expires.
+   * The number of retries of a throttled settlement. All retries end before a 30 s lock expires.
    */
   private static final int THROTTLED_SETTLEMENTS = 50;
 
@@ -107,7 +107,7 @@ final class ServiceBusSettlement {
       }
     }
     if (!single.isEmpty()) {
-      // Renews through the receiving client, since Service Bus detaches a link without calls.
+      // Renews through the receiving client, since Service Bus detaches an idle link.
       Map<Delivery, Outcome> outcomes =
           sendWhileThrottled(
               single,
@@ -211,10 +211,10 @@ final class ServiceBusSettlement {
   }
 
   /**
-   * Waits for the calls; those that time out have no outcome. A response queues behind all messages
-   * in transit, and large ones can take longer than the limit.
+   * Waits for the calls; a call that times out records no outcome. A response queues behind all
+   * messages in transit, so large messages can delay it beyond the timeout.
    *
-   * @param progress the wait is extended while this grows
+   * @param progress a counter; the wait is extended while it grows
    */
   private void await(CompletableFuture<Void> all, LongSupplier progress) throws BrokerException {
     try {
@@ -288,11 +288,7 @@ final class ServiceBusSettlement {
     Mono<Void> make(ServiceBusReceiverAsyncClient client, ServiceBusReceivedMessage message);
   }
 
-  /**
-   * How a call ended.
-   *
-   * @param failure null when it succeeded
-   */
+  /** The result of a call; {@code failure} is null on success. */
   private record Outcome(@Nullable Throwable failure) {
     static final Outcome DONE = new Outcome(null);
     static final Outcome MISSING =

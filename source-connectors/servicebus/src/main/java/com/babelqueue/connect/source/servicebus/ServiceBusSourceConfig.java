@@ -85,7 +85,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
 
   /**
    * The limit of sessions per entity. The SDK puts their links on one AMQP session, which Service
-   * Bus ends beyond 256.
+   * Bus closes if it has more than 256 links.
    */
   static final int MAX_SESSIONS_PER_ENTITY = 250;
 
@@ -172,12 +172,11 @@ public final class ServiceBusSourceConfig extends SourceConfig {
     return Math.min(MAX_SESSIONS_PER_ENTITY, SESSIONS_MAX.of(this));
   }
 
-  /** Whether a waiting session replaces a quiet one before the idle timeout is over. */
+  /** Whether an idle session is released before its timeout when another session is waiting. */
   boolean quietSessionsYield() {
     return quietSessionsYield;
   }
 
-  /** The error message for a task with too many entities. */
   static String tooManyEntities(int count) {
     return "one task would read "
         + count

@@ -8,10 +8,6 @@ import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Clock;
 
-/**
- * The task of {@link ServiceBusSourceConnector}: the shared source task with a Service Bus
- * receiver.
- */
 public final class ServiceBusSourceTask extends BridgeSourceTask {
   @Override
   protected BridgeSourceConnector connector() {

@@ -25,14 +25,17 @@ import reactor.core.scheduler.Schedulers;
  * Reads an entity with sessions: a few sessions at once, each on its own link, in rotation.
  *
  * <p>Only an accept shows whether another session waits, and Service Bus does not say which session
- * it will return. So when all slots are taken and a session could yield, another session is
- * accepted first. The old session yields only if that accept returns a session.
+ * it will return. So at the limit of concurrent sessions, another session is accepted before an old
+ * session is released. The old session is released only if that accept returns a session.
  *
  * <p>At most one accept is in progress, since more would multiply the requests of an idle source.
  * Owned by the engine's thread; the SDK's threads pass accepted sessions through {@link #accepted}.
  */
 final class SessionSource implements EntitySource {
-  /** The wait before the next accept, after Service Bus gave no session and no reason. */
+  /**
+   * The wait before the next accept, after Service Bus ended an accept early without granting a
+   * session.
+   */
   private static final Duration NEXT_ACCEPT = Duration.ofSeconds(1);
 
   private final EntityPath entity;
@@ -56,7 +59,7 @@ final class SessionSource implements EntitySource {
   /** The ticker's value when the latest accept was sent. */
   private long askedAt;
 
-  /** Whether Service Bus has been seen to end an empty accept at the requested timeout. */
+  /** Whether Service Bus has honoured the requested timeout of an accept that found no session. */
   private boolean punctual;
 
   /** The delay before the next accept. */
@@ -105,8 +108,8 @@ final class SessionSource implements EntitySource {
 
   /**
    * Fails if an accept is overdue, since Service Bus responds even without a session. The SDK
-   * cannot close the accept's link, which could lock a session for nobody, so the task settles and
-   * reconnects.
+   * cannot close the accept's link, which could lock a session that nobody reads, so the task
+   * settles its messages and reconnects.
    */
   private void requireResponse(long now) throws BrokerException {
     Duration limit =

@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * One client per entity that never receives: it renews and settles when a message's link cannot,
- * and keeps the shared connection open while links come and go. Owned by one thread, except for
- * {@link #of}.
+ * Holds a non-receiving client for each entity. These clients renew and settle messages whose own
+ * link is unusable, and keep the shared connection open. Owned by one thread, except for {@link
+ * #of}.
  */
 final class SettlementClients implements AutoCloseable {
   private static final long SILENCE = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * A sequence number that no message has, since the upper 16 bits name a partition. A peek from
-   * the head would load a message of each entity at once, however large or unreadable it is.
+   * The sequence number at which peeks start, so that they load no large or unreadable message. No
+   * message has this number, which is the highest below the 16 bits that name a partition.
    */
   private static final long BEYOND_ALL = (1L << 48) - 1;
 
@@ -108,8 +108,8 @@ final class SettlementClients implements AutoCloseable {
         .peekMessage(BEYOND_ALL)
         // An entity that is throttled or disabled still exists.
         .onErrorResume(ServiceBusFailures::isOfEntity, refusal -> Mono.empty())
-        // Ignores a timeout: with very many entities the last peeks wait that long, and their links
-        // have deadlines too.
+        // Ignore a timeout: with very many entities the last peeks time out anyway, and each
+        // receiving link has its own deadline.
         .onErrorComplete(ServiceBusFailures::isUnanswered)
         .toFuture();
   }

@@ -17,8 +17,8 @@ import software.amazon.awssdk.services.sqs.model.ReceiveMessageRequest;
 import software.amazon.awssdk.services.sqs.model.ReceiveMessageResponse;
 
 /**
- * Makes the long polls of empty queues: each has a connection, and all share one thread. Other
- * calls use the SDK's blocking client, which needs less CPU. Thread-safe.
+ * Long-polls empty queues, with one connection per poll and one shared thread. Other calls use the
+ * SDK's blocking client, which needs less CPU. Thread-safe.
  */
 final class LongPolls implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(LongPolls.class);

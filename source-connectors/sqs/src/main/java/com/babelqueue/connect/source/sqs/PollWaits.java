@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
  * Decides how long a receive call may wait for messages.
  *
  * <p>A stopping task cannot wait for a long poll to end, and messages that SQS gives to an
- * abandoned call stay invisible until their visibility timeout. That delay would hit exactly the
- * messages that a stop requeues, so no call waits long while this task holds messages of the queue.
+ * abandoned call stay invisible until their visibility timeout. The messages that a stop requeues
+ * would go to such a call, so polls are short while this task holds messages of the queue.
  * Otherwise a call waits for at least twice the time between the queue's last two arrivals, since
  * AWS charges for each call. Thread-safe.
  */
@@ -33,7 +33,8 @@ final class PollWaits {
    * The last response with messages.
    *
    * @param at the ticker's value
-   * @param gap the time since the previous one; zero if that is unknown, or the queue may have more
+   * @param gap the time since the previous such response; zero if unknown, or if the queue may have
+   *     more messages
    */
   private record Arrival(long at, Duration gap) {}
 
@@ -88,7 +89,6 @@ final class PollWaits {
     return held.containsKey(queue);
   }
 
-  /** Counts received messages as held. */
   void received(String queue, int count) {
     if (count > 0) {
       held.merge(queue, count, Integer::sum);

@@ -49,8 +49,8 @@ final class Receipt {
   }
 
   /**
-   * Returns the visibility timeout, in whole seconds, that SQS grants to a renewal arriving by the
-   * given time.
+   * Returns the visibility timeout, in whole seconds, to request in a renewal that reaches SQS by
+   * the given time. SQS's 12-hour limit caps it.
    */
   long renewalSeconds(long by) {
     return Math.min(

@@ -48,10 +48,10 @@ final class ReceiveCalls implements AutoCloseable {
   /** The pause after a long poll found no capacity for its response. */
   private static final Duration NO_CAPACITY_PAUSE = Duration.ofMillis(200);
 
-  /** The longest wait of a call that has reserved capacity. */
+  /** The longest poll time of a call that has reserved capacity for its response in advance. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
-  /** How long the next call to a quiet queue waits for Kafka to take the last messages. */
+  /** How long the next call to a quiet queue waits for that queue's messages to be settled. */
   private static final Duration SETTLEMENT_WAIT = Duration.ofMillis(250);
 
   private static final EscapingLogger LOG = EscapingLogger.of(ReceiveCalls.class);
@@ -117,8 +117,9 @@ final class ReceiveCalls implements AutoCloseable {
   }
 
   /**
-   * Receives with a blocking call. A throttled or skipped queue counts as empty. So does a
-   * low-traffic queue that was just emptied; a single long poll then waits on that queue.
+   * Receives with a blocking call. Returns nothing for a throttled or unreadable queue. Also
+   * returns nothing for a low-traffic queue that was just emptied, so that a single long poll takes
+   * over.
    */
   List<Delivery> receive(ResolvedQueue queue, int max, Duration wait)
       throws BrokerException, InterruptedException {
@@ -145,8 +146,8 @@ final class ReceiveCalls implements AutoCloseable {
   }
 
   /**
-   * Receives without blocking a thread. For a throttled or skipped queue, it completes empty after
-   * a pause.
+   * Receives without blocking a thread. For a throttled or unreadable queue, the future completes
+   * empty after a pause.
    */
   CompletableFuture<List<Delivery>> longPoll(ResolvedQueue queue, int max, Duration wait) {
     Call call = new Call(queue, max, waits.extended(queue.name(), wait), false);
@@ -224,8 +225,8 @@ final class ReceiveCalls implements AutoCloseable {
       this.queue = queue;
 
       this.reservation = budget.new Reservation(queue.visibilityTimeout());
-      // A call without a reservation must end before an unread response's messages become visible
-      // again.
+      // A call without reserved capacity must end before an unread response's messages become
+      // visible again, or those messages could be left unread twice.
       Duration ordinary =
           Duration.ofNanos(unread.nanosToVisible(queue.name(), begun)).minus(SHORT_WAIT);
       this.reservedAhead = ordinary.compareTo(SHORT_WAIT) < 0 || (blocking && hasOneReceive());
@@ -248,9 +249,9 @@ final class ReceiveCalls implements AutoCloseable {
     }
 
     /**
-     * Returns the call's timeout. Abandoning a call costs its messages a receive and hides them for
-     * the visibility timeout, so a late response is awaited while their visibility can still be
-     * renewed.
+     * Returns the call's timeout. Abandoning a call raises its messages' receive count and hides
+     * them for the visibility timeout. So a late response is awaited while their visibility can
+     * still be renewed.
      */
     Duration limit() {
       Duration usual = config.settings().requestTimeout();
@@ -278,8 +279,8 @@ final class ReceiveCalls implements AutoCloseable {
     private CompletableFuture<Void> arriving(long length) {
       announced = length;
       if (waited != null) {
-        // This is a retry: the connection of the response that waited has ended. It stays on record
-        // as unread.
+        // The SDK has retried, because the waiting response lost its connection. That response
+        // stays recorded as unread.
         waited = null;
         warnOfUnreadResponse();
       }

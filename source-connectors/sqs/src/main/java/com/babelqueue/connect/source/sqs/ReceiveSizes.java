@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides how many messages a receive may ask for, so that the responses fit the {@link
- * LinkCapacity}. SQS accepts no limit in bytes, so each queue's last response is the estimate.
- * Smaller requests also limit concurrency, since a queue gets more parallel calls only while its
- * calls return ten messages. Thread-safe.
+ * Decides how many messages a receive may ask for, so that the network can deliver the responses in
+ * time ({@link LinkCapacity}). SQS accepts no limit in bytes, so each queue's last response is the
+ * estimate. Smaller requests also limit concurrency, since a queue gets more parallel calls only
+ * while its calls return ten messages. Thread-safe.
  */
 final class ReceiveSizes {
   /**

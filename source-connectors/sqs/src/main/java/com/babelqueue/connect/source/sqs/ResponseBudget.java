@@ -14,14 +14,14 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Leaves SQS responses unread while the task is at its byte limit (SOURCE-3). When large messages
  * follow small ones, dozens of receive calls are in flight, and each may return ten MiB; a thousand
- * idle queues may each return a large message at once. {@link ByteBudget} would refuse those
- * messages, but an unread response cannot be requeued: its messages stay invisible until their
- * timeout. So the response waits instead. Thread-safe.
+ * idle queues may each return a large message at once. Such a response waits for capacity.
+ * Discarding it, as {@link ByteBudget} would, leaves its messages invisible until their timeout.
+ * Thread-safe.
  */
 final class ResponseBudget {
   /**
-   * The size in bytes up to which a response may use the allowance above the limit, so that large
-   * responses do not block it.
+   * The largest response, in bytes, that may exceed the limit by {@link #allowance}. Large
+   * responses thus cannot block small responses.
    */
   private static final long SMALL = 256 * 1024;
 
@@ -37,7 +37,7 @@ final class ResponseBudget {
   /** The bytes of reservations and unsettled messages; guarded by this. */
   private long held;
 
-  /** How many calls have reserved before they were made; guarded by this. */
+  /** The number of calls that reserved capacity in advance; guarded by this. */
   private int reservedAhead;
 
   /** The reservations that wait for capacity, oldest first; guarded by this. */
@@ -56,8 +56,8 @@ final class ResponseBudget {
   }
 
   /**
-   * Raises the byte limit by a tenth, or resets it, as the engine does while paused queues may hold
-   * the whole usual limit.
+   * Raises the byte limit by 10%, or resets it. The engine raises its own limit likewise, since
+   * paused queues may hold all the usual capacity.
    */
   void extend(boolean extended) {
     long limit =
@@ -127,8 +127,8 @@ final class ResponseBudget {
     }
 
     /**
-     * Reserves for the largest possible response before the call is made, so that it need not wait.
-     * One such call at a time always gets one message, since the engine has asked for it.
+     * Reserves capacity for the largest possible response before the call, so that the response
+     * need not wait. If no other call has reserved in advance, at least one message is granted.
      *
      * @param each the bytes of the largest message
      * @return how many messages the call may ask for; 0 when it must not be made now

@@ -28,7 +28,7 @@ record SnsNotification(Message message, List<NativeHeader> metadata) {
   /** The only metadata header whose value the publisher chooses. */
   static final String SUBJECT = "sns.subject";
 
-  /** A field name that every notification has, and hardly any other body. */
+  /** A field name that occurs in every notification, and rarely in other bodies. */
   private static final String TOPIC = "TopicArn";
 
   /** Maps SNS's field names to header names. */

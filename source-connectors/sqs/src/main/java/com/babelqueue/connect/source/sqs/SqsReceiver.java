@@ -30,11 +30,11 @@ import java.util.stream.Collectors;
  * one epoch, and a settlement may follow a reconnect.
  *
  * <p><b>Order.</b> Standard queues have none. A FIFO queue locks a message group while any of its
- * messages is invisible, and delivers a group in order, so it reaches the topic in order however
- * many calls are in flight. When a message is redelivered (its task crashed, or its visibility ran
- * out), later messages of its group that were in flight may already be in the topic. The repeated
- * one follows them with {@code bq-attempts} above 0; nothing overtakes unmarked, and SQS delivers
- * no further message of the group before it.
+ * messages is invisible, and delivers a group in order, so the group reaches the topic in order
+ * however many calls are in flight. When a message is redelivered (its task crashed, or its
+ * visibility ran out), later messages of its group that were in flight may already be in the topic.
+ * The redelivered message follows them, marked by {@code bq-attempts} above 0. SQS delivers no
+ * further message of the group before the redelivery.
  *
  * <p><b>Rejection</b> leaves a message as it is (SQS-8): its visibility is no longer renewed, SQS
  * delivers it again, and the queue's redrive policy eventually moves it.
@@ -69,7 +69,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   private final UnreadableQueues unreadable = new UnreadableQueues();
   private final LongSupplier ticker;
 
-  /** The queues that the settings name; those that a pattern matches come later. */
+  /** The queues that the settings name without a wildcard. */
   private final Set<String> named;
 
   private final AtomicBoolean duplicatesExplained = new AtomicBoolean();
@@ -127,8 +127,8 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   }
 
   /**
-   * Logs once that exactly-once cannot recognize a standard queue's duplicate of a deleted message,
-   * which the offsets no longer name.
+   * Logs once that exactly-once misses a standard queue's redelivery of a deleted message, since
+   * the stored offsets no longer list that message.
    */
   private void explainStandardQueues(List<ResolvedQueue> queues) {
     for (ResolvedQueue queue : queues) {

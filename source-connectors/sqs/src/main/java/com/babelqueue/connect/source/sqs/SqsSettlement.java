@@ -60,7 +60,7 @@ final class SqsSettlement implements AutoCloseable {
     this.clients = clients;
     this.threads = config.settleThreads();
     this.timeout = config.settings().requestTimeout();
-    // One timeout of throttling, then a first and a second attempt.
+    // Allow one timeout for throttled retries, plus the timeouts of a delete's two attempts.
     this.callLimit = timeout.multipliedBy(2 + LATE_TIMEOUTS).plusSeconds(1);
     this.pool =
         CallPool.of(threads, "sqs-settle-" + config.connectorName() + "-" + config.taskId());

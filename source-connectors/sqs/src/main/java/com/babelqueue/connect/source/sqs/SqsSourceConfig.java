@@ -39,7 +39,7 @@ public final class SqsSourceConfig extends SourceConfig {
                   + " after each empty response, unless a task reads more than 16 queues. A message that SQS gives to the long poll of a"
                   + " stopped task stays invisible for the visibility timeout; a value of 1 avoids that.");
 
-  /** The visibility timeout, at most SQS's limit of 12 hours. */
+  /** The visibility timeout, up to SQS's 12-hour limit. */
   static final Setting<Duration> VISIBILITY_TIMEOUT =
       Setting.integer("sqs.visibility.timeout.seconds", 0, Range.between(0, 43_200))
           .as(Duration::ofSeconds)
@@ -67,8 +67,8 @@ public final class SqsSourceConfig extends SourceConfig {
   public static final ConfigDef CONFIG_DEF = define();
 
   /**
-   * The receive calls beyond one per queue. At 20 ms a call, they suffice for about 8,000 messages
-   * a second.
+   * The most concurrent receive calls in addition to one per queue. At 20 ms a call, they suffice
+   * for about 8,000 messages a second.
    */
   private static final int EXTRA_RECEIVES = 63;
 

@@ -8,7 +8,6 @@ import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Clock;
 
-/** The task of {@link SqsSourceConnector}: the shared source task with an SQS receiver. */
 public final class SqsSourceTask extends BridgeSourceTask {
   @Override
   protected BridgeSourceConnector connector() {

@@ -9,9 +9,9 @@ import java.util.Map;
 
 /**
  * Tracks the queues with messages in responses that {@link ResponseBudget} left unread. SQS has
- * counted a receive for those messages, and redelivers them after the visibility timeout. From then
- * until all those messages must have been redelivered, no response of their queue is left unread,
- * so flow control costs a message at most one receive. Outlives connections. Thread-safe.
+ * counted a receive for those messages, and redelivers them after the visibility timeout. While
+ * they are being redelivered, every response of their queue is read, so flow control raises a
+ * message's receive count by at most one. Outlives connections. Thread-safe.
  */
 final class UnreadResponses {
   /**
@@ -82,7 +82,7 @@ final class UnreadResponses {
     }
   }
 
-  /** A response whose messages become visible between two ticker values. */
+  /** An unread response, with the earliest and latest time at which its messages become visible. */
   static final class Response {
     private final String queue;
     private final long visibleFrom;
