@@ -5,13 +5,14 @@ import com.babelqueue.connect.envelope.AttemptsRule;
 import java.util.Set;
 
 /**
- * The Artemis binding of the contract (PRJ-5): which application properties the envelope is
- * projected to, all with underscores (ART-1), and how {@code attempts} is reconciled. Constants
- * only.
+ * Maps the BabelQueue envelope contract to Artemis (PRJ-5). It names the application properties
+ * that mirror envelope fields, all with underscores (ART-1), and the rule for counting {@code
+ * attempts}.
  */
 public final class ArtemisBinding {
   /**
-   * The message annotation that holds the URN. The JMS type, AMQP's subject, also holds it (ART-8).
+   * The message annotation with the envelope's URN. The JMS type (AMQP's subject) holds the URN too
+   * (ART-8).
    */
   static final String TYPE_ANNOTATION = "x-opt-jms-type";
 
@@ -36,7 +37,7 @@ public final class ArtemisBinding {
   /** The value of {@link #APPLICATION_PROPERTY}. */
   public static final String APPLICATION = "babelqueue";
 
-  /** Property with the delay in ms that was asked for; information only (DLY-3). */
+  /** The property with the requested delivery delay in ms; informational only (DLY-3). */
   public static final String DELAY_PROPERTY = "bq_delay";
 
   public static final BrokerBinding BINDING =

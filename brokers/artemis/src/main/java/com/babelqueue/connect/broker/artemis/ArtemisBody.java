@@ -32,7 +32,7 @@ import org.apache.qpid.proton.codec.EncoderImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a message, whatever its type (ART-7).
+ * Converts a received message's body, of any type, to bytes (ART-7).
  *
  * <p>An AMQP string becomes UTF-8. Bytes stay unchanged under any content type, as does the
  * serialized Java object of an ObjectMessage: nothing is ever deserialized. A map or a list becomes
@@ -51,7 +51,7 @@ public final class ArtemisBody {
 
   private static final String TRUE_SIZE = "_AMQ_LARGE_SIZE";
 
-  /** Begins the text that Artemis sends in place of an untyped Core body. */
+  /** The prefix of the error text that Artemis sends in place of an untyped Core message's body. */
   private static final String NOT_CONVERTED = "Conversion to AMQP error: ";
 
   private byte @Nullable [] bytes;
@@ -138,7 +138,7 @@ public final class ArtemisBody {
                     : typed instanceof List ? BodyKind.LIST : BodyKind.VALUE;
       }
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      // The body stays in AMQP's encoding, which loses nothing.
+      // The undecodable body stays in AMQP's encoding, so no data is lost.
     }
   }
 

@@ -28,7 +28,10 @@ public final class ArtemisConnections {
   /** Whether a connection with these settings has ever succeeded; owned by the calling thread. */
   private boolean proven;
 
-  /** Whether the address responded in another protocol; owned by the calling thread. */
+  /**
+   * Whether the last attempt reached a server that speaks the wrong protocol; owned by the calling
+   * thread.
+   */
   private boolean wrongProtocol;
 
   /**
@@ -58,7 +61,7 @@ public final class ArtemisConnections {
   /**
    * Connects, authenticates and starts message delivery.
    *
-   * @param options applies the source's or the sink's client options, last
+   * @param options applies the source's or the sink's client options, after the shared settings
    * @param listener is called on the client's threads when the connection is lost
    * @return a connection whose threads are daemons
    * @throws BrokerException an outage, or the setting that the broker refuses
@@ -67,7 +70,8 @@ public final class ArtemisConnections {
       throws BrokerException {
     PortCheck.check(ArtemisSettings.URI.key(), settings.addresses());
     if (wrongProtocol) {
-      // Probe first, since the client logs each failed attempt as an error.
+      // Check the protocol before reconnecting, since the client logs each failed attempt as an
+      // error.
       protocolCheck().run();
       wrongProtocol = false;
     }
@@ -112,7 +116,7 @@ public final class ArtemisConnections {
   }
 
   /**
-   * Fails if the broker is ActiveMQ Classic, which lacks a feature.
+   * Throws if the broker is ActiveMQ Classic; for features that only Artemis has.
    *
    * @param setting the key that requires the feature
    * @param lack the missing feature, as a phrase to follow "ActiveMQ Classic"

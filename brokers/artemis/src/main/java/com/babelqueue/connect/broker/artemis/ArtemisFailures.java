@@ -20,13 +20,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Classifies Artemis' failures as outages or as misconfigurations of a named setting.
  *
- * <p>Error messages quote the broker, which names queues and users, but never what was sent to it.
- * Stateless; for any thread.
+ * <p>Error messages may quote the broker's reply, which names queues and users, but never the data
+ * sent to the broker. Stateless; for any thread.
  */
 public final class ArtemisFailures {
   private static final String CONDITION = "[condition = ";
 
-  /** Conditions that end a connection, session or link, and say nothing about one message. */
+  /**
+   * The AMQP error conditions that end a connection, session or link instead of rejecting one
+   * message.
+   */
   private static final List<String> ENDINGS =
       List.of("amqp:connection:", "amqp:session:", "amqp:link:", "amqp:resource-deleted");
 
@@ -116,8 +119,8 @@ public final class ArtemisFailures {
   }
 
   /**
-   * Classifies a failure of an open session, always as an outage. A permanent cause shows when the
-   * next session opens its consumers.
+   * Classifies a failure of an open session, always as an outage. A permanent cause is detected
+   * when the next session opens its consumers.
    *
    * @param doing what was attempted
    */
@@ -181,7 +184,7 @@ public final class ArtemisFailures {
 
   /** The reason why a send was not confirmed. */
   public enum Undelivered {
-    /** The address is full, and its policy is to fail. */
+    /** The address is full, and its address-full policy is FAIL. */
     FULL,
     /** The address or queue does not exist and is not auto-created. */
     NO_DESTINATION,

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * using {@link AmqpValues}.
  *
  * <p>JMS allows no hyphen in a name, so {@code bq-replay-bypass} travels as {@code
- * bq_replay_bypass} and is renamed back (HDR-11). Other names keep their underscores, which may be
- * original. Stateless; for any thread.
+ * bq_replay_bypass} and is renamed back (HDR-11). Other names keep their underscores, which the
+ * producer may have written itself. Stateless; for any thread.
  */
 public final class ArtemisHeaders {
   /**

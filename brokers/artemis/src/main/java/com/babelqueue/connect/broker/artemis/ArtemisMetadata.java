@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Lists a message's AMQP fields as metadata headers with the prefix {@code artemis.}, omitting
  * absent ones. The delivery count keeps its JMS name, which the transforms expect.
  *
- * <p>The URN is read from the annotation, then from the subject (ART-8). It is only metadata: the
- * body determines what a message is (PRJ-4, POI-3). Stateless; for any thread.
+ * <p>The URN is read from the annotation, then from the subject (ART-8). That URN is informational;
+ * only the body determines the message's type (PRJ-4, POI-3). Stateless; for any thread.
  */
 public final class ArtemisMetadata {
   private static final String PREFIX = ArtemisBinding.BROKER + ".";

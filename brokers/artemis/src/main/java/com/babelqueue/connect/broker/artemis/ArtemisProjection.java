@@ -22,14 +22,15 @@ import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds JMS messages: the writing side of the binding (PRJ-5).
+ * Builds outgoing JMS messages, copying envelope fields to the properties of {@link ArtemisBinding}
+ * (PRJ-5).
  *
  * <p>An envelope is sent as an AMQP string. The URN is the JMS type and, for clients of other
  * languages, also an annotation (ART-8); {@code trace_id} is the correlation id, {@code created_at}
  * the creation time, and the other fields are text properties (ART-1, ART-2). {@code meta.id} is
  * not projected, since the client assigns message ids. A body without an envelope is sent without
- * projection (PRJ-3), as bytes if it is not text. An ordinary message has only its own properties.
- * For one thread.
+ * projection (PRJ-3), as bytes if it is not text. A message in raw format gets only its own
+ * properties. For one thread.
  */
 public final class ArtemisProjection {
 
@@ -38,7 +39,7 @@ public final class ArtemisProjection {
   private final OutboundHeaders headers;
 
   /**
-   * @param headers writes the headers that are not part of the contract, and counts dropped ones
+   * @param headers writes the headers that are not envelope fields, and counts dropped ones
    */
   public ArtemisProjection(OutboundHeaders headers) {
     this.headers = headers;
@@ -185,9 +186,9 @@ public final class ArtemisProjection {
    * The parts of a message other than its body.
    *
    * @param envelope the envelope to project; null for a raw body
-   * @param attempts the counter to project
-   * @param head the properties, and the headers that are not part of the contract
-   * @param typed whether the format is raw or auto
+   * @param attempts the envelope's attempt count
+   * @param head the properties, and the headers that are not envelope fields
+   * @param typed whether {@code message.format} is raw or auto
    * @param delay the delivery delay; null for none
    * @param group the message group; null or blank for none
    */

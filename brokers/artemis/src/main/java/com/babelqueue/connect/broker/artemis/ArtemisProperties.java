@@ -29,8 +29,8 @@ import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps AMQP's header and properties sections to an ordinary message's properties and back.
- * Stateless; for any thread.
+ * Maps AMQP's header and properties sections to the broker-neutral {@link MessageProperties} and
+ * back. Stateless; for any thread.
  */
 public final class ArtemisProperties {
 
@@ -118,7 +118,7 @@ public final class ArtemisProperties {
   }
 
   /**
-   * Converts the headers to JMS types, since ActiveMQ Classic stores no others.
+   * Converts the headers to JMS types, since ActiveMQ Classic stores no other types.
    *
    * @param fitted the message as written by {@link #FIELDS}
    */
@@ -147,7 +147,9 @@ public final class ArtemisProperties {
     return fields.write(new MessageHead(head.properties(), headers));
   }
 
-  /** Decodes a decimal, which records of earlier releases hold as raw bits. */
+  /**
+   * Converts a decimal header to a number. Earlier releases wrote decimals to Kafka as raw bits.
+   */
   private static NativeHeader asNumber(NativeHeader header) {
     return header.value() instanceof LabeledValue labeled && AmqpValues.isDecimal(labeled)
         ? new NativeHeader(header.name(), VALUES.typed(VALUES.amqp(labeled)))
@@ -156,7 +158,7 @@ public final class ArtemisProperties {
 
   /**
    * Converts a Core client's message id to a UUID. Artemis replaces any non-UUID id for Core
-   * consumers, so a reply by message id would match no request.
+   * consumers, so a reply correlated by message id would otherwise match no request.
    */
   public static MessageHead withCoreId(MessageHead head) {
     if (head.properties().get(MessageProperty.ID) instanceof String id

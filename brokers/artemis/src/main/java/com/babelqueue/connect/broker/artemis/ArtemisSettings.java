@@ -68,8 +68,8 @@ public final class ArtemisSettings {
   private static final long REQUEST_TIMEOUT_MS = 10_000;
 
   /**
-   * How long the client waits for the broker to stop delivering before it fails the consumer. A
-   * whole prefetch of large messages may arrive first.
+   * How long the client waits for a link to drain before it fails the consumer. A full prefetch
+   * window of large messages may have to arrive first.
    */
   private static final long DRAIN_TIMEOUT_MS = 20_000;
 
@@ -118,12 +118,12 @@ public final class ArtemisSettings {
     }
   }
 
-  /** The key that holds the password in use. */
+  /** The setting that supplies the password. */
   String passwordKey() {
     return PASSWORD.of(config) == null && uri.credentials() != null ? URI.key() : PASSWORD.key();
   }
 
-  /** The key that holds the user in use. */
+  /** The setting that supplies the user name. */
   String usernameKey() {
     return USERNAME.of(config) == null && uri.credentials() != null ? URI.key() : USERNAME.key();
   }
@@ -190,7 +190,7 @@ public final class ArtemisSettings {
     factory.setUseDaemonThread(true);
     factory.setUsername(username());
     factory.setPassword(password());
-    // Polling the client's buffer must not contact the broker, which pushes anyway.
+    // receiveNoWait must read only the local buffer, since the broker pushes messages unasked.
     factory.setReceiveNoWaitLocalOnly(true);
     // The broker does not confirm settlements, so waiting until they are flushed gains nothing.
     factory.setForceAsyncAcks(true);

@@ -13,7 +13,7 @@ import org.apache.qpid.jms.JmsConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes queues and topics for sources and sinks. For one thread.
+ * Looks up the state of queues and topics for a connector's {@link QueueSurvey}. For one thread.
  *
  * @param type the routing type of a name without a prefix
  * @param subscription the source's subscription; null for none
@@ -115,8 +115,8 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
   }
 
   /**
-   * Describes a subscription's queue. A source's queue is named after subscription and topic, and
-   * some acceptors escape the dots in that name.
+   * Describes a subscription's queue. A source connector's queue is named {@code
+   * subscription.topic:global}, and some acceptors escape the dots in that name.
    */
   private Subscription subscription(QueueDescription queue, List<String> spellings) {
     String plain = queue.name().replace("\\.", ".").replaceFirst(SHARED + "$", "");

@@ -10,11 +10,11 @@ import org.apache.qpid.jms.message.JmsInboundMessageDispatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listener that treats the end of a connection, session or link alike: messages in flight there
- * can no longer be settled or confirmed. Called on the client's threads.
+ * A listener that reports a closed connection, session or link through one callback. In each case,
+ * the messages in flight can no longer be settled or confirmed. Called on the client's threads.
  */
 public abstract class ConnectionLoss implements JmsConnectionListener {
-  /** Ignores the loss. Suits connections that only make requests, which fail by themselves. */
+  /** A no-op listener, for connections that only make blocking requests, which throw on a loss. */
   public static final ConnectionLoss IGNORED_LOSS =
       new ConnectionLoss() {
         @Override

@@ -40,8 +40,8 @@ public final class ManagementClient implements AutoCloseable {
   private static final long RESPONSE_MILLIS = 5_000;
 
   /**
-   * How long to wait for the response to a confirmed request. Artemis queues the response before it
-   * confirms.
+   * How long to wait for a response once the broker has confirmed the request. It is short because
+   * Artemis enqueues the response before it confirms.
    */
   private static final long CONFIRMED_RESPONSE_MILLIS = 1_000;
 
@@ -165,7 +165,7 @@ public final class ManagementClient implements AutoCloseable {
     return list("listAddresses", filter("name", name)).path(0);
   }
 
-  /** The names of the queues, diverts and other nodes' queues that an existing address feeds. */
+  /** Lists the local queues, diverts and remote queues that are bound to an existing address. */
   JsonNode bindings(String address) throws JMSException {
     send("address." + address, "getBindingNames");
     return result();

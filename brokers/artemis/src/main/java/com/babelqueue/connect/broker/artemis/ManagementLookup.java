@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up queues and addresses without auto-creating them, which a producer, consumer or browser
- * would do. Responses are cached, so keep a lookup short-lived. Fails as {@link ManagementClient}
- * does, and is for the connection's thread.
+ * would do. Responses are cached, so keep a lookup short-lived. Lookups throw like {@link
+ * ManagementClient}'s queries. Use only on the connection's thread.
  */
 public final class ManagementLookup implements AutoCloseable {
   /**
@@ -188,16 +188,16 @@ public final class ManagementLookup implements AutoCloseable {
         knowsPrefixes() && hasAcceptorPrefix(written)
             ? DestinationName.parse(written, prefixes())
             : DestinationName.parse(written);
-    // An auto-created address without queues is ignored, since it is left over from a mistyped
-    // name.
+    // Keep the prefix only if that address was declared explicitly. An auto-created address without
+    // queues is left over from a mistyped name.
     boolean declared =
         parsed.type() != null && !address(whole.address()).path("autoCreated").asBoolean(true);
     return declared ? whole : parsed;
   }
 
   /**
-   * Whether the broker lists its acceptors, which Artemis does from 2.20 on. If not, a name that
-   * seems to be missing may be that of an existing queue behind an acceptor's prefix.
+   * Whether the broker lists its acceptors, which Artemis does from 2.20 on. Without that list,
+   * acceptor prefixes are unknown, so a prefixed name of an existing queue may seem missing.
    */
   public boolean knowsPrefixes() throws JMSException {
     try {
@@ -240,7 +240,8 @@ public final class ManagementLookup implements AutoCloseable {
 
   /**
    * Returns the finding for a queue whose name is also the address of another queue. The broker
-   * prefers the address for every client, so the ambiguity must not fail a worker's validation.
+   * resolves that name to the address for every client, so the finding must not fail a worker's
+   * validation.
    */
   public static Finding ambiguous(String setting, QueueDescription named, QueueDescription used) {
     return Finding.problem(
@@ -252,7 +253,7 @@ public final class ManagementLookup implements AutoCloseable {
 
   /**
    * Returns the prefixes of this connection's acceptor. Behind a proxy no acceptor has the
-   * connection's port, so all AMQP acceptors count.
+   * connection's port, so the prefixes of all AMQP acceptors are used.
    */
   private Map<String, RoutingType> prefixes() throws JMSException {
     if (prefixes == null) {

@@ -44,8 +44,8 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
   private static final byte VALUE = 0x77;
 
   /**
-   * Encodes a body as the kind that the properties name. The default is text, if the content type,
-   * encoding and bytes allow it.
+   * Encodes a body as the {@link BodyKind} in its properties. The default is text, if the content
+   * type, encoding and bytes allow it.
    */
   static OutboundBody of(byte[] body, MessageProperties properties) {
     BodyKind kind =

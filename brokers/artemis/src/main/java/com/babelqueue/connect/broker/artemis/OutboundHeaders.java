@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Writes headers as JMS properties: the counterpart of {@link ArtemisHeaders}.
  *
- * <p>A header never blocks a message, so headers that JMS cannot carry are dropped: a name that
- * {@link PropertyNames} cannot map, bytes with {@code message.format=babelqueue}, and the second of
- * two headers that map to the same name. Drops are counted, and each name is logged once. For one
- * thread, except {@link #getDropped()}.
+ * <p>Headers that JMS cannot carry are dropped, so that the message is still sent: names that
+ * {@link PropertyNames} cannot map, binary values with {@code message.format=babelqueue}, and the
+ * second of two headers that map to the same name. Drops are counted, and each name is logged once.
+ * For one thread, except {@link #getDropped()}.
  */
 public final class OutboundHeaders implements OutboundHeadersMXBean {
   private static final EscapingLogger LOG = EscapingLogger.of(OutboundHeaders.class);
@@ -38,7 +38,7 @@ public final class OutboundHeaders implements OutboundHeadersMXBean {
     return dropped.get();
   }
 
-  /** Sets the headers of an ordinary message without renaming them, since AMQP allows any name. */
+  /** Sets the headers of a raw-format message without renaming them, since AMQP allows any name. */
   void writeUnchanged(Message message, List<NativeHeader> headers) throws JMSException {
     Set<String> used = new HashSet<>();
     for (NativeHeader header : headers) {
@@ -56,8 +56,8 @@ public final class OutboundHeaders implements OutboundHeadersMXBean {
   /**
    * Sets headers under names that JMS allows.
    *
-   * @param typed false for the format babelqueue, which carries only text
-   * @param taken the contract's property names, which take precedence (HDR-3)
+   * @param typed false for {@code message.format=babelqueue}, which carries only text
+   * @param taken the property names of envelope fields, which take precedence (HDR-3)
    */
   void write(Message message, List<NativeHeader> all, boolean typed, Collection<String> taken)
       throws JMSException {

@@ -6,9 +6,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps header names to JMS property names (HDR-11). Hyphens become underscores. There is no mapping
- * if the result is not an identifier, or the client or broker acts on it. Stateless; for any
- * thread.
+ * Maps header names to JMS property names (HDR-11). Hyphens become underscores. A name has no
+ * mapping if the result is not an identifier, or has a special meaning to the client or broker.
+ * Stateless; for any thread.
  */
 final class PropertyNames {
   /** The keywords of JMS selectors, which are case-insensitive. */
@@ -31,8 +31,8 @@ final class PropertyNames {
       Set.of("JMSXAppID", "_AMQ_LVQ_NAME", STOMP_CONTENT_TYPE);
 
   /**
-   * Properties that brokers added to the original message. ActiveMQ Classic does not delay a
-   * message that has a {@code scheduledJobId}.
+   * Properties that an earlier broker added, which must not be forwarded. For example, ActiveMQ
+   * Classic does not delay a message that has a {@code scheduledJobId}.
    */
   private static final Set<String> BOOKKEEPING =
       Set.of(

@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.artemis;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
-/** One queue as the broker's management API describes it. Immutable. */
+/** A queue's attributes from the broker's management API. Immutable. */
 public final class QueueDescription {
   private final JsonNode json;
 

@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.pulsar;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.common.schema.SchemaInfo;
 
-/** A schema for bodies that are encoded already, and are sent byte for byte. Immutable. */
+/** A pass-through Pulsar schema that sends already encoded bodies unchanged. Immutable. */
 public final class EncodedSchema implements Schema<byte[]> {
   private final SchemaInfo info;
 

@@ -30,16 +30,16 @@ import org.bouncycastle.openssl.PEMParser;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys for Pulsar's end-to-end encryption, each in a PEM file, by the key names that messages
- * carry. A file is read again whenever the client asks for its key, so a replacement takes effect.
- * While a file is missing or damaged, its last valid content is used.
+ * Reads the keys for Pulsar's end-to-end encryption from PEM files, one for each key name that
+ * messages carry. A file is read again whenever the client asks for its key, so a replacement takes
+ * effect. While a file is missing or damaged, its last valid content is used.
  *
  * <p>Thread-safe.
  */
 public final class EncryptionKeys implements CryptoKeyReader {
   private static final long serialVersionUID = 1L;
 
-  /** The private keys with which a source decrypts. */
+  /** The source's decryption keys. */
   public static final Setting<List<String>> PRIVATE =
       files("pulsar.decryption.keys")
           .medium(
@@ -47,7 +47,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
               "The private keys that decrypt messages, by the producers' key names, such as orders=/etc/keys/orders.pem. A message that no key decrypts is handled"
                   + " according to poison.policy, with the headers needed to decrypt it elsewhere.");
 
-  /** The public keys with which a sink encrypts. */
+  /** The sink's encryption keys. */
   public static final Setting<List<String>> PUBLIC =
       files("pulsar.encryption.keys")
           .medium(

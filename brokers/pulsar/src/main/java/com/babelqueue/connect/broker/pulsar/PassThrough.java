@@ -12,9 +12,9 @@ import org.apache.pulsar.client.api.PulsarClientException;
 
 /**
  * The client settings under one prefix that are passed to Pulsar's {@code loadConf}. A setting is
- * allowed only if the connector has no equivalent and it breaks no delivery guarantee. The
- * allow-list catches typos, which {@code loadConf} would ignore, and keeps passwords out of
- * unmasked settings.
+ * allowed only if the connector has no equivalent and the setting cannot break a delivery
+ * guarantee. The allow-list catches typos, which {@code loadConf} would ignore, and keeps passwords
+ * out of unmasked settings.
  *
  * <p>Immutable and thread-safe.
  */
@@ -95,7 +95,7 @@ public final class PassThrough {
     this.names = new TreeSet<>(names);
   }
 
-  /** Returns the prefix, including its trailing dot. */
+  /** Returns the prefix, with its trailing dot. */
   public String prefix() {
     return prefix;
   }

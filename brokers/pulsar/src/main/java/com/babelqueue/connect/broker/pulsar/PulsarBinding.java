@@ -19,11 +19,11 @@ import org.apache.pulsar.common.api.EncryptionContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contract's Pulsar binding (PRJ-5). It names the properties that carry envelope fields, and
- * reads Pulsar's own metadata of a message. Stateless.
+ * Maps the BabelQueue envelope contract to Pulsar (PRJ-5). It names the properties that carry
+ * envelope fields, and reads Pulsar's own metadata of a message. Stateless.
  */
 public final class PulsarBinding {
-  /** The property that the version gate checks (PUL-5). */
+  /** The property with the envelope's schema version, which the version gate checks (PUL-5). */
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
   /**
@@ -48,14 +48,17 @@ public final class PulsarBinding {
   /** The header that says how to decrypt a body that is still encrypted. */
   static final String ENCRYPTION = "pulsar.content.encoding";
 
-  /** Header that says how the bytes of a dead letter were stored. */
+  /**
+   * The header that describes the compression, batching and chunking of an undecoded entry in a
+   * dead letter.
+   */
   public static final String LAYOUT = "pulsar.entry";
 
   private PulsarBinding() {}
 
   /**
-   * Returns a message's properties as headers, sorted by name and including the contract's. If the
-   * body is still encrypted, {@value #ENCRYPTION} is added.
+   * Returns a message's properties as headers, sorted by name and including those for envelope
+   * fields. If the body is still encrypted, {@value #ENCRYPTION} is added.
    */
   public static List<NativeHeader> headers(Message<?> message) {
     List<NativeHeader> headers = new ArrayList<>();
@@ -131,12 +134,14 @@ public final class PulsarBinding {
     return bytes == null ? "" : Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /** Returns the value that the version gate checks, or null if it is absent (GATE-2). */
+  /** Returns the envelope schema version property, or null if it is absent (GATE-2). */
   public static @Nullable String versionField(Message<?> message) {
     return message.getProperty(SCHEMA_VERSION);
   }
 
-  /** Returns the redelivery count, with which attempts are reconciled (PUL-3). */
+  /**
+   * Returns the redelivery count, which is used to compute the envelope's {@code attempts} (PUL-3).
+   */
   public static int redeliveries(Message<?> message) {
     return message.getRedeliveryCount();
   }

@@ -35,7 +35,7 @@ public final class PulsarClients {
   /**
    * Creates the client factory of one connector.
    *
-   * @param topicsKey the setting that names the topics, which the error for a missing topic names
+   * @param topicsKey the setting to blame for a missing topic
    * @param subscriptionTypeKey the setting to blame if a subscription is in use; null for a
    *     connector without a subscription
    */
@@ -152,7 +152,8 @@ public final class PulsarClients {
    * Waits for a response.
    *
    * @param doing the operation, for the error message
-   * @throws BrokerException as classified by the failure table; an outage on a timeout or interrupt
+   * @throws BrokerException as classified by {@link PulsarFailures}; an outage on a timeout or
+   *     interrupt
    */
   public <T> T await(Future<T> response, Duration limit, String doing) throws BrokerException {
     try {

@@ -10,8 +10,7 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pulsar's failure table, which tells transient failures from misconfigurations and names the
- * setting to change.
+ * Classifies Pulsar's failures as outages or as misconfigurations of a named setting.
  *
  * <p>Once the settings have worked, a failure that may be the cluster's (an expired certificate, a
  * subscription still held by the previous session) is an outage. Error messages quote the broker
@@ -20,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PulsarFailures {
   /**
-   * Matches the error code at the end of the OAuth 2 plugin's refusal: one of RFC 6749, section
-   * 5.2, or Auth0's.
+   * Matches the error code at the end of the OAuth 2 plugin's error message: a code from RFC 6749,
+   * section 5.2, or Auth0's {@code access_denied}.
    */
   private static final Pattern OAUTH2_REFUSAL =
       Pattern.compile(

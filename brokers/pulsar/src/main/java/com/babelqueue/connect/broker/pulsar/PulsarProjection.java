@@ -14,9 +14,9 @@ import org.apache.pulsar.client.api.TypedMessageBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Projects an envelope onto a Pulsar message as the contract specifies: the writing side of {@link
- * PulsarBinding} (PRJ-5). Properties are text. Fields that the envelope lacks are omitted, but
- * attempts are always written (PRJ-2). No event time is set (PUL-1). Stateless.
+ * Copies envelope fields to an outgoing Pulsar message, in the properties that {@link
+ * PulsarBinding} names (PRJ-5). Properties are text. Fields that the envelope lacks are omitted,
+ * but attempts are always written (PRJ-2). No event time is set (PUL-1). Stateless.
  */
 public final class PulsarProjection {
   /**
@@ -42,12 +42,12 @@ public final class PulsarProjection {
   private PulsarProjection() {}
 
   /**
-   * Returns the properties of a message, including the contract's.
+   * Returns the properties of a message, including those for envelope fields.
    *
    * @param envelope null for a body that is sent without projection (PRJ-3)
-   * @param attempts the reconciled counter, the same as in the body
-   * @param headers the other headers. Those with a contract name are omitted (HDR-3), as are
-   *     Pulsar's bookkeeping and {@code byte[]} values, since a property is text
+   * @param attempts the attempt count, the same as in the body
+   * @param headers the other headers. Names reserved for envelope fields (HDR-3) and Pulsar's
+   *     internal properties are omitted. So are {@code byte[]} values, since a property is text
    * @param delay the delivery delay; null for none
    */
   public static Map<String, String> properties(
@@ -67,7 +67,8 @@ public final class PulsarProjection {
   }
 
   /**
-   * Returns the properties of an ordinary message: its text headers, except Pulsar's bookkeeping.
+   * Returns the properties of a raw-format message: its text headers, except Pulsar's internal
+   * properties.
    */
   public static Map<String, String> properties(List<NativeHeader> headers) {
     Map<String, String> properties = new TreeMap<>();

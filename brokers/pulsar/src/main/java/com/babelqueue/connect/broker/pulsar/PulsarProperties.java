@@ -13,8 +13,8 @@ import org.apache.pulsar.client.api.TypedMessageBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps Pulsar's event time, key and ordering key to an ordinary message's properties and back.
- * Stateless.
+ * Maps Pulsar's event time, key and ordering key to the broker-neutral {@link MessageProperties}
+ * and back. Stateless.
  */
 public final class PulsarProperties {
 

@@ -67,7 +67,7 @@ public final class PulsarSettings {
 
   static final String PROXY_URL = "pulsar.client.proxyServiceUrl";
 
-  /** The shared TLS keys under this broker's prefix. */
+  /** The {@code pulsar.ssl.*} settings. */
   private static final TlsSettings TLS = new TlsSettings("pulsar.");
 
   /**
@@ -116,7 +116,7 @@ public final class PulsarSettings {
   }
 
   /**
-   * Reports the problems that validators of single keys cannot detect.
+   * Reports invalid combinations of settings.
    *
    * @param problems receives the key at fault and a message
    */
@@ -166,8 +166,8 @@ public final class PulsarSettings {
   }
 
   /**
-   * Returns the SNI proxy's URL, or null if there is none. The client ignores a proxy without TLS
-   * or {@code proxyProtocol}.
+   * Returns the SNI proxy's URL, or null if there is none. The client ignores the proxy unless TLS
+   * is on and {@code proxyProtocol} is set.
    */
   @Nullable String proxyUrl() {
     Map<String, ?> client = PassThrough.CLIENT.of(config);
@@ -199,7 +199,7 @@ public final class PulsarSettings {
       PortCheck.check(PROXY_URL, ServiceUrl.addresses(proxy));
     } else if (!PassThrough.CLIENT.of(config).containsKey("proxyServiceUrl")) {
       Collections.rotate(addresses, -PortCheck.firstOpen(SERVICE_URL.key(), addresses));
-      // With TLS, tryTls checks the protocol after the handshake, whose errors are more specific.
+      // With TLS, tryTls checks the protocol later, since a handshake error is more specific.
       if (!tls.isOn()) {
         tryProtocol(addresses, url.matches("(?i)http.*") ? WireProtocol.HTTP : WireProtocol.PULSAR);
       }
@@ -255,8 +255,9 @@ public final class PulsarSettings {
             .connectionTimeout(CONNECTION_TIMEOUT_MS, TimeUnit.MILLISECONDS)
             .ioThreads(1)
             .listenerThreads(1)
-            // The client's statistics would only be log lines, and the runtime has metrics. The
-            // runtime also limits the bytes in flight, so a client memory limit could only make
+            // Client statistics are off, since they are only logged and the connector has its own
+            // metrics. The connector also limits the bytes in flight, so a client memory limit
+            // could only make
             // sends fail.
             .loadConf(Map.of("statsIntervalSeconds", 0, "memoryLimitBytes", 0))
             .loadConf(PassThrough.CLIENT.of(config))
@@ -307,7 +308,7 @@ public final class PulsarSettings {
       Password params = AUTH_PARAMS.of(config);
       return AuthenticationFactory.create(plugin, params == null ? "" : params.value());
     } catch (UnsupportedAuthenticationException | RuntimeException e) {
-      // The client's own text may quote the parameters.
+      // The exception's message is omitted because it may quote the parameters.
       String cause = Causes.last(e).getClass().getSimpleName();
       throw new ConfigException(
           AUTH_PLUGIN

@@ -38,7 +38,7 @@ public final class PulsarSurvey implements AutoCloseable {
     this.client = clients.open();
   }
 
-  /** The full names of a namespace's topics, without partitions. */
+  /** The full names of a namespace's topics, without partition suffixes. */
   public List<String> topicsOf(String namespace) throws BrokerException {
     return clients.await(SourceClient.topicsOf(client, namespace), limit, "listing topics");
   }

@@ -7,9 +7,8 @@ import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * A persistent topic as settings and messages name it: {@code orders}, {@code
- * tenant/namespace/orders} or {@code persistent://tenant/namespace/orders}, perhaps with the number
- * of a partition.
+ * The name of a persistent topic: {@code orders}, {@code tenant/namespace/orders} or {@code
+ * persistent://tenant/namespace/orders}, optionally with a partition suffix.
  *
  * @param name the name without its partition
  */
@@ -40,7 +39,8 @@ public record PulsarTopic(String name) {
   /**
    * Reads a topic from a setting.
    *
-   * @throws ConfigException naming the setting, when the topic is not persistent or no topic name
+   * @throws ConfigException naming the setting, if the topic is non-persistent or its name is
+   *     invalid
    */
   public static PulsarTopic parse(String setting, String topic) {
     String text = topic.strip();
@@ -69,7 +69,7 @@ public record PulsarTopic(String name) {
         .anyMatch(part -> part.isEmpty() || part.chars().anyMatch(Character::isWhitespace));
   }
 
-  /** The last part of the topic name, which the contract uses as the queue name (PUL-2). */
+  /** The last part of the topic name, which serves as the envelope's queue name (PUL-2). */
   public String queue() {
     return name.substring(name.lastIndexOf('/') + 1);
   }

@@ -51,7 +51,7 @@ public final class SchemaHeader {
    */
   private static final int MAX_UNCOMPRESSED_BYTES = 4 * 1024;
 
-  /** Pulsar's default limit for a command, and so for a definition. */
+  /** The largest schema definition, equal to Pulsar's default size limit for a protocol command. */
   private static final int MAX_DEFINITION_BYTES = 5 * 1024 * 1024;
 
   private SchemaHeader() {}
@@ -79,8 +79,8 @@ public final class SchemaHeader {
   }
 
   /**
-   * Returns the value of the schema header. Returns null if it is absent, or if the body is still
-   * encrypted or compressed, so that the schema does not describe it.
+   * Returns the value of the schema header. Returns null if the header is absent, or if the body is
+   * still encrypted or compressed and so does not match the schema.
    */
   public static @Nullable String describing(List<NativeHeader> headers) {
     Object value = NativeHeader.valueOf(headers, HEADER.name());

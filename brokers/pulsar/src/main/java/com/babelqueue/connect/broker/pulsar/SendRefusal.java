@@ -7,9 +7,8 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reasons why a send or a producer is refused that affect only one message or topic. This is
- * part of the failure table; {@link PulsarFailures#judge} classifies failures of the whole
- * connection.
+ * Why Pulsar refused a send or a producer, for failures that affect only one message or topic.
+ * {@link PulsarFailures#judge} classifies failures of the whole connection.
  */
 public enum SendRefusal {
   /** The message or its batch exceeds the cluster's size limit. */

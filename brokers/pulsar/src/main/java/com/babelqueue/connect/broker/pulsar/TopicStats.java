@@ -26,8 +26,8 @@ import org.apache.pulsar.client.api.AuthenticationDataProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads backlogs and consumers from Pulsar's admin API, since its client cannot ask for them. Not
- * thread-safe.
+ * Reads backlogs and consumers from Pulsar's admin API, since the messaging client cannot query
+ * them. Not thread-safe.
  */
 public final class TopicStats implements AutoCloseable {
   public static final Setting<String> ADMIN_URL =

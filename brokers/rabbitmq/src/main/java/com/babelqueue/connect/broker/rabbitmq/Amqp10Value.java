@@ -35,7 +35,7 @@ public record Amqp10Value(@Nullable Object value, BodyKind kind) {
   /**
    * Decodes a body.
    *
-   * @param type the message's property
+   * @param type the message's {@code type} property
    * @return empty for any other body, and for a value that JSON cannot represent, such as a
    *     described type or a decimal, or that is too large or too deep to decode
    */
@@ -58,7 +58,10 @@ public record Amqp10Value(@Nullable Object value, BodyKind kind) {
     return NativeText.of(value).getBytes(UTF_8);
   }
 
-  /** Adds the body's kind to the properties. The runtime adds the kind of an AMQP null. */
+  /**
+   * Adds the body's kind to the properties. For an AMQP null, the source runtime adds the kind
+   * instead.
+   */
   public void describe(MessageProperties.Builder properties) {
     if (kind == BodyKind.TEXT) {
       properties.set(MessageProperty.BODY_KIND, kind);
@@ -188,11 +191,12 @@ public record Amqp10Value(@Nullable Object value, BodyKind kind) {
       Map<String, @Nullable Object> map = new LinkedHashMap<>();
       for (int i = 0; i + 1 < items.size(); i += 2) {
         Object key = items.get(i);
-        // JSON escapes a nested key once more at each level, which doubles its size.
+        // Refuse maps and lists as keys: JSON escapes a nested key again at each level, which
+        // doubles its size.
         require(!(key instanceof Map || key instanceof List));
         map.put(key == null ? "null" : NativeText.of(key), items.get(i + 1));
       }
-      // Keys of different types may have the same text.
+      // Refuse the map if keys of different types collided as text.
       require(map.size() * 2 == items.size());
       return map;
     }

@@ -83,14 +83,15 @@ final class AmqpUri {
         });
   }
 
-  /** Sets host, port, credentials, virtual host and query parameters as far as they are given. */
+  /** Sets the host, port, credentials, virtual host and query parameters that the URI contains. */
   void applyTo(String setting, ConnectionFactory factory) {
     try {
       // No virtual host has an empty name, so / and Celery's double slash mean the default virtual
       // host.
       String path = uri.getRawPath().matches("/{1,2}") ? "/%2F" : uri.getRawPath();
       String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
-      // With the TLS scheme the client would trust any certificate; TLS has its own settings.
+      // Always pass amqp://, since with amqps:// the client would trust any certificate. TLS is
+      // configured separately.
       factory.setUri("amqp://" + uri.getRawAuthority() + path + query);
       if (uri.getPort() < 0) {
         factory.setPort(ConnectionFactory.USE_DEFAULT_PORT);

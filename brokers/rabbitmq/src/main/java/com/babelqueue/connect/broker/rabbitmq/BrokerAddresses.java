@@ -3,7 +3,10 @@ package com.babelqueue.connect.broker.rabbitmq;
 import com.babelqueue.connect.broker.AddressList;
 import com.rabbitmq.client.Address;
 
-/** A list of {@code host} or {@code host:port}, an IPv6 address in brackets. Stateless. */
+/**
+ * Parses a list of {@code host} or {@code host:port} entries, with IPv6 addresses in brackets.
+ * Stateless.
+ */
 final class BrokerAddresses extends AddressList<Address> {
 
   BrokerAddresses() {

@@ -13,8 +13,9 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The client settings that pass through under {@value #PREFIX}. Only those without a connector
- * setting are allowed, so that a typo is noticed and no password ends up in a visible setting.
+ * The client settings that pass through under {@value #PREFIX}. Only listed settings, which have no
+ * connector equivalent, are allowed, so that a typo is noticed and no password ends up in a visible
+ * setting.
  */
 final class ClientSettings {
   static final String PREFIX = "rabbitmq.client.";

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * new token before the old one expires.
  *
  * <p>If no new token arrives in time, the broker closes the connection or refuses operations; the
- * connection's user then reconnects and reports the cause. The client's refresh service would log
- * every attempt, and retry faster the longer it fails.
+ * caller then reconnects and reports the cause. The client's own refresh service is not used, since
+ * it logs every attempt and retries faster the longer it fails.
  */
 final class ConnectionToken implements CredentialsProvider, CredentialsRefreshService {
   private static final EscapingLogger LOG = EscapingLogger.of(ConnectionToken.class);
@@ -88,7 +88,7 @@ final class ConnectionToken implements CredentialsProvider, CredentialsRefreshSe
         Thread.currentThread().interrupt();
         return;
       } catch (Exception e) {
-        // The client's text may hold the token.
+        // The exception's message is omitted because it may contain the token.
         LOG.debug(
             "Token renewal failed; the connection waits for a new token ({})",
             e.getClass().getSimpleName());

@@ -2,7 +2,10 @@ package com.babelqueue.connect.broker.rabbitmq;
 
 import java.util.regex.Pattern;
 
-/** Services with a restriction that the broker does not report, known by their host names. */
+/**
+ * Hosted RabbitMQ services, recognized by host name, that have a restriction the broker does not
+ * report.
+ */
 public enum ManagedService {
   /** Amazon MQ, which has no streams. */
   AMAZON_MQ(".*\\.mq\\.[a-z0-9-]+\\.(amazonaws\\.com(\\.cn)?|on\\.aws)"),

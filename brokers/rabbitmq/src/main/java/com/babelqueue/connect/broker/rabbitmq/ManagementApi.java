@@ -70,9 +70,10 @@ public final class ManagementApi {
   }
 
   /**
-   * Returns the queues, plus one copy per matching policy of each queue that lacks {@link #POLICY}.
-   * Queue statistics also have that field, but they lag and may be disabled. Policy priorities are
-   * ignored, since a broker skips a policy with a key that the queue's type does not support.
+   * Returns the queues with the policies that may apply to them. For each queue that lacks {@link
+   * #POLICY}, one copy is added per matching policy, with that field set. Queue statistics also
+   * have that field, but they lag and may be disabled. Policy priorities are ignored, since a
+   * broker skips a policy with a key that the queue's type does not support.
    *
    * @throws BrokerException an outage
    */
@@ -92,7 +93,10 @@ public final class ManagementApi {
     return all;
   }
 
-  /** Lists the policies; none if the service hides them, which must not fail the listing. */
+  /**
+   * Lists the policies. Returns none if a hosted service denies access, so that listing queues
+   * still succeeds.
+   */
   private JsonNode policies() throws BrokerException {
     try {
       return get("/policies/" + encoded(factory.getVirtualHost()));

@@ -7,12 +7,15 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** The ready messages and the consumers of a queue. */
+/** A queue's numbers of ready messages and consumers. */
 public record QueueCounts(int messages, int consumers) {
   /** RabbitMQ waits this long for a quorum queue, and then reports 0 as both counts. */
   private static final Duration BROKER_TIMEOUT = Duration.ofMillis(250);
 
-  /** Reads a queue's counts; empty if two zeros may mean that the broker timed out. */
+  /**
+   * Reads a queue's counts; empty if both are zero after a slow response, which may be a broker
+   * timeout.
+   */
   public static Optional<QueueCounts> of(Channel channel, String queue, LongSupplier nanoClock)
       throws IOException {
     long begin = nanoClock.getAsLong();

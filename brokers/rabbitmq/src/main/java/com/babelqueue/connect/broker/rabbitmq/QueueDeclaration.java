@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Immutable; for any thread that owns the channel.
  */
 public final class QueueDeclaration {
-  /** The prefix of further arguments of a declared queue. */
+  /** The prefix of the settings that are passed as queue declaration arguments. */
   public static final String ARGUMENTS_PREFIX = "rabbitmq.queue.arguments.";
 
   public static final Setting<Mode> DECLARE =
@@ -103,7 +103,7 @@ public final class QueueDeclaration {
     return mode != Mode.NONE;
   }
 
-  /** Whether queues are declared, and so created where they are missing. */
+  /** Whether missing queues are created (active declaration). */
   public boolean declares() {
     return mode == Mode.ACTIVE;
   }

@@ -5,8 +5,8 @@ import com.babelqueue.connect.envelope.AttemptsRule;
 import java.util.Set;
 
 /**
- * The RabbitMQ binding of the contract (PRJ-5): which headers the envelope is projected to and how
- * {@code attempts} is reconciled. Constants only.
+ * Maps the BabelQueue envelope contract to RabbitMQ (PRJ-5). It names the headers that mirror
+ * envelope fields, and the rule for counting {@code attempts}.
  */
 public final class RabbitMqBinding {
   /** The broker's name in settings and metadata headers. */
@@ -29,7 +29,8 @@ public final class RabbitMqBinding {
   /**
    * Returns the binding.
    *
-   * @param gated whether the version gate is on; the contract leaves it off for RabbitMQ (GATE-10)
+   * @param gated whether the schema version header is checked; the contract leaves it off for
+   *     RabbitMQ (GATE-10)
    */
   public static BrokerBinding of(boolean gated) {
     return new BrokerBinding(

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Classifies RabbitMQ's failures as outages or as misconfigurations of a named setting.
  *
- * <p>Error messages quote the broker, which names queues and virtual hosts, but never what was sent
- * to it. Stateless; for any thread.
+ * <p>Error messages may quote the broker's reply, which names queues and virtual hosts, but never
+ * the data sent to the broker. Stateless; for any thread.
  */
 public final class RabbitMqFailures {
   /** AMQP's class and method ids for basic.consume. */
@@ -30,7 +30,10 @@ public final class RabbitMqFailures {
 
   private static final int CONSUME = 20;
 
-  /** The prefix of RabbitMQ's 404 replies. Other brokers use that code only for missing queues. */
+  /**
+   * The prefix of RabbitMQ's 404 replies. A 404 without it is from another AMQP broker, and always
+   * means a missing queue.
+   */
   private static final String NOT_FOUND = "NOT_FOUND - ";
 
   private final RabbitMqSettings settings;
@@ -147,7 +150,7 @@ public final class RabbitMqFailures {
     return receiving("the channel was closed", signal);
   }
 
-  /** Like {@link #inUse}, on a channel that has had a consumer. */
+  /** Classifies a consuming channel's failure as an outage; see {@link #withDeliveryHint}. */
   public BrokerException receiving(String doing, Throwable failure) {
     return withDeliveryHint(inUse(doing, failure));
   }
@@ -242,8 +245,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Whether the broker closed the connection over a new queue of a type that it has disabled, as
-   * with {@code queue_types.classic.enabled=false}.
+   * Whether the broker closed the connection because a declared queue's type is disabled, as with
+   * {@code queue_types.classic.enabled=false}.
    */
   public static boolean isQueueTypeDisabled(Throwable failure) {
     return Refusal.in(failure, AMQP.INTERNAL_ERROR)
@@ -252,7 +255,10 @@ public final class RabbitMqFailures {
         .isPresent();
   }
 
-  /** Whether the broker closed a publishing channel over a message's frames or properties. */
+  /**
+   * Whether the broker closed a publishing channel because of a message's invalid frames or
+   * properties.
+   */
   public static boolean isMalformed(Throwable failure) {
     return switch (Refusal.orNone(failure).code()) {
       case AMQP.FRAME_ERROR, AMQP.SYNTAX_ERROR, AMQP.PRECONDITION_FAILED -> true;
@@ -260,7 +266,7 @@ public final class RabbitMqFailures {
     };
   }
 
-  /** Whether the broker knows no queue or exchange of the name it was given. */
+  /** Whether the broker reported that the queue or exchange does not exist. */
   public static boolean isMissing(Throwable failure) {
     return Refusal.in(failure, AMQP.NOT_FOUND)
         .map(Refusal::text)
@@ -279,9 +285,9 @@ public final class RabbitMqFailures {
    * Classifies the closing of a publishing channel.
    *
    * @param destinationSetting the key that says where messages go
-   * @param fixed whether all messages have one destination, whose absence is then a
-   *     misconfiguration; a missing dynamic destination was just deleted, which its next check
-   *     detects
+   * @param fixed whether all messages have one destination. If so, a missing destination is a
+   *     misconfiguration. A missing dynamic destination was just deleted, and counts as an outage
+   *     until it is checked again
    */
   public BrokerException publishing(String destinationSetting, boolean fixed, Throwable failure) {
     Refusal refusal = Refusal.orNone(failure);
@@ -302,8 +308,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Describes a publish that was refused for lack of permission: the user's setting and the
-   * broker's text, which names the exchange, and the routing key if that is at fault.
+   * Describes a publish that was refused for lack of permission. The result has the user name's
+   * setting and the broker's reply. The reply names the exchange and any forbidden routing key.
    *
    * @return empty if the channel was closed for another reason
    */
@@ -325,9 +331,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Classifies a failure of an open channel, always as an outage. The broker closes a channel for
-   * causes that a new channel does not share, such as deliveries unsettled for too long
-   * (consumer_timeout).
+   * Classifies a failure of an open channel, always as an outage. A new channel is not affected by
+   * what closed the old one, such as deliveries unsettled for too long (consumer_timeout).
    *
    * @param doing what was attempted
    */

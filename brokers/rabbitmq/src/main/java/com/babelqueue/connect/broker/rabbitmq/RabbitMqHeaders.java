@@ -65,7 +65,9 @@ public final class RabbitMqHeaders {
     return table;
   }
 
-  /** Converts a client value to a plain one; null for a field without a value. */
+  /**
+   * Converts a value from the client's types to plain Java types; null for a field without a value.
+   */
   static @Nullable Object plain(@Nullable Object value) {
     if (value instanceof LongString text) {
       return text(text.getBytes());
@@ -125,7 +127,10 @@ public final class RabbitMqHeaders {
     return value == null || (isNative(value) && !(value instanceof BigInteger));
   }
 
-  /** Converts the values in a list or table that AMQP has no type for; null for any other value. */
+  /**
+   * Copies a list or table, replacing values that AMQP cannot carry with the nearest supported
+   * type. Returns null if the argument is neither.
+   */
   static @Nullable Object nearest(Object value) {
     if (value instanceof List<?> list) {
       return list.stream().map(RabbitMqHeaders::heldOrNearest).toList();

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Lists a delivery's routing and basic properties as metadata headers with the prefix {@code
  * rabbitmq.}, omitting absent ones.
  *
- * <p>For envelopes, the {@code timestamp} property is only metadata (RMQ-2). Stateless; for any
- * thread.
+ * <p>For envelopes, the {@code timestamp} property is informational and maps to no envelope field
+ * (RMQ-2). Stateless; for any thread.
  */
 public final class RabbitMqMetadata {
   private static final String PREFIX = RabbitMqBinding.BROKER + ".";

@@ -13,15 +13,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Projects an envelope to AMQP's basic properties and header table (PRJ-5).
+ * Copies envelope fields to an outgoing message's basic properties and header table (PRJ-5).
  *
  * <p>The integers are signed 32-bit fields (AMQP's {@code I}), as the Java and PHP clients write
  * them, so consumers that compare types see no difference. Blank values are left out (PRJ-2); there
  * is no {@code timestamp} (RMQ-2).
  *
- * <p>AMQP's short strings hold 255 bytes. A longer {@code type} makes the message unfit, since
- * consumers select by it. A longer {@code correlation_id} or {@code message_id} is left out, never
- * truncated, since both only copy the body (PRJ-1).
+ * <p>AMQP's short strings hold 255 bytes. A longer {@code type} causes an {@link
+ * UnfitMessageException}, since consumers select messages by type. A longer {@code correlation_id}
+ * or {@code message_id} is left out, never truncated, since the body holds both values too (PRJ-1).
  *
  * <p>Stateless; for any thread.
  */
@@ -40,9 +40,9 @@ public final class RabbitMqProjection {
   private static final Set<String> CONTRACT = RabbitMqBinding.of(false).contractNames();
 
   /**
-   * Headers that RabbitMQ acts on, which are never taken from a record. CC and BCC copy a message
-   * to further queues, and as text they would make the broker close the channel. The others are the
-   * broker's notes on the original message: its deliveries, dead-lettering, forwarding and delay.
+   * Headers that RabbitMQ acts on, which are never taken from a record. CC and BCC route a message
+   * to further queues, and a text value in either closes the channel. In the other headers a broker
+   * recorded the original message's deliveries, dead-lettering, forwarding and delay.
    */
   private static final Set<String> RESERVED_HEADERS =
       Set.of(
@@ -68,13 +68,14 @@ public final class RabbitMqProjection {
   private RabbitMqProjection() {}
 
   /**
-   * Projects a message.
+   * Builds a message's basic properties.
    *
    * @param envelope null for a body that is sent raw, which gets only a content type and
    *     persistence (PRJ-3)
-   * @param attempts the reconciled counter, the same as in the body (RMQ-4)
-   * @param headers out-of-band headers; those with a contract name are always left out (RMQ-5,
-   *     HDR-3), since the client keeps no order in which a later one could win
+   * @param attempts the attempt count, the same as in the body (RMQ-4)
+   * @param headers the other headers. Names reserved for envelope fields are always left out
+   *     (RMQ-5, HDR-3), since the client's header table is unordered and a duplicate could not be
+   *     overridden
    * @throws UnfitMessageException if the URN or a header's name is too long
    */
   public static AMQP.BasicProperties of(
@@ -105,7 +106,7 @@ public final class RabbitMqProjection {
   }
 
   /**
-   * Returns the base properties of an ordinary message: its header table, and persistent delivery.
+   * Returns the base properties of a raw-format message: its header table, and persistent delivery.
    *
    * @throws UnfitMessageException if a header's name is too long
    */

@@ -12,7 +12,8 @@ import java.util.Date;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps AMQP's basic properties to those of an ordinary message and back. Stateless; for any thread.
+ * Maps AMQP's basic properties to the broker-neutral {@link MessageProperties} and back. Stateless;
+ * for any thread.
  */
 public final class RabbitMqProperties {
 
@@ -20,8 +21,8 @@ public final class RabbitMqProperties {
   private static final long MAX_TTL_MS = 315_360_000_000L;
 
   /**
-   * The address for direct reply-to. The broker closes the channel of a publisher that uses it
-   * without consuming from it.
+   * The address for direct reply-to. The broker closes the channel of a publisher that sets this
+   * reply address without consuming from it.
    */
   private static final String DIRECT_REPLY = "amq.rabbitmq.reply-to";
 
@@ -51,8 +52,8 @@ public final class RabbitMqProperties {
   private RabbitMqProperties() {}
 
   /**
-   * Fits an id into a short string; null if too long. Bytes that are UTF-8 count as text, since
-   * they are read back as text.
+   * Converts an id to an AMQP short string (255 bytes); null if it is too long. Bytes that are
+   * UTF-8 count as text, since they are read back as text.
    */
   private static @Nullable Object id(Object value) {
     if (value instanceof byte[] bytes && HeaderText.of(bytes) == null) {

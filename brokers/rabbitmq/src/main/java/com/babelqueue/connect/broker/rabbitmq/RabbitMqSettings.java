@@ -201,21 +201,21 @@ public final class RabbitMqSettings {
     return uri == null ? ADDRESSES.key() : URI.key();
   }
 
-  /** The key that holds the password in use; with OAuth 2, the client id's key. */
+  /** The setting that supplies the password; with OAuth 2, the client id setting. */
   String passwordKey() {
     return login() == Login.OAUTH2
         ? OAUTH2.clientId.key()
         : inUse(PASSWORD.key(), PASSWORD.of(config) != null);
   }
 
-  /** The key that holds the user in use. */
+  /** The setting that supplies the user name. */
   String usernameKey() {
     return login() == Login.OAUTH2
         ? OAUTH2.clientId.key()
         : inUse(USERNAME.key(), USERNAME.of(config) != null);
   }
 
-  /** The key that holds the virtual host in use. */
+  /** The setting that supplies the virtual host. */
   String virtualHostKey() {
     return inUse(VIRTUAL_HOST.key(), VIRTUAL_HOST.of(config) != null);
   }
@@ -278,7 +278,8 @@ public final class RabbitMqSettings {
       factory.setVirtualHost(VIRTUAL_HOST.of(config));
     }
     if (tls.isOn()) {
-      // Given a TLS socket factory, the client verifies host names whatever the setting says.
+      // Restore the socket configurator afterwards, since setting a TLS socket factory turns on
+      // host name verification regardless of the setting.
       SocketConfigurator unverified = factory.getSocketConfigurator();
       factory.setSocketFactory(tls.context().getSocketFactory());
       factory.setSocketConfigurator(unverified);

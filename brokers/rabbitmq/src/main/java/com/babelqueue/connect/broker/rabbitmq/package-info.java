@@ -3,7 +3,7 @@
  * com.babelqueue.connect.broker.rabbitmq.RabbitMqSettings}; {@link
  * com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections} opens connections, {@link
  * com.babelqueue.connect.broker.rabbitmq.QueueDeclaration} checks or declares queues, {@link
- * com.babelqueue.connect.broker.rabbitmq.RabbitMqBinding} names the contract's native fields,
+ * com.babelqueue.connect.broker.rabbitmq.RabbitMqBinding} names the headers for envelope fields,
  * {@link com.babelqueue.connect.broker.rabbitmq.RabbitMqProjection} writes those fields, {@link
  * com.babelqueue.connect.broker.rabbitmq.RabbitMqHeaders} and {@link
  * com.babelqueue.connect.broker.rabbitmq.RabbitMqMetadata} convert the client's types to plain Java

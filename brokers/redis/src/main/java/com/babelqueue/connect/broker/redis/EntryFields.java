@@ -15,7 +15,7 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message for a stream entry that has no body field.
+ * The message body and layout header that represent a stream entry without a body field.
  *
  * @param json a JSON object of the entry's fields, in their order
  * @param layout the header that tells a sink to write the JSON members as entry fields again

@@ -25,8 +25,8 @@ import redis.clients.jedis.util.JedisClusterCRC16;
 public record HashSlots(List<Range> ranges, List<HostAndPort> members) {
 
   /**
-   * Whether all these keys are in one hash slot, so that one command may name them together. Keys
-   * with the same hash tag share a slot.
+   * Whether all keys are in one hash slot, as a multi-key command requires. Keys with the same hash
+   * tag share a slot.
    */
   public static boolean same(List<String> keys) {
     return keys.stream().mapToInt(JedisClusterCRC16::getSlot).distinct().count() <= 1;

@@ -13,11 +13,10 @@ import redis.clients.jedis.Protocol.Command;
 /**
  * Commands for the queues of Laravel's Redis driver (RED-9).
  *
- * <p>Each queue has a list of ready jobs, sorted sets of delayed and of reserved jobs, scored by
- * the second at which they are due, and a notification list with one element per ready job, on
- * which workers block. Each command is atomic and uses the server's clock. If scripts may not read
- * that clock, as on ElastiCache Serverless, the local clock is used, as in Laravel's workers.
- * Stateless.
+ * <p>Each queue has a list of ready jobs, and sorted sets of delayed and reserved jobs, scored by
+ * due time in seconds. Workers block on a notification list, which has one element per ready job.
+ * Each command is atomic and uses the server's clock. If scripts may not read that clock, as on
+ * ElastiCache Serverless, the local clock is used, as in Laravel's workers. Stateless.
  */
 public final class LaravelQueue {
   /** The setting that marks queues as Laravel's. */
@@ -64,8 +63,8 @@ public final class LaravelQueue {
           .getBytes(UTF_8);
 
   /**
-   * The script that adds jobs. A set holds no duplicates, so an equal delayed job gets a trailing
-   * space, which JSON ignores.
+   * The script that adds jobs. A sorted set holds no duplicates, so a delayed job that equals an
+   * existing one gets a trailing space, which JSON ignores.
    */
   private static final byte[] PUSH =
       (NOW
@@ -106,10 +105,10 @@ public final class LaravelQueue {
   }
 
   /**
-   * Says what is wrong with a queue's name on a cluster, which runs a script only where all its
-   * keys lie in one hash slot.
+   * Returns an error if the queue's keys span hash slots. A cluster runs a script only if all its
+   * keys are in one slot.
    *
-   * @param queue a name or a template, whose variables never hold a whole hash tag
+   * @param queue a name or a template; variables are assumed to contain no hash tag
    */
   public static Optional<String> problemOnCluster(String queue) {
     String name = queue.replaceAll("\\$\\{[^}]*}", "x");
@@ -120,7 +119,8 @@ public final class LaravelQueue {
   }
 
   /**
-   * Like {@link #problemOnCluster}, for a server with one address, which is probed for sharding.
+   * Like {@link #problemOnCluster}, but returns the error only if a probe shows that this
+   * single-address server is sharded.
    */
   public static Optional<String> problemOnServer(Connection connection, String queue) {
     return problemOnCluster(queue)

@@ -4,12 +4,15 @@ import com.babelqueue.connect.config.Setting;
 import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.args.ListDirection;
 
-/** An end of a list. A queue's tail is the end that producers push to, and its head the other. */
+/**
+ * An end of a list. A queue's tail is the end that producers push to, and consumers pop from its
+ * head.
+ */
 public enum ListEnd {
   LEFT,
   RIGHT;
 
-  /** The setting for the lists' tail. */
+  /** The setting that says which end producers push to. */
   public static final Setting<ListEnd> PUSH =
       Setting.oneOf("redis.list.push", RIGHT)
           .medium(

@@ -13,9 +13,9 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Verifies that the server that responded is still the master. After a planned failover the old
- * master accepts writes for about ten more seconds and then discards them; only the sentinels know.
- * Without sentinels there is nothing to check: cluster nodes redirect at once. Thread-safe.
+ * Asks the sentinels whether the connected server is still the master. After a planned failover the
+ * old master accepts writes for about ten more seconds and then discards them; only the sentinels
+ * know. Without sentinels there is nothing to check: cluster nodes redirect at once. Thread-safe.
  */
 public final class MasterWatch implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(MasterWatch.class);
@@ -52,7 +52,8 @@ public final class MasterWatch implements AutoCloseable {
   }
 
   /**
-   * The watched master's address; null if closed or not watching, so the sentinels must be asked.
+   * The watched master's address; null if closed or not watching, in which case the caller asks the
+   * sentinels.
    */
   @Nullable HostAndPort address() {
     Master watched = master;

@@ -64,7 +64,7 @@ public final class NodeConnections implements AutoCloseable {
   }
 
   /**
-   * Returns a connection to the target of an ASK redirect, after sending ASKING. That is valid for
+   * Returns a connection to the target of an ASK redirect, after sending ASKING. ASKING applies to
    * the next command only.
    *
    * @throws BrokerException an outage, or the setting that is wrong
@@ -97,7 +97,10 @@ public final class NodeConnections implements AutoCloseable {
     }
   }
 
-  /** Returns the node that serves a key; null for the only node, or for the queried one. */
+  /**
+   * Returns the node that serves a key; null without a cluster, or if the queried node did not know
+   * its own address.
+   */
   private @Nullable HostAndPort node(String key) throws BrokerException {
     if (connections.reachesAllKeys()) {
       return null;

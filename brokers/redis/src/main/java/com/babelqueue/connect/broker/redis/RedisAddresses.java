@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.redis;
 import com.babelqueue.connect.broker.AddressList;
 import redis.clients.jedis.HostAndPort;
 
-/** A list of {@code host:port}, an IPv6 address in brackets. Stateless. */
+/** Parses a list of {@code host:port} entries, with IPv6 addresses in brackets. Stateless. */
 final class RedisAddresses extends AddressList<HostAndPort> {
 
   RedisAddresses() {

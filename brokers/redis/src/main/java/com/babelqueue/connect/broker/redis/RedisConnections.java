@@ -31,8 +31,8 @@ import redis.clients.jedis.exceptions.JedisException;
 /**
  * Finds the node that holds a key, by {@link RedisMode}, and opens connections to it.
  *
- * <p>After a failover or a moved slot the next connection goes to the right node, except that
- * connections go to the watched master while a {@link #watch} is open. A connection does not
+ * <p>After a failover or a moved slot the next connection goes to the new node. While a {@link
+ * #watch} is open, however, connections keep going to the watched master. A connection does not
  * recover by itself: the caller classifies the failure with {@link #failures()} and closes the
  * connection. Any thread may open connections.
  */
@@ -74,7 +74,7 @@ public final class RedisConnections {
   }
 
   /**
-   * Begins to watch the master, before the connections to it are opened.
+   * Starts watching for a Sentinel failover. Call it before connecting to the master.
    *
    * @throws BrokerException an outage, also during a failover, or the setting that is wrong
    */

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Encodes list elements: the bare body, or a frame that adds headers (RED-1, RED-6). {@link
- * RedisFrame} decodes them. Stateless; for any thread.
+ * Encodes list elements: the bare body, or a JSON wrapper (a frame) that adds headers (RED-1,
+ * RED-6). {@link RedisFrame} decodes them. Stateless; for any thread.
  */
 public final class RedisElement {
   private static final JsonFactory JSON =
@@ -44,7 +44,7 @@ public final class RedisElement {
     return text == null ? body : frame("body", text, texts);
   }
 
-  /** Like {@link #of}, for an ordinary message: a body that is not UTF-8 is framed as Base64. */
+  /** Like {@link #of}, for a raw-format message: a body that is not UTF-8 is framed as Base64. */
   public static byte[] ofAny(byte[] body, List<NativeHeader> headers) {
     Map<String, String> texts = texts(headers);
     return texts.isEmpty() || Utf8.isValid(body)

@@ -45,7 +45,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   private boolean responded;
 
   /**
-   * Does not connect.
+   * Creates the key set without connecting.
    *
    * @param name the connections' name at the server unless the settings give one
    * @param keySetting the setting that keys come from, for messages
@@ -59,7 +59,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   /**
    * Returns those of the keys that exist.
    *
-   * @throws BrokerException an outage, or the setting that is wrong; nothing is known then
+   * @throws BrokerException an outage, or the setting that is wrong; there is no partial result
    */
   public Set<String> present(Collection<String> keys) throws BrokerException {
     List<String> asked = distinct(keys);

@@ -17,8 +17,9 @@ import redis.clients.jedis.exceptions.JedisException;
 /**
  * Classifies Redis' failures as outages or as misconfigurations of a named setting.
  *
- * <p>A server error is classified by its leading upper-case code. Error messages quote the server,
- * which names commands and slots, but never what was sent to it. Stateless; for any thread.
+ * <p>A server error is classified by its leading upper-case code. Error messages may quote the
+ * server's reply, which names commands and slots, but never the data sent to the server. Stateless;
+ * for any thread.
  */
 public final class RedisFailures {
   /** The prefix before the reason why a transaction was discarded. */
@@ -29,8 +30,8 @@ public final class RedisFailures {
       Pattern.compile("user executing the script can't|ACL failure in script");
 
   /**
-   * The prefix before the code of an error raised in a script: the protocol's marker, and on Redis
-   * 6.2 the script position.
+   * Matches what precedes the code of an error raised in a script: the protocol's minus sign and,
+   * on Redis 6.2, the script position.
    */
   private static final Pattern SCRIPT_PREFIX =
       Pattern.compile(
@@ -136,8 +137,8 @@ public final class RedisFailures {
   }
 
   /**
-   * Whether the server cannot move an element to another list now, though it may read and remove
-   * it: its memory is full, or the lists' hash slot is migrating.
+   * Whether moving an element to another list failed because the server is out of memory or the
+   * hash slot is migrating. Reading and removing the element may still work.
    */
   public static boolean cannotMove(Throwable failure) {
     return Causes.find(failure, JedisDataException.class)

@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list element split into body and headers (RED-6 to RED-8).
+ * The body and headers of a list element, which is either a bare body or a JSON wrapper called a
+ * frame (RED-6 to RED-8).
  *
  * <p>An element is a frame only if it starts with a brace, contains the text {@code "__bq_frame"},
  * is valid JSON, and has at the top level a non-zero number under that name and text under {@code
@@ -66,7 +67,7 @@ public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable Stri
                   .build())
           .build();
 
-  /** Takes an element as it is, without looking for a frame. Any thread. */
+  /** Treats the whole element as the body, without looking for a frame. Any thread. */
   public static RedisFrame bare(byte[] element) {
     return new RedisFrame(element, List.of(), null);
   }
@@ -76,7 +77,7 @@ public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable Stri
     if (element.length == 0 || element[0] != '{' || !mayBeFrame(element)) {
       return bare(element);
     }
-    // Decoded first, since the parser would let malformed UTF-8 pass.
+    // Decode the text before parsing, since the parser would let malformed UTF-8 pass.
     String text = HeaderText.of(element);
     if (text == null) {
       return bare(element);
@@ -90,7 +91,8 @@ public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable Stri
   }
 
   /**
-   * Whether the element contains the marker. The JDK's vectorized string search is worth the copy.
+   * Whether the element contains the marker. Copying to a string pays off, since the JDK's string
+   * search is vectorized.
    */
   private static boolean mayBeFrame(byte[] element) {
     return new String(element, ISO_8859_1).contains(MARK);

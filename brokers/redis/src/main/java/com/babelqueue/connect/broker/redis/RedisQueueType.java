@@ -8,7 +8,7 @@ import org.apache.kafka.common.config.ConfigDef;
 
 /** The Redis data type of the queues. */
 public enum RedisQueueType {
-  /** A list, whose messages are pushed and moved (RED-1 to RED-4). */
+  /** A list, from which a source moves messages to a processing list (RED-1 to RED-4). */
   LIST,
   /** A stream, which keeps its entries while a consumer group tracks their delivery. */
   STREAM;
@@ -24,10 +24,10 @@ public enum RedisQueueType {
               "The field of a stream entry that holds the body; all other fields are headers. With"
                   + " message.format raw or auto, an entry without this field maps to a message whose body is a JSON object of the entry's fields.");
 
-  /** The condition for {@link ConfigSection#addWith} of keys that apply only to lists. */
+  /** The {@link ConfigSection#addWith} condition for list-only settings. */
   public static final Map<String, String> LISTS = Map.of(SETTING.key(), "list");
 
-  /** The condition for {@link ConfigSection#addWith} of keys that apply only to streams. */
+  /** The {@link ConfigSection#addWith} condition for stream-only settings. */
   public static final Map<String, String> STREAMS = Map.of(SETTING.key(), "stream");
 
   /** Adds the settings on which source and sink must agree. */

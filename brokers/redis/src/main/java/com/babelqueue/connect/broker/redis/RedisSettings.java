@@ -27,8 +27,8 @@ import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisSocketFactory;
 
 /**
- * How to reach Redis: the settings that a source and a sink share. Under a prefix, they also
- * describe a server that a connector to another broker uses.
+ * How to reach Redis: the settings that a source and a sink share. With a prefix, the same settings
+ * configure any connector's Redis idempotency store.
  *
  * <p>Error messages name the keys with that prefix. Immutable; for any thread.
  */
@@ -156,19 +156,19 @@ public final class RedisSettings {
     return uri == null ? keys.hostAndPorts.key() : keys.uri.key();
   }
 
-  /** The key that holds the user in use. */
+  /** The setting that supplies the user name. */
   String usernameKey() {
     return inUse(keys.username, keys.username.of(config) != null);
   }
 
-  /** The key that holds the password in use. */
+  /** The setting that supplies the password. */
   String passwordKey() {
     return tokens.areInUse()
         ? tokens.key()
         : inUse(keys.password, keys.password.of(config) != null);
   }
 
-  /** The key that holds the database in use. */
+  /** The setting that supplies the database number. */
   String databaseKey() {
     return inUse(keys.database, keys.database.of(config) != Keys.URI_DECIDES);
   }
@@ -318,7 +318,7 @@ public final class RedisSettings {
     final Setting<Integer> socketTimeout;
 
     /**
-     * @param prefix goes before every key
+     * @param prefix prepended to every setting name
      */
     Keys(String prefix) {
       uri =

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 
 /**
  * An idempotency store in Redis, shared by all processes with the same server and namespace. Each
- * id is an expiring key, {@code babelqueue:idempotency:<namespace>:<id>}. For the thread that owns
- * its deduplicator.
+ * id is an expiring key, {@code babelqueue:idempotency:<namespace>:<id>}. Used only by its
+ * deduplicator's thread.
  */
 final class RedisStore implements IdempotencyStore {
   private static final String ROOT = "babelqueue:idempotency:";

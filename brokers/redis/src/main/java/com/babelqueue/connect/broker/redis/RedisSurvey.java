@@ -19,11 +19,13 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.resps.StreamGroupInfo;
 
 /**
- * Describes lists and streams for sources and sinks. Redis does not track a list's consumers. For
- * one thread.
+ * Looks up the state of lists and streams for a connector's {@link QueueSurvey}. Redis does not
+ * track a list's consumers. For one thread.
  */
 public final class RedisSurvey {
-  /** The most keys to scan on a node for a hint, since a server may have millions. */
+  /**
+   * The most keys to scan on a node when suggesting queue names, since a server may have millions.
+   */
   public static final long MAX_SCANNED_KEYS = 100_000;
 
   /**
@@ -34,7 +36,10 @@ public final class RedisSurvey {
 
   private static final int MAX_MEMBERS = 10;
 
-  /** Matches the name of the idle consumer in which a source stores a stream's tag. */
+  /**
+   * Matches the name of the placeholder consumer that a source creates only to store a stream's
+   * identifying tag.
+   */
   private static final Pattern TAG = Pattern.compile(".+-\\d+@[0-9a-f]+", Pattern.DOTALL);
 
   private final RedisConnections connections;
@@ -76,7 +81,7 @@ public final class RedisSurvey {
     survey.suggest("+scan", () -> connections.queues("*", type, MAX_SCANNED_KEYS));
   }
 
-  /** Describes a list. Redis deletes empty lists, so a missing one may only be drained. */
+  /** Describes a list. Redis deletes empty lists, so a missing list may simply be empty. */
   private static void list(Jedis redis, QueueFacts list) {
     long length = redis.llen(list.name);
     list.state = length > 0 ? State.EXISTS : State.MISSING;

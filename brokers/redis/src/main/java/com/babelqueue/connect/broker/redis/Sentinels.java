@@ -44,7 +44,7 @@ final class Sentinels {
   }
 
   /**
-   * Asks the sentinels that have not failed recently, or all if none is left.
+   * Asks the sentinels that have not failed recently, or all sentinels if every one has.
    *
    * @param open the connections to reuse; new ones are added and broken ones removed
    * @throws BrokerException if no sentinel knows the master's name

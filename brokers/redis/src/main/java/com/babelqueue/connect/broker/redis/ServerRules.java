@@ -37,11 +37,12 @@ public final class ServerRules {
   private ServerRules() {}
 
   /**
-   * Whether the server refuses a command with both keys. A sharded server may do so even behind one
-   * address, and may use a different hash function.
+   * Whether the server refuses a command with both keys. A sharded server may refuse even if it has
+   * a single address, and may use a different hash function.
    */
   public static boolean keepsApart(Connection connection, String key, String other) {
-    // LMOVE is the fallback for a user who may not run scripts. This LMOVE is malformed, so it
+    // LMOVE is the fallback for a user who may not run scripts. This LMOVE is deliberately
+    // malformed, so it
     // moves nothing.
     for (CommandArguments probe :
         List.of(
@@ -59,7 +60,10 @@ public final class ServerRules {
     return false;
   }
 
-  /** Warns if a full server deletes queues, which never expire. */
+  /**
+   * Warns if the eviction policy can delete queues. Queues have no expiry, so only allkeys policies
+   * evict them.
+   */
   public static void warnOfEvictedQueues(Connection connection, BridgeConfig config) {
     evictionPolicy(connection)
         .filter(policy -> policy.startsWith("allkeys"))
@@ -74,7 +78,7 @@ public final class ServerRules {
                         "Set maxmemory-policy to noeviction")));
   }
 
-  /** Warns if a full server deletes the ids of an idempotency store before they expire. */
+  /** Warns if the eviction policy can delete the ids of an idempotency store before they expire. */
   static void warnOfEvictedIds(Connection connection) {
     evictionPolicy(connection)
         .ifPresent(

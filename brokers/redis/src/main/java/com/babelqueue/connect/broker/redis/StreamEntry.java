@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A stream entry as a message: the first field with the configured name is the body, and the others
- * are headers. A header with that name is stored with the prefix {@code mq_header_}, since most
- * clients keep only the last field of a name. Immutable; do not modify the arrays.
+ * are headers. A header named like the body field is stored with the prefix {@code mq_header_},
+ * since most clients keep only the last field of a name. Immutable; do not modify the arrays.
  *
  * @param id the server's id, unique within the stream
  * @param fields alternating names and values
@@ -27,7 +27,8 @@ public record StreamEntry(String id, List<byte[]> fields) {
   /**
    * Reads an entry from a reply.
    *
-   * @param reply the id, and a list of the fields or, from a script that left them out, their size
+   * @param reply the id and the list of fields; a script that skipped the fields gives their size
+   *     instead
    */
   public static StreamEntry of(Object reply) {
     List<?> entry = (List<?>) reply;
@@ -58,7 +59,7 @@ public record StreamEntry(String id, List<byte[]> fields) {
   }
 
   /**
-   * Returns the fields for an ordinary message. A message read from an entry without a body field
+   * Returns the fields for a raw-format message. A message read from an entry without a body field
    * gets its original fields back.
    */
   public static List<byte[]> fieldsOfAny(
@@ -142,7 +143,10 @@ public record StreamEntry(String id, List<byte[]> fields) {
     return headers;
   }
 
-  /** Returns all fields except the body, as text or else bytes, named by {@link HexText}. */
+  /**
+   * Returns all fields except the body. Non-UTF-8 values stay bytes, and non-UTF-8 names become
+   * {@link HexText}.
+   */
   public List<NativeHeader> otherFields(String bodyField) {
     int body = bodyAt(bodyField);
     List<NativeHeader> headers = new ArrayList<>(fields.size() / 2);

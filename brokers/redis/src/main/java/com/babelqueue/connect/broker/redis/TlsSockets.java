@@ -44,8 +44,8 @@ final class TlsSockets implements JedisSocketFactory {
   }
 
   /**
-   * Connects, trying each acceptable host name on a new connection, since the JDK verifies one per
-   * handshake.
+   * Connects, trying each acceptable host name on a new connection, since the JDK verifies only one
+   * name per handshake.
    */
   @Override
   public Socket createSocket() {

@@ -4,9 +4,9 @@
  * com.babelqueue.connect.broker.redis.RedisConnections} finds the node that holds a key and opens
  * connections to it, {@link com.babelqueue.connect.broker.redis.RedisExpiringKeys} stores keys for
  * connectors of any broker, {@link com.babelqueue.connect.broker.redis.RedisFrame} splits a list
- * element into body and headers, {@link com.babelqueue.connect.broker.redis.RedisBinding} is the
- * contract's binding, and {@link com.babelqueue.connect.broker.redis.RedisFailures} classifies
- * failures.
+ * element into body and headers, {@link com.babelqueue.connect.broker.redis.RedisBinding} maps the
+ * envelope contract to Redis, and {@link com.babelqueue.connect.broker.redis.RedisFailures}
+ * classifies failures.
  */
 @NullMarked
 package com.babelqueue.connect.broker.redis;

@@ -16,9 +16,9 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A validated Service Bus connection string. The SDK refuses many malformed strings without a cause
- * that can be shown, so it gets only the parts that were checked here. Errors never quote the
- * string, since it holds a key.
+ * A validated Service Bus connection string. The SDK refuses many malformed strings without a
+ * displayable reason, so the SDK receives only the parts that this class has checked. Errors never
+ * quote the string, since it holds an access key.
  */
 final class ConnectionString {
   /** Service Bus's AMQP port. */
@@ -162,7 +162,7 @@ final class ConnectionString {
   }
 
   /**
-   * Returns the only entity that the key is valid for, or empty if it is valid for the whole
+   * Returns the only entity that the access key is valid for, or empty if it is valid for the whole
    * namespace.
    */
   Optional<String> entityPath() {

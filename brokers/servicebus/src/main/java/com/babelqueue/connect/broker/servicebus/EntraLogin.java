@@ -100,7 +100,7 @@ final class EntraLogin {
   }
 
   /**
-   * Reports the problems that validators of single keys cannot detect.
+   * Reports invalid combinations of settings.
    *
    * @param inUse whether the connector authenticates with Microsoft Entra
    */
@@ -175,7 +175,9 @@ final class EntraLogin {
         .findFirst();
   }
 
-  /** Returns the tenant or client id setting, if the refusal's error code points at one. */
+  /**
+   * Returns the tenant or client id setting, if Entra's error code shows that its value is wrong.
+   */
   static Optional<String> keyOfCode(String refusal) {
     return CODES.entrySet().stream()
         .filter(code -> refusal.contains(code.getKey()))

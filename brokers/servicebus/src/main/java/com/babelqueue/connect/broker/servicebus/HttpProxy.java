@@ -70,7 +70,7 @@ final class HttpProxy {
         .addWith(Map.of(ADDRESS, "."), USERNAME, PASSWORD);
   }
 
-  /** Reports the problems that validators of single keys cannot detect. */
+  /** Reports invalid combinations of settings. */
   void check(AmqpTransportType transport, BiConsumer<String, String> problems) {
     if (url == null && username != null) {
       problems.accept(USERNAME.key(), "has no effect without " + ADDRESS);
@@ -155,8 +155,9 @@ final class HttpProxy {
   }
 
   /**
-   * An HTTP client that sets Proxy-Authorization itself, which the JDK sends only to the proxy. A
-   * JDK client that is given the password drops each request's Authorization header (JDK-8326949).
+   * An HTTP client that adds the Proxy-Authorization header, which the JDK sends only to the proxy.
+   * Giving the JDK client the password instead would make it drop each request's Authorization
+   * header (JDK-8326949).
    */
   private static final class Authenticated implements HttpClient {
     private final HttpClient client;

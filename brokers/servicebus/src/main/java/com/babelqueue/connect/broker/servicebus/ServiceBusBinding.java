@@ -21,16 +21,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contract's Service Bus binding: which application properties and message fields carry the
- * envelope's fields (ASB-1 to ASB-5). Stateless.
+ * Maps the BabelQueue envelope contract to Service Bus: which application properties and message
+ * fields carry the envelope's fields (ASB-1 to ASB-5). Stateless.
  */
 public final class ServiceBusBinding {
-  /** The application property that the version gate checks. */
+  /** The application property with the envelope's schema version, which the version gate checks. */
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
   /**
-   * The binding that the runtimes use: the four contract properties, ASB-3's attempts rule and the
-   * version gate.
+   * The mapping for source and sink: four properties for envelope fields, the attempts rule (ASB-3)
+   * and the schema version check.
    */
   public static final BrokerBinding BINDING =
       new BrokerBinding(
@@ -76,8 +76,8 @@ public final class ServiceBusBinding {
   }
 
   /**
-   * Returns a message's application properties in plain types, including the contract's. They are
-   * sorted by name, since the SDK keeps no order.
+   * Returns a message's application properties in plain types, including those for envelope fields.
+   * They are sorted by name, since the SDK keeps no order.
    */
   public static List<NativeHeader> headers(ServiceBusReceivedMessage message) {
     Map<String, Object> properties = message.getApplicationProperties();
@@ -131,7 +131,8 @@ public final class ServiceBusBinding {
   }
 
   /**
-   * Returns the typed value that the version gate checks, or null if it is absent (GATE-2, GATE-5).
+   * Returns the envelope schema version property with its type, or null if it is absent (GATE-2,
+   * GATE-5).
    */
   public static @Nullable Object versionField(ServiceBusReceivedMessage message) {
     return AmqpValues.plain(message.getApplicationProperties().get(SCHEMA_VERSION));

@@ -33,8 +33,8 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class ServiceBusClients {
   /**
-   * The number of SDK retries: one, so that a lost link is reopened silently. After that the
-   * runtimes retry with their own backoff, and log it.
+   * The number of SDK retries: one, so that a lost link is reopened silently. Further retries are
+   * made and logged by the connector, with its own backoff.
    */
   private static final int RETRIES = 1;
 
@@ -49,7 +49,7 @@ public final class ServiceBusClients {
   /** The session id with which {@link #hasSessions} probes. No application uses it. */
   private static final String CHECK_SESSION = "babelqueue-connection-check";
 
-  /** How much later than requested Service Bus may end a wait for a session. */
+  /** How long Service Bus may overrun the requested timeout when accepting a session. */
   public static final Duration SESSION_WAIT_MARGIN = Duration.ofMinutes(1);
 
   /**

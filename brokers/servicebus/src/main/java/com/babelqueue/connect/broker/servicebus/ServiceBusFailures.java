@@ -61,7 +61,7 @@ public final class ServiceBusFailures {
    */
   private static final String TOKEN_NODE = "$cbs";
 
-  /** Service Bus's word for a permission, such as Send, in the error that reports it missing. */
+  /** The word that identifies Service Bus's error for a missing permission, such as Send. */
   private static final String PERMISSION_WORD = "claim";
 
   private final ServiceBusSettings settings;
@@ -69,7 +69,7 @@ public final class ServiceBusFailures {
   private final String sessionsSetting;
 
   /**
-   * Creates the failure table of one connector.
+   * Creates the failure classifier for one connector.
    *
    * @param settings determine which credentials are in use, and so which key to blame
    * @param entitySetting the key that names queues, subscriptions or topics
@@ -118,7 +118,8 @@ public final class ServiceBusFailures {
           : BrokerException.outage(message, failure);
     }
     if (isNotAllowed(failure)) {
-      // Either the receiver is of the wrong kind, or the entity forwards its messages and cannot be
+      // Either the receiver and the entity disagree about sessions, or the entity forwards its
+      // messages and cannot be
       // read.
       boolean ofSessions = reason(failure).toLowerCase(Locale.ROOT).contains("session");
       return BrokerException.unusable(
@@ -173,7 +174,7 @@ public final class ServiceBusFailures {
     Optional<AmqpException> amqp = find(failure, AmqpException.class);
     AmqpErrorCondition condition = amqp.map(AmqpException::getErrorCondition).orElse(null);
     if (condition == AmqpErrorCondition.UNAUTHORIZED_ACCESS) {
-      // A role may be granted for some entities only.
+      // A missing permission affects only this entity, since roles can be granted per entity.
       return lacksPermission(amqp.get())
           ? BrokerException.unusable(settings.addressKey(), message, failure)
           : BrokerException.misconfigured(settings.addressKey(), message, failure);
@@ -218,8 +219,8 @@ public final class ServiceBusFailures {
   }
 
   /**
-   * Whether Service Bus ended a wait for a session without granting one. It may do so at any time,
-   * and always does during an upgrade. The connection remains usable.
+   * Whether Service Bus ended a wait for a session without granting one. That can happen at any
+   * time, and always does during a service upgrade. The connection remains usable.
    */
   public static boolean isWithoutSession(@Nullable Throwable failure) {
     return find(failure, AmqpException.class)

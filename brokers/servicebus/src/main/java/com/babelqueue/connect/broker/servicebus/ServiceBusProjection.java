@@ -22,14 +22,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds Service Bus messages from envelopes, as the writing side of the binding (PRJ-5), and from
- * ordinary messages ({@link ServiceBusProperties}).
+ * Builds Service Bus messages from envelopes, as {@link ServiceBusBinding} specifies (PRJ-5), and
+ * from raw-format messages ({@link ServiceBusProperties}).
  *
  * <p>Numbers are AMQP numbers (ASB-1). The version is an {@code int}, the usual integer of the Java
  * and .NET SDKs, and readers must accept any width (GATE-5). The creation time and the delay need a
  * {@code long}. Blank and zero values are omitted (PRJ-2), and attempts are never projected. Other
- * headers are strings, in Base64 if they are not text, and cannot override the contract's names
- * (HDR-3, ASB-5).
+ * headers are strings, in Base64 if they are not text, and cannot override envelope fields (HDR-3,
+ * ASB-5).
  *
  * <p>Immutable.
  *
@@ -111,7 +111,8 @@ public record ServiceBusProjection(
       }
     }
     if (!binary.isEmpty()) {
-      // In the format babelqueue, the runtime has not yet converted binary headers for this broker.
+      // With message.format=babelqueue, the sink runtime has not yet converted binary headers for
+      // this broker.
       ServiceBusProperties.FIELDS
           .write(new MessageHead(MessageProperties.NONE, binary))
           .headers()
@@ -237,14 +238,14 @@ public record ServiceBusProjection(
    * The parts of a message other than its body.
    *
    * @param envelope the envelope to project; null for a raw body (PRJ-3)
-   * @param headers the headers outside the contract, sorted
-   * @param properties override what the envelope projects, and are overridden by the four fields
-   *     below
-   * @param raw whether it is an ordinary message, which gets no default content type and keeps all
-   *     header names
+   * @param headers the headers that are not envelope fields, sorted
+   * @param properties override the envelope's values; sessionId, partitionKey, to and replyTo
+   *     override these properties
+   * @param raw whether this is a raw-format message, which gets no default content type and keeps
+   *     all header names
    * @param sessionId null or blank for no session
-   * @param partitionKey null or blank for none; ignored if there is a session id, which it would
-   *     have to equal
+   * @param partitionKey null or blank for none; ignored if there is a session id, since Service Bus
+   *     requires both to be equal
    * @param to null for none
    * @param replyTo null for none
    * @param delay how long Service Bus delays the message; null for no delay

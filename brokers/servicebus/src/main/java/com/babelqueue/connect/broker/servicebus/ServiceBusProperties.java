@@ -32,9 +32,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the fields, application properties and body of a Service Bus message to those of an ordinary
- * message and back. AMQP's priority and durability are not mapped, since Service Bus ignores both
- * and does not promise to keep them. Stateless.
+ * Maps the fields, application properties and body of a Service Bus message to their broker-neutral
+ * form and back. AMQP's priority and durability are not mapped, since Service Bus ignores both and
+ * does not promise to keep them. Stateless.
  */
 public final class ServiceBusProperties {
   /** The time to live, in ms, that means no limit: the highest value of AMQP's 32-bit field. */

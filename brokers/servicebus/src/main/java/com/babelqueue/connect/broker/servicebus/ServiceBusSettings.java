@@ -109,7 +109,7 @@ public final class ServiceBusSettings {
   }
 
   /**
-   * Reports the problems that validators of single keys cannot detect.
+   * Reports invalid combinations of settings.
    *
    * @param entities the entities that the connector names
    * @param entitySetting the key that names them
@@ -213,7 +213,7 @@ public final class ServiceBusSettings {
 
   /**
    * Checks the protocol of the server at the management URL, since the SDK would keep retrying a
-   * wrong one.
+   * server with the wrong protocol.
    *
    * @throws BrokerException an outage
    */

@@ -16,10 +16,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * The HTTP client of one credential. It reaches Microsoft Entra through the connector's proxy, and
- * the machine's identity endpoint directly, since no proxy can reach that endpoint. It also records
- * the two refusals whose status Azure's libraries drop: the proxy's 407 and the identity endpoint's
- * 400. Thread-safe.
+ * The HTTP client through which one Azure credential requests tokens. It reaches Microsoft Entra
+ * through the connector's proxy, and the machine's identity endpoint directly, since no proxy can
+ * reach that endpoint. It also records the two refusals whose status Azure's libraries drop: the
+ * proxy's 407 and the identity endpoint's 400. Thread-safe.
  */
 final class TokenRequests implements HttpClient {
   private final HttpClient defaultClient = HttpClient.createDefault();
@@ -98,8 +98,8 @@ final class TokenRequests implements HttpClient {
 
   /**
    * Fails at the second token request that gets no response, unless a valid token is held. The
-   * SDK's retries outlast the operation timeout, which would hide the cause. A token renewal keeps
-   * all retries, since a failed renewal closes the links.
+   * SDK's retries outlast the operation timeout, which would hide the cause. While a valid token is
+   * held, all retries run, since a failed renewal closes the links.
    */
   private Mono<AccessToken> earlyFailure() {
     AccessToken token = latest;

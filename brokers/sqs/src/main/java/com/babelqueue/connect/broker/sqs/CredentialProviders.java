@@ -8,7 +8,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsAssumeRoleCredentialsProvider;
 
-/** Creates the AWS credentials providers that the settings call for. Stateless. */
+/** Creates the AWS credentials providers from the settings. Stateless. */
 final class CredentialProviders {
   private CredentialProviders() {}
 

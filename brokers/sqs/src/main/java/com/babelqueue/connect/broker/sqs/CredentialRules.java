@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.sqs;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
-/** Reports credential settings that only make sense together. Stateless. */
+/** Reports missing or ineffective settings among the AWS credentials. Stateless. */
 final class CredentialRules {
   private static final Pattern TEMPORARY_KEY = Pattern.compile("ASIA[A-Z0-9]{16}");
   private static final Pattern SESSION_NAME = Pattern.compile("[\\w+=,.@-]{2,64}");

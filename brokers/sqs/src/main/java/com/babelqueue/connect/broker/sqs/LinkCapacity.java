@@ -4,9 +4,10 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the bytes of concurrent calls to what the network has recently carried in half a timeout.
- * Calls share the bandwidth, so more calls would only slow each other until all time out together.
- * On a fast network the limit doubles with each round trip, and soon has no effect. Thread-safe.
+ * Limits the bytes in flight across concurrent SQS calls. The limit is what the network has
+ * recently carried in half the call timeout. Calls share the bandwidth, so more calls would only
+ * slow each other until all time out together. On a fast network the limit doubles with each round
+ * trip, and soon has no effect. Thread-safe.
  */
 public final class LinkCapacity {
   /** The lowest limit, which applies when the network has carried nothing recently. */
@@ -16,7 +17,7 @@ public final class LinkCapacity {
   private final LongSupplier ticker;
 
   /**
-   * The bytes carried in a period, as an exponential moving average. Guarded by this, like the
+   * The bytes carried per half timeout, as an exponential moving average. Guarded by this, like the
    * fields below.
    */
   private double carried;
@@ -73,8 +74,8 @@ public final class LinkCapacity {
       synchronized (LinkCapacity.this) {
         decay();
         inFlight -= expected;
-        // The bytes were transferred throughout the call, so the earliest bytes are added with
-        // their decay.
+        // The bytes were transferred throughout the call, so earlier bytes count less in the moving
+        // average.
         double periods = Math.max(1, updatedAt - startNanos) / periodNanos;
         carried += bytes * -Math.expm1(-periods) / periods;
       }

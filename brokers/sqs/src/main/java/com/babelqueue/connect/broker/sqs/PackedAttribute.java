@@ -22,13 +22,13 @@ import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 
 /**
- * The attribute that carries what SQS cannot hold, so that this project's source can restore it
- * (SQS-2): headers beyond ten, headers with names or characters that SQS refuses, and a note that
- * the body is Base64 or empty.
+ * Packs data that SQS cannot carry into one message attribute, from which the SQS source restores
+ * it (SQS-2). The attribute holds headers beyond the limit of ten, headers with names or characters
+ * that SQS refuses, and a marker if the body is Base64 or empty.
  *
  * <p>Its bytes are a JSON object: {@code {"headers":{"a":"text","b":{"base64":"AP8="}},
- * "types":{"a":"String.json"},"body":"base64"}}. Further members are ignored; without a member
- * {@code version} it has version 1. Stateless.
+ * "types":{"a":"String.json"},"body":"base64"}}. Other members are ignored. The member {@code
+ * version} defaults to 1. Stateless.
  */
 public final class PackedAttribute {
   /**
@@ -44,8 +44,8 @@ public final class PackedAttribute {
   private static final String VERSION = "version";
 
   /**
-   * How much of an unknown version or coding an error shows. The value can be as long as the
-   * message.
+   * The most bytes of an unknown version or body encoding to quote in an error, since the value can
+   * be as long as the message.
    */
   private static final int SHOWN_BYTES = 40;
 

@@ -8,9 +8,9 @@ import org.apache.kafka.common.config.ConfigException;
 import software.amazon.awssdk.regions.Region;
 
 /**
- * Refuses common mistakes for a region code: the region's name in the console, an availability
- * zone, a misspelling. Regions newer than the SDK, and those of other servers, are accepted.
- * Stateless.
+ * Validates a region code. It rejects common mistakes: a region's display name, an availability
+ * zone, a misspelling. Regions newer than the SDK, and those of SQS-compatible servers, are
+ * accepted. Stateless.
  */
 final class RegionCode {
   private static final Pattern ANY = Pattern.compile("[a-z0-9-]*");

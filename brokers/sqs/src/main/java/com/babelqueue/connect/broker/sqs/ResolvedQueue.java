@@ -17,7 +17,7 @@ import java.time.Duration;
  *     queues only (SQS-3)
  * @param highThroughput whether the quota of a FIFO queue applies to each partition of its message
  *     groups, and not to the whole queue
- * @param retention how long after its send SQS deletes a message
+ * @param retention how long SQS keeps a message
  */
 public record ResolvedQueue(
     String name,

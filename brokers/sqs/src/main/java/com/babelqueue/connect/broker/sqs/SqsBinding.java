@@ -19,10 +19,11 @@ import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName;
 
 /**
- * The SQS binding of the contract: which attributes carry which field (SQS-1 to SQS-5). Stateless.
+ * Maps the BabelQueue envelope contract to SQS: which attributes carry which envelope field (SQS-1
+ * to SQS-5). Stateless.
  */
 public final class SqsBinding {
-  /** The attribute that the version gate checks. */
+  /** The attribute with the envelope's schema version, which the version gate checks. */
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
   /**
@@ -45,8 +46,8 @@ public final class SqsBinding {
           .build();
 
   /**
-   * The binding that the runtimes use: SQS-1's six attributes, SQS-5's attempts rule and the
-   * version gate.
+   * The mapping for source and sink: six attributes for envelope fields (SQS-1), the attempts rule
+   * (SQS-5) and the schema version check.
    */
   public static final BrokerBinding BINDING =
       new BrokerBinding(
@@ -84,8 +85,8 @@ public final class SqsBinding {
   private SqsBinding() {}
 
   /**
-   * Returns a message's attributes as headers, including the contract's. They are sorted by name,
-   * since SQS keeps no order.
+   * Returns a message's attributes as headers, including those for envelope fields. They are sorted
+   * by name, since SQS keeps no order.
    *
    * <p>String and Number become text, so that a number keeps all its digits and zeros, and Binary
    * becomes bytes. Custom type labels ({@code Number.int}) do not change a value. An attribute
@@ -136,7 +137,7 @@ public final class SqsBinding {
   }
 
   /**
-   * Returns the text that the version gate checks, or null if the attribute is absent or binary
+   * Returns the envelope's schema version as text, or null if the attribute is absent or binary
    * (GATE-2).
    */
   public static @Nullable String versionField(Message message) {

@@ -253,7 +253,8 @@ public final class SqsClients implements AutoCloseable {
 
   /**
    * Whether a queue that SQS reports as nonexistent is certainly missing. SQS reports the same if
-   * the caller lacks permission, and only listing the caller's own queues distinguishes the two.
+   * the caller lacks permission, so this method lists the account's queues to tell the two cases
+   * apart.
    *
    * @throws BrokerException if SQS is unreachable
    */
@@ -469,8 +470,8 @@ public final class SqsClients implements AutoCloseable {
   }
 
   /**
-   * Builds clients while the thread's context loader is the one that loaded this class, because
-   * commons-logging looks there for the file that switches the wire log off.
+   * Builds clients with the plugin's class loader as the thread's context loader, where
+   * commons-logging looks for the file that switches the wire log off.
    */
   private static SqsClients withOwnLoader(Supplier<SqsClients> build) {
     Thread thread = Thread.currentThread();

@@ -19,8 +19,7 @@ import software.amazon.awssdk.core.retry.RetryUtils;
 import software.amazon.awssdk.services.sts.model.StsException;
 
 /**
- * The failure table of SQS and STS, which tells outages from misconfigurations and names the
- * setting to change.
+ * Classifies SQS and STS failures as outages or as misconfigurations of a named setting.
  *
  * <p>Connection failures, throttling and 5xx responses are outages. Other responses blame a
  * setting, since a retry would be refused too. An unknown host is an outage, because a DNS failure
@@ -37,8 +36,7 @@ public final class SqsFailures {
           "AWS.SimpleQueueService.QueueDeletedRecently");
 
   /**
-   * The error codes that one queue may return while others work, as an encrypted queue does without
-   * TLS.
+   * The error codes that affect only one queue, such as an encrypted queue accessed without TLS.
    */
   private static final Set<String> UNFIT_QUEUE =
       Set.of(
@@ -91,7 +89,7 @@ public final class SqsFailures {
   private final String queueSetting;
 
   /**
-   * Creates the failure table of one connector.
+   * Creates the failure classifier for one connector.
    *
    * @param settings determine which credentials are in use, and so which key to blame
    * @param queueSetting the key that names the queues
@@ -114,8 +112,8 @@ public final class SqsFailures {
   }
 
   /**
-   * Returns the outage for a call that timed out. Its queue has been looked up, so the address is
-   * not blamed.
+   * Returns the outage for a call that timed out. The message does not blame the endpoint, since
+   * the queue lookup has already succeeded.
    *
    * @param limits the settings that would give the call more time
    */
@@ -243,7 +241,8 @@ public final class SqsFailures {
           response);
     }
     String setting = settingAtFault(code, response);
-    // Throttling has been ruled out. A plain denial names the action, such as kms:Decrypt.
+    // Throttling was handled above, so isOfQueue means a KMS error here. An AccessDenied error
+    // concerns KMS if it names an action such as kms:Decrypt.
     if (isOfQueue(code) || (DENIED.contains(code) && detail(response).contains(" kms:"))) {
       return BrokerException.unusable(
               setting,

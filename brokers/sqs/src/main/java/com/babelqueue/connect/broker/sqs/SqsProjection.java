@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 
 /**
- * The attributes of an outgoing message: the contract's, then the trace context, then other headers
- * by name, up to SQS's limit of ten (SQS-1, SQS-2). Immutable.
+ * The attributes of an outgoing message: envelope fields, then the trace context, then other
+ * headers by name, up to SQS's limit of ten (SQS-1, SQS-2). Immutable.
  *
  * @param attributes by name, in that order, as {@link AttributeValues} writes them
- * @param dropped the headers that are not sent, which never include the contract's
- * @param illegal the contract attribute whose text has a character that SQS refuses; null if there
- *     is none
+ * @param dropped the headers that are not sent, which never include envelope fields
+ * @param illegal the envelope field's attribute whose text has a character that SQS refuses; null
+ *     if there is none
  */
 public record SqsProjection(
     Map<String, MessageAttributeValue> attributes,
@@ -42,7 +42,7 @@ public record SqsProjection(
           ContractHeaders.TRACEPARENT, ContractHeaders.TRACESTATE, ContractHeaders.REPLAY_BYPASS);
 
   /**
-   * Projects a message.
+   * Builds a message's attributes.
    *
    * @param envelope null for a body that is sent without projection (PRJ-3)
    * @param headers the headers to send, sorted by name
@@ -52,7 +52,7 @@ public record SqsProjection(
   }
 
   /**
-   * Projects a message, and puts what SQS cannot carry into the {@link PackedAttribute}.
+   * Builds a message's attributes, and puts what SQS cannot carry into the {@link PackedAttribute}.
    *
    * @param encoded the body if it went through {@link PackedAttribute#encode}, otherwise null
    */
@@ -67,14 +67,17 @@ public record SqsProjection(
   }
 
   /**
-   * Projects an ordinary message. Its own headers take precedence over headers that carry its
-   * properties.
+   * Builds a raw-format message's attributes. Its own headers take precedence over the {@link
+   * CarrierHeaders} for its properties.
    */
   public static SqsProjection ofRaw(List<NativeHeader> headers) {
     return ofRaw(headers, MAX_ATTRIBUTES);
   }
 
-  /** Projects an ordinary message, and packs what SQS cannot carry, as {@link #packed} does. */
+  /**
+   * Builds a raw-format message's attributes, and packs what SQS cannot carry, as {@link #packed}
+   * does.
+   */
   public static SqsProjection packedRaw(List<NativeHeader> headers, byte @Nullable [] encoded) {
     SqsProjection all = ofRaw(headers);
     return encoded == null && all.dropped().isEmpty()
@@ -138,7 +141,7 @@ public record SqsProjection(
     return new SqsProjection(builder.attributes, builder.dropped, builder.illegal);
   }
 
-  /** Whether a name is reserved for the contract or the packed attribute. */
+  /** Whether a name is reserved for an envelope field or the packed attribute. */
   private static boolean isReserved(String header) {
     return SqsBinding.BINDING.contractNames().contains(header)
         || header.equals(PackedAttribute.NAME);

@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue as a setting names it: by name, by URL or by ARN.
+ * A parsed reference to a queue: its name, URL or ARN.
  *
  * @param name the queue's name, including any {@code .fifo} suffix
  * @param url the queue's URL; null if it has to be looked up
@@ -93,7 +93,7 @@ public record SqsQueue(
     return new SqsQueue(name, reference, regionOf(uri.getHost()), null);
   }
 
-  /** Whether the broker keeps the order of each message group. */
+  /** Whether this is a FIFO queue. */
   public boolean fifo() {
     return name.endsWith(FIFO_SUFFIX);
   }
@@ -128,7 +128,7 @@ public record SqsQueue(
         : URI.create(uri.getScheme() + "://" + uri.getRawAuthority());
   }
 
-  /** Whether another queue has the same region and server, or neither queue names any. */
+  /** Whether both queues have the same region and server; two absent values count as equal. */
   public boolean isBeside(SqsQueue other) {
     return Objects.equals(region, other.region) && Objects.equals(server(), other.server());
   }

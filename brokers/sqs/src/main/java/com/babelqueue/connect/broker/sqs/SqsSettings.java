@@ -105,8 +105,8 @@ public final class SqsSettings {
   private static final Duration MAX_POLL_WAIT = Duration.ofSeconds(20);
 
   /**
-   * The number of concurrent calls of one kind that stays allowed however low the connection limit
-   * is.
+   * The floor for {@link #calls}: a low connection limit never reduces the concurrent calls below
+   * this.
    */
   private static final int MIN_CALLS = 16;
 
@@ -145,7 +145,7 @@ public final class SqsSettings {
   }
 
   /**
-   * Reports the problems that validators of single keys cannot detect.
+   * Reports invalid combinations of settings.
    *
    * @param queues the queues that the connector names
    * @param queueSetting the key that names them
@@ -234,7 +234,7 @@ public final class SqsSettings {
   }
 
   /**
-   * Returns how many calls of one kind may be in flight at once.
+   * Caps a configured number of concurrent calls, such as sends, by the available connections.
    *
    * @param wanted the configured number of calls
    * @param connections the connections available for these calls; {@link #checkConnections} reports

@@ -2,8 +2,8 @@
  * The Amazon SQS code that the source and the sink share. Start with {@link
  * com.babelqueue.connect.broker.sqs.SqsClients}, which turns {@link
  * com.babelqueue.connect.broker.sqs.SqsSettings} into a connected client. {@link
- * com.babelqueue.connect.broker.sqs.SqsBinding} maps native attributes to the contract's fields,
- * and {@link com.babelqueue.connect.broker.sqs.SqsFailures} distinguishes an outage from a wrong
+ * com.babelqueue.connect.broker.sqs.SqsBinding} maps native attributes to envelope fields, and
+ * {@link com.babelqueue.connect.broker.sqs.SqsFailures} distinguishes an outage from a wrong
  * setting.
  *
  * <p>This package logs no secret at any level. The Apache HTTP client's wire log is switched off by

@@ -1,8 +1,9 @@
 package com.babelqueue.connect.broker.artemis.internal;
 
 /**
- * Decides which bodies of received messages the client keeps. A source's prefetch policy implements
- * it, since that policy is the only object of the source that reaches the client's decoder.
+ * Decides, by size, whether the Qpid JMS client keeps a received message's body in memory. A
+ * source's prefetch policy implements it, since that policy is the only object of the source that
+ * reaches the client's decoder.
  */
 @FunctionalInterface
 public interface BodyLimit {

@@ -14,10 +14,11 @@ import org.apache.qpid.proton.codec.FastPathDescribedTypeConstructor;
 /**
  * Reads all sections of a message's body; the client would keep only the last.
  *
- * <p>The body becomes one binary value for {@link InboundMessage}: a tag, then UTF-8 text, the
- * concatenated data sections, or any other value in AMQP's encoding. A data section would not do,
- * since the client decodes it as text under many content types and fails on other bytes. Values are
- * not decoded, so nesting depth is unlimited.
+ * <p>The body becomes one binary value for {@link InboundMessage}: a one-byte type tag, followed by
+ * the content. The content is UTF-8 text, the concatenated data sections, or any other value in
+ * AMQP's encoding. The result is not a data section, since the client decodes those as text under
+ * many content types and fails on invalid text. Values are not decoded, so nesting depth is
+ * unlimited.
  *
  * <p>For the thread of its decoder.
  */
@@ -35,7 +36,7 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
   /** The tag of bytes that arrived as an AMQP value instead of a data section. */
   public static final byte BINARY_VALUE = 2;
 
-  /** The tag of a string's valid UTF-8. */
+  /** The tag of an AMQP string that is valid UTF-8. */
   public static final byte TEXT = 3;
 
   /**
@@ -47,7 +48,7 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
   private final int kind;
 
   /**
-   * @param kind the code of the sections to read
+   * @param kind the descriptor code of the sections to read
    */
   BodyReader(DecoderImpl decoder, int kind) {
     this.decoder = decoder;

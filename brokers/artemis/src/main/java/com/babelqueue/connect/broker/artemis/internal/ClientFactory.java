@@ -8,7 +8,7 @@ import org.apache.qpid.jms.provider.ProviderWrapper;
 import org.apache.qpid.jms.util.IdGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The connection factory, which passes received messages through {@link InboundMessage}. */
+/** A connection factory that wraps each received message in an {@link InboundMessage}. */
 @SuppressWarnings("serial") // The client's factory can be stored in JNDI; this one never is.
 public final class ClientFactory extends JmsConnectionFactory {
   private final IdGenerator ids;
@@ -37,8 +37,8 @@ public final class ClientFactory extends JmsConnectionFactory {
 
   /**
    * Wraps each message in an {@link InboundMessage}. For a source, also buffers the message in its
-   * consumer and notifies the source, on the client's thread. The client's listeners would wake two
-   * more threads for each message.
+   * consumer and notifies the source, on the client's thread. Using the client's own listeners
+   * instead would wake two more threads for each message.
    */
   private static final class Dispatch extends ProviderWrapper<Provider> {
     private final @Nullable ConsumerWindows windows;

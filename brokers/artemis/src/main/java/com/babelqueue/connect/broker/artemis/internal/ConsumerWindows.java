@@ -21,8 +21,8 @@ public abstract class ConsumerWindows implements JmsPrefetchPolicy {
   private final Map<String, JmsConsumerInfo> consumers = new ConcurrentHashMap<>();
 
   /**
-   * Sets the prefetch (above zero) for an address's next consumer, and for its running consumer
-   * unless that consumer pulls.
+   * Sets an address's prefetch, which must be above zero. It applies to the next consumer, and to
+   * the running consumer unless that one has a prefetch of zero.
    */
   public final void set(String address, int window) {
     windows.put(address, window);

@@ -52,7 +52,7 @@ public final class InboundMessage extends JmsMessage {
     return content;
   }
 
-  /** Allows {@code getBody} only for text, which management responses use. */
+  /** Allows {@code getBody} only for text bodies, as needed to read management responses. */
   @Override
   public boolean isBodyAssignableTo(@SuppressWarnings("rawtypes") Class type) {
     return content == null || (tag == BodyReader.TEXT && String.class.equals(type));

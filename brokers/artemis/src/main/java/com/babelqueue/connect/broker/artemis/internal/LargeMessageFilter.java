@@ -29,7 +29,7 @@ public final class LargeMessageFilter implements FrameHandler {
   /** The prefix of the placeholder body, a symbol; the size in bytes follows. */
   public static final String OMITTED = "babelqueue:omitted-bytes:";
 
-  /** The bytes allowed for the sections other than the body. */
+  /** The allowance in bytes, on top of the body limit, for a message's non-body sections. */
   private static final int NON_BODY_BYTES = 1 << 20;
 
   /** The most bytes that a section's descriptor and its value's type and length take. */

@@ -34,7 +34,7 @@ public final class MessageSections {
     return new MessageSections((AmqpJmsMessageFacade) ((JmsMessage) message).getFacade());
   }
 
-  /** A copy of the header section, without the fields that have their default. */
+  /** Returns a copy of the header section, in which fields with default values are unset. */
   public Header header() {
     return call(HEADER) instanceof Header header ? header : new Header();
   }

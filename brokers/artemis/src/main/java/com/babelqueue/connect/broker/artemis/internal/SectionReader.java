@@ -37,7 +37,9 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
   /** The property that holds the encoded application properties if they are not valid AMQP. */
   static final String UNREADABLE = "amqp_application_properties";
 
-  /** The annotation that keeps the JMS type that the sender claimed. */
+  /**
+   * The annotation that preserves the sender's JMS message type; see {@link #forgetMessageType}.
+   */
   public static final String CLAIMED_TYPE = "x-opt-bq-claimed-type";
 
   private final DecoderImpl decoder;
@@ -122,7 +124,7 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
 
   /**
    * Moves the JMS type to {@link #CLAIMED_TYPE}, since the client fails if the body does not match
-   * it.
+   * the declared type.
    */
   private static void forgetMessageType(MessageAnnotations section) {
     if (section.getValue() != null) {

@@ -7,8 +7,8 @@ import org.apache.qpid.jms.transports.netty.NettyWsTransport;
 
 /**
  * A WebSocket transport that splits writes into small frames. The client would write one frame, and
- * by default Artemis closes the connection at a frame above 64 KiB. A lower {@code
- * amqp.maxFrameSize} would also limit incoming frames.
+ * by default Artemis closes the connection at a frame above 64 KiB. Lowering {@code
+ * amqp.maxFrameSize} instead would also limit incoming frames.
  */
 final class SlicingWebSocket extends NettyWsTransport {
   private static final int MAX_FRAME_BYTES = 60_000;

@@ -110,9 +110,9 @@ final class TolerantProvider extends AmqpProvider {
   }
 
   /**
-   * Adds a send to the open batch if credit is known to be left. Otherwise waits for the client's
-   * thread and the broker's credit, so a full address still blocks the caller at the first message
-   * without credit.
+   * Adds a send to the open {@link WriteBatch} if the producer is known to have link credit.
+   * Otherwise the send waits for the client's thread and for credit, so a full address still blocks
+   * the caller.
    */
   @Override
   public void send(JmsOutboundMessageDispatch message, AsyncResult request)
@@ -154,7 +154,8 @@ final class TolerantProvider extends AmqpProvider {
     try {
       ((Executor) SCHEDULER.invoke(this)).execute(() -> writeTogether(writes));
     } catch (RejectedExecutionException ignored) {
-      // The connection has ended. Its listener was told, and the client fails the pending sends.
+      // The connection has ended. Its listener has been notified, and the client fails the pending
+      // sends.
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("Qpid JMS failed in " + SCHEDULER.getName(), e);
     }

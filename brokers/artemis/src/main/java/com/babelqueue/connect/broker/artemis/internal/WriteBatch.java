@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects sends and acknowledgements, so that many share one wake-up of the client's thread and
  * one socket write. JMS calls cannot take a batch argument, so a batch belongs to the thread that
- * opened it. Any other request overtakes the writes of an open batch.
+ * opened it. Other requests are not batched, and may reach the broker before an open batch's
+ * writes.
  */
 public final class WriteBatch {
   /** The number of writes that triggers a flush, so the broker can work while more are prepared. */
@@ -50,7 +51,7 @@ public final class WriteBatch {
     }
   }
 
-  /** Takes one credit of the producer; false when none is known to be left. */
+  /** Uses up one of the producer's link credits; returns false if it has no known credit. */
   boolean takeCredit(JmsProducerId producer) {
     int left = credit.getOrDefault(producer, 0);
     if (left > 0) {

@@ -51,8 +51,7 @@ public enum BinaryStrings {
   }
 
   /**
-   * Whether the metadata has a key or property that is not UTF-8. It must be metadata that the
-   * client can parse.
+   * Whether the metadata has a key or property that is not UTF-8. The metadata must be well-formed.
    */
   boolean areIn(ByteBuf metadata) {
     for (ByteBuf rest = metadata.duplicate(); rest.isReadable(); ) {

@@ -16,7 +16,7 @@ import org.apache.pulsar.client.impl.MultiTopicsConsumerImpl;
 import org.apache.pulsar.common.util.collections.ConcurrentLongHashMap;
 
 /**
- * Gives access to functions of Pulsar's client that its API lacks. It is written for the client
+ * Exposes functions of Pulsar's client that are not in its public API. It is written for the client
  * version in the plugin jar.
  */
 public final class ClientInternals {

@@ -8,9 +8,10 @@ import org.apache.pulsar.client.impl.MultiTopicsConsumerImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's receiver queue for one subscription, whose size decides the permits that the cluster
- * gets. The client resizes it only for its own auto-scaling, which has no limit across topics, so
- * this class uses the internals of the client version in the plugin jar.
+ * Resizes the client's receiver queue for one subscription. The queue size determines how many flow
+ * permits the broker gets. The client itself resizes the queue only for its own auto-scaling, which
+ * has no limit across topics, so this class uses the internals of the client version in the plugin
+ * jar.
  *
  * <p>Guarded by the receiver's lock.
  */
@@ -57,7 +58,9 @@ public final class ClientQueue {
     return sizes.reserve() - ReceiverQueues.least(partitions);
   }
 
-  /** Returns the minimum capacity, in messages, for the topics that a pattern matches now. */
+  /**
+   * Returns the minimum capacity, in messages, for the currently subscribed topics and partitions.
+   */
   public int least() {
     return ReceiverQueues.least(parts().size());
   }

@@ -14,8 +14,9 @@ import org.apache.pulsar.shade.io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the entries that Pulsar's client would acknowledge and discard, or that would make it
- * disconnect, and rewrites them as ordinary messages with an {@link EntryNote}. Stateless.
+ * Finds the entries (stored messages, batches or chunks) that Pulsar's client would discard and
+ * acknowledge, or disconnect on. It rewrites them as ordinary messages with an {@link EntryNote}.
+ * Stateless.
  */
 public final class EntryCheck {
 
@@ -145,7 +146,7 @@ public final class EntryCheck {
    * Rewrites an entry of {@link Kind#BINARY_STRINGS} with its binary strings in Base64. The caller
    * releases the result.
    *
-   * @param metadata the metadata as {@link #of} left it
+   * @param metadata the metadata as filled in by {@link #of}
    */
   static ByteBuf withText(MessageMetadata metadata, ByteBuf payload) {
     MessageMetadata copy = new MessageMetadata().copyFrom(metadata);

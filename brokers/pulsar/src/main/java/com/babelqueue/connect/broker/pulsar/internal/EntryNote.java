@@ -14,8 +14,8 @@ import org.apache.pulsar.shade.io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says why {@link GuardedConnection} passed an entry through the client as an ordinary message, and
- * how the entry was stored. The note is a property of that message.
+ * Marks a message that {@link GuardedConnection} made from a stored entry that the client must not
+ * decode. The note, a message property, gives the reason and the entry's original metadata.
  *
  * @param stored the entry's own metadata, without properties
  */

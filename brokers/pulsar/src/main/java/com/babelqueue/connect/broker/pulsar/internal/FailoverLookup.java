@@ -21,8 +21,8 @@ import org.apache.pulsar.common.util.FutureUtil;
 
 /**
  * Sends a client's lookups to one of the listed hosts, and to the next when that one fails.
- * Pulsar's client takes the hosts in turn, so while one of two is down, no two requests in a row
- * succeed. Thread-safe.
+ * Pulsar's client uses the hosts round-robin, so with one of two hosts down, every second request
+ * fails. Thread-safe.
  */
 @SuppressWarnings("try") // The interface lets close throw any exception.
 public final class FailoverLookup implements LookupService {
@@ -68,7 +68,8 @@ public final class FailoverLookup implements LookupService {
           response.exceptionallyCompose(
               failure -> {
                 Throwable cause = FutureUtil.unwrapCompletionException(failure);
-                // No failover: another host would refuse too, and an unreachable host's error would
+                // Do not fail over on a refusal: another host would refuse too, and an unreachable
+                // host's error would
                 // hide the reason.
                 if (!PulsarClientException.isRetriableError(cause)
                     || cause instanceof PulsarClientException.AuthenticationException) {

@@ -12,9 +12,10 @@ import org.apache.pulsar.shade.io.netty.buffer.ByteBuf;
 import org.apache.pulsar.shade.io.netty.channel.EventLoopGroup;
 
 /**
- * A connection whose consumers deliver every entry. The client would silently acknowledge chunks
- * that are incomplete, surplus or old, and entries that it cannot decode, and no setting turns all
- * of that off. So such entries are rewritten as ordinary messages before the client sees them.
+ * A broker connection that keeps Pulsar's client from dropping stored entries. The client would
+ * silently acknowledge undecodable entries and incomplete, surplus or expired chunks. No setting
+ * disables all of these cases. So such entries are rewritten as ordinary messages before the client
+ * sees them.
  *
  * <p>Owned by the client's I/O thread. Written for the client version in the plugin jar.
  */
@@ -42,7 +43,7 @@ final class GuardedConnection extends ClientCnx {
     // The client would discard messages stored before the broker's maxMessageSize was lowered.
     consumer.getConnectionHandler().setMaxMessageSize(Integer.MAX_VALUE);
     ByteBuf payload = entry.duplicate();
-    // A producer's batch may be larger than any message in it.
+    // Allow at least the broker's size limit, since a batch may exceed the limit for one message.
     Kind kind = EntryCheck.of(payload, metadata, Math.max(largestMessage, getMaxMessageSize()));
     try {
       if (kind == null) {
@@ -60,7 +61,8 @@ final class GuardedConnection extends ClientCnx {
 
   private void deliver(CommandMessage command, ConsumerImpl<?> to, Kind kind, ByteBuf payload) {
     deliverAndRelease(command, EntryCheck.asOrdinaryMessage(kind, metadata, payload));
-    // The broker has used a permit for each message of a batch.
+    // Return the extra permits: the broker used one per batched message, but only one message is
+    // delivered.
     if (metadata.getNumMessagesInBatch() > 1) {
       to.increaseAvailablePermits(metadata.getNumMessagesInBatch() - 1);
     }

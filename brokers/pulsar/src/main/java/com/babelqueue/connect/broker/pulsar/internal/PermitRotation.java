@@ -6,9 +6,9 @@ import java.util.List;
 import org.apache.pulsar.client.impl.ConsumerImpl;
 
 /**
- * Lets paused consumers send their permits a few at a time, when one message from each consumer
- * would not fit into memory. A consumer that receives nothing keeps its permit, which no longer
- * counts against the capacity after {@link #RESPONSE_TIME}.
+ * Lets paused consumers take turns sending flow permits to the broker. It is used when one message
+ * from each consumer would not fit into memory. A consumer that receives nothing keeps its permit,
+ * which no longer counts against the capacity after {@link #RESPONSE_TIME}.
  *
  * <p>Guarded by the receiver's lock.
  */

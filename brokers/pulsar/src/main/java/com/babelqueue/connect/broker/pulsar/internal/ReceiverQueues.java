@@ -1,13 +1,13 @@
 package com.babelqueue.connect.broker.pulsar.internal;
 
 /**
- * The size of the client's receiver queues for one subscription, and how many untaken messages they
- * can hold.
+ * The size of the client's receiver queues for one subscription, and how many prefetched messages
+ * they can hold.
  *
  * <p>A topic without partitions has one queue, and the client requests no more than fits. A
- * partitioned topic has a queue for each partition and a common queue in front of them, which may
- * exceed its size by a message or half a queue for each partition. The cluster counts messages in
- * any of these queues as delivered.
+ * partitioned topic has a queue for each partition and a common queue that merges them. For each
+ * partition, the common queue may overflow by half a partition queue, and at least one message. The
+ * cluster counts messages in any of these queues as delivered.
  *
  * @param size the client's receiver queue size, which applies to each queue
  * @param reserve the most messages in all queues together; a producer's batch, which arrives whole,

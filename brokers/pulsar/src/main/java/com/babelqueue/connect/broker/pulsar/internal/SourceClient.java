@@ -30,8 +30,9 @@ import org.apache.pulsar.shade.io.netty.channel.EventLoopGroup;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pulsar's client with {@link GuardedConnection}s. Its pattern subscriptions skip an unreadable
- * topic, where the standard client fails the whole subscription. Thread-safe.
+ * The source connector's Pulsar client, which uses {@link GuardedConnection}s. Its pattern
+ * subscriptions skip an unreadable topic, where the standard client fails the whole subscription.
+ * Thread-safe.
  */
 public final class SourceClient extends PulsarClientImpl {
 
@@ -79,8 +80,8 @@ public final class SourceClient extends PulsarClientImpl {
   }
 
   /**
-   * Lists the full names of a namespace's persistent topics, without partitions. A pattern's
-   * consumer makes the same request.
+   * Lists the full names of a namespace's persistent topics, without partition suffixes. A
+   * pattern's consumer makes the same request.
    */
   public static CompletableFuture<List<String>> topicsOf(PulsarClient client, String namespace) {
     return ((PulsarClientImpl) client)
@@ -159,7 +160,7 @@ public final class SourceClient extends PulsarClientImpl {
 
   /**
    * Copies the settings with a topic set that ignores unreadable topics. The client adds the
-   * matching topics to that set, and subscribes to its content.
+   * matching topics to that set, and subscribes to the topics in the set.
    */
   private <T> ConsumerConfigurationData<T> withoutUnreadable(
       ConsumerConfigurationData<T> settings) {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Preserves short strings that are not UTF-8, such as a binary message id, and values that need
  * {@link ExactTables}. The client cannot write invalid UTF-8 and replaces it when decoding, so
- * different ids become equal. Between the wire and the connector, the exact values travel in a
- * header that neither the broker nor Kafka sees.
+ * different ids become equal. The exact values therefore pass through the client as fields of an
+ * internal header, {@link #HEADER}, which neither the broker nor Kafka sees.
  *
  * <p>One instance per connection, owned by the client's reading thread. The static methods are for
  * any thread.
@@ -44,7 +44,10 @@ public final class BinaryStrings {
   public static final String TYPE = "type";
   public static final String APP_ID = "app.id";
 
-  /** The timestamp property, as a number, where the client's date cannot hold it. */
+  /**
+   * The field for a timestamp property, as a number, that is too large for the client's {@code
+   * Date}.
+   */
   public static final String TIMESTAMP = "timestamp";
 
   /** The header for a timestamp property that is too large for the broker-neutral timestamp. */
@@ -95,7 +98,7 @@ public final class BinaryStrings {
     return (byte[]) all(properties).get(field);
   }
 
-  /** The exact value of a field, or else what the client has decoded. */
+  /** Returns a field's preserved value from {@link #HEADER}, or else {@code decoded}. */
   public static @Nullable Object of(
       BasicProperties properties, String field, @Nullable Object decoded) {
     Object exact = all(properties).get(field);
@@ -160,7 +163,7 @@ public final class BinaryStrings {
     return exact ? new Published(properties) : properties;
   }
 
-  /** Notes the routing key of a delivery. */
+  /** Saves the routing key from a basic.deliver frame if the key is not UTF-8. */
   void method(int channel, byte[] method) {
     ByteBuffer in = ByteBuffer.wrap(method);
     if (in.getInt() == DELIVER) {
@@ -265,7 +268,7 @@ public final class BinaryStrings {
     return null;
   }
 
-  /** Properties that write their exact values where the client would change them. */
+  /** Outgoing properties that encode themselves, since the client would alter their values. */
   private static final class Published extends BasicProperties {
     private final BasicProperties original;
 

@@ -18,9 +18,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the header tables that the client would corrupt: tables with a non-UTF-8 name,
- * represented as {@link HexText}, or with a timestamp whose milliseconds overflow a long, as when a
- * producer writes nanoseconds. The client handles all other scalar values. Stateless.
+ * Reads and writes the header tables that the client would corrupt. Such a table has a non-UTF-8
+ * name (represented as {@link HexText}), or a timestamp that overflows a long in milliseconds, as
+ * when a producer writes nanoseconds. The client handles all other scalar values. Stateless.
  */
 public final class ExactTables {
   private static final String TIMESTAMP = "timestamp";

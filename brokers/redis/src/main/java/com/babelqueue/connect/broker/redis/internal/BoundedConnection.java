@@ -22,9 +22,9 @@ import redis.clients.jedis.util.RedisOutputStream;
  * A connection that skips large values instead of loading them, since Redis cannot report a list
  * element's size in advance. A {@link SkippedValue} replaces each skipped value.
  *
- * <p>The connection also waits longer for responses to large requests: a write returns once the
- * bytes are buffered, and abandoning a request that the server still receives would duplicate it.
- * Such requests use a larger buffer than the client's, until they are flushed. Used by one thread
+ * <p>The connection also waits longer for responses to large requests. A write returns once its
+ * bytes are buffered, so a request that timed out in transit could arrive and be duplicated by the
+ * retry. Large requests also use a larger write buffer until they are flushed. Used by one thread
  * at a time.
  */
 public class BoundedConnection extends Connection {

@@ -10,8 +10,8 @@ import redis.clients.jedis.util.RedisInputStream;
 
 /**
  * A connection that re-authenticates with each new token, since managed services close a connection
- * whose token has expired. It re-authenticates only when no reply is outstanding; transactions are
- * written in one piece. Used by one thread at a time.
+ * whose token has expired. It re-authenticates only when no reply is outstanding, so AUTH never
+ * lands inside a transaction, which is pipelined whole. Used by one thread at a time.
  */
 public final class TokenConnection extends BoundedConnection {
   /** Supplies the latest token; null while the superclass's constructor authenticates. */

@@ -22,7 +22,7 @@ final class ExactSerializer implements MessageSerializer {
   /**
    * Returns the exact encoded size, by which the SDK sizes its buffer. The SDK's estimate omits
    * subject, ids and addresses and counts two bytes a character, so a small message with long ids
-   * or Chinese text overflows it.
+   * or Chinese text overflows the buffer.
    */
   @Override
   public int getSize(Message message) {

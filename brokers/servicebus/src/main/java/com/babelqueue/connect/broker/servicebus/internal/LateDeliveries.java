@@ -16,7 +16,7 @@ import org.apache.qpid.proton.engine.Handler;
 import org.apache.qpid.proton.engine.Receiver;
 
 /**
- * Hides from the SDK the messages that arrive while a session's link is closing. The SDK would
+ * Keeps the SDK from seeing messages that arrive while a session's link is closing. The SDK would
  * abandon them, which increments their delivery count. Hidden messages are released with the
  * session, with their count unchanged. An instance is owned by the connection's thread.
  */

@@ -17,7 +17,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.concurrent.Queues;
 
-/** Gives access to functions of the Service Bus SDK that its API lacks. Stateless. */
+/** Exposes functions of the Service Bus SDK that are not in its public API. Stateless. */
 public final class SdkInternals {
   /**
    * The number of messages that the SDK buffers for a link. If the buffer overflows, the SDK closes
@@ -75,10 +75,10 @@ public final class SdkInternals {
   }
 
   /**
-   * Makes the client wait for a session longer than it asks Service Bus to wait. By default the SDK
-   * times out a second after the service's timeout, earlier round trips included, and cannot cancel
-   * its request. A session granted later stays locked with no receiver (azure-sdk-for-java pull
-   * request 42838).
+   * Extends the SDK's timeout for accepting a session well beyond the server-side timeout. By
+   * default the margin is one second, which must also cover earlier round trips, and the SDK cannot
+   * cancel its request. A session granted later stays locked with no receiver (azure-sdk-for-java
+   * pull request 42838).
    */
   public static void outwaitService(ServiceBusSessionReceiverAsyncClient client, Duration margin) {
     Object acquirer = ACQUIRER.get(client);
@@ -87,8 +87,8 @@ public final class SdkInternals {
 
   /**
    * Accepts the next session, or completes empty when Service Bus ends the wait without one. The
-   * SDK would ask again for ever, also when the caller no longer wants a session. The caller limits
-   * the wait for a response, since the SDK applies its own timeout only where it retries.
+   * SDK would ask again for ever, also when the caller no longer wants a session. The caller must
+   * apply a timeout, since disabling the SDK's retries also disables its timeout.
    */
   public static Mono<ServiceBusReceiverAsyncClient> acceptOnce(
       ServiceBusSessionReceiverAsyncClient client) {

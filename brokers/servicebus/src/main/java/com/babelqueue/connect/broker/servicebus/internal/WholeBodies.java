@@ -35,11 +35,11 @@ import reactor.core.scheduler.Schedulers;
  * Makes the AMQP library deliver every message, with its whole body.
  *
  * <p>AMQP lets a sender write a body in several sections, but the library silently keeps only the
- * first. An unreadable section, such as lists nested too deeply, closes the link or drops its
- * message, which is then redelivered before all others. A null body, on which the SDK fails, has
- * the same effect. None of this is configurable. So each thread's decoder gets new section readers,
- * which join the sections of one body, replace an unreadable section with its raw bytes, and
- * replace null with an empty section.
+ * first. An unreadable section, such as lists nested too deeply, makes the library close the link
+ * or drop the message, which is then redelivered ahead of all others. A null body, on which the SDK
+ * fails, has the same effect. None of this is configurable. So each thread's decoder gets new
+ * section readers, which join the sections of one body, replace an unreadable section with its raw
+ * bytes, and replace null with an empty section.
  */
 public final class WholeBodies {
   /** The placeholder for a null body, which the SDK cannot represent. */
@@ -159,7 +159,8 @@ public final class WholeBodies {
 
   /**
    * Returns the properties with each described type replaced by the value that it represents. The
-   * SDK converts some wrongly and fails on others, which blocks every later message.
+   * SDK converts some described types wrongly and fails on others, which blocks every later
+   * message.
    */
   private static Map<String, Object> convertible(ApplicationProperties section) {
     Map<String, Object> properties = section.getValue();

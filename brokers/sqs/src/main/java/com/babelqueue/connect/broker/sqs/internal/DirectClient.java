@@ -35,7 +35,7 @@ public final class DirectClient {
    * Creates a client that uses the SDK client's connections and endpoint.
    *
    * @param http shared with the SDK's client, and closed by the caller
-   * @param endpoint an interceptor of that client
+   * @param endpoint the interceptor that records the SDK client's endpoint
    */
   public DirectClient(
       SdkHttpClient http,

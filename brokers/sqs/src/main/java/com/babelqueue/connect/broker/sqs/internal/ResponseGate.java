@@ -13,8 +13,8 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.SdkHttpResponse;
 
 /**
- * Decides when a response's body is read. A byte limit can be applied to SQS only between a
- * response's headers and its body (SOURCE-3).
+ * Delays reading an HTTP response's body until the source has capacity for it. SQS has no byte
+ * limit for a receive, so the limit is enforced after the response's headers arrive (SOURCE-3).
  */
 @FunctionalInterface
 public interface ResponseGate {

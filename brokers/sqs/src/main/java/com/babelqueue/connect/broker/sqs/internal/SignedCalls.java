@@ -129,7 +129,7 @@ final class SignedCalls {
     } catch (TokenAcquisitionFailedException e) {
       throw failure;
     }
-    // An attempt without time to finish would report a timeout instead of the cause.
+    // Do not retry close to the deadline, since a timeout would then hide the real failure.
     if (2 * retry.delay().toNanos() >= deadline - System.nanoTime()) {
       throw failure;
     }
