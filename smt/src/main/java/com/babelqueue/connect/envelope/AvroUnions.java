@@ -37,7 +37,7 @@ final class AvroUnions {
             .toList();
     if (names != null && known.isEmpty() && !members.isEmpty()) {
       throw new Misfit(
-          "has no member that a record of its union knows; add a matching Avro record to the union, or the"
+          "has no member that matches a field of any record in its union; add a matching Avro record to the union, or the"
               + " member's name to the aliases of a field");
     }
     Map<Long, List<Field>> groups =

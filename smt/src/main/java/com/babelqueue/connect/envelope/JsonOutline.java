@@ -32,7 +32,8 @@ final class JsonOutline {
       outline.readMembers(reader, outline.root);
     } catch (BrokenJson e) {
       throw new IllegalStateException(
-          "A body that was scanned no longer parses: was it changed?", e);
+          "An envelope's body no longer parses; its byte array must not be changed after the scan",
+          e);
     }
     return outline;
   }

@@ -164,7 +164,7 @@ final class StructReader {
       if (values.size() > 1 || (!dropsUnknown && count > values.size())) {
         throw misfit(
             at.child(field.name()),
-            "is given by several members; send only one, or give each member a field of its own, with the member's name in that field's aliases");
+            "is given by several members whose names map to this one field; send only one, or add a field for each member, with the member's name as an alias");
       }
       renamed.addLost(field, values, unknown);
       if (!values.isEmpty()) {

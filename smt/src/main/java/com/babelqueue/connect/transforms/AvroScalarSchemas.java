@@ -80,7 +80,8 @@ final class AvroScalarSchemas {
   static Schema fixed(String name, JsonNode json, String path) {
     int size = json.path("size").isInt() ? json.path("size").intValue() : -1;
     if (size < 0) {
-      throw AvroSchema.refusal(path, "is a fixed without a valid size; give its number of bytes");
+      throw AvroSchema.refusal(
+          path, "has the type fixed without a valid size; set size to its number of bytes");
     }
     String logical = json.path("logicalType").asText();
     if (Set.of("duration", "uuid").contains(logical)) {
@@ -95,7 +96,9 @@ final class AvroScalarSchemas {
     if (size > MAX_DIGITS
         || BigInteger.TEN.pow(json.path("precision").asInt()).bitLength() >= size * Byte.SIZE) {
       throw AvroSchema.refusal(
-          path, "needs a size that holds its precision, in bytes, up to " + MAX_DIGITS);
+          path,
+          "is a fixed decimal with an invalid size; use enough bytes for its precision, and at most "
+              + MAX_DIGITS);
     }
     return decimal;
   }

@@ -36,7 +36,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
   /** The summary of this predicate for the reference. */
   public static final String OVERVIEW_DOC =
       "True for records whose header, property, key or body field matches one of the given values."
-          + " Always false for a dead letter that the same task has made. See docs/routing.md.";
+          + " Always false for records that the same task dead-lettered. See docs/routing.md.";
 
   private enum Outcome {
     FAIL,
@@ -81,7 +81,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
   private static final Setting<Outcome> UNREADABLE =
       Setting.oneOf("unreadable", Outcome.FAIL)
           .medium(
-              "The result (match, no-match or fail) if the body or key is not the JSON that a path needs, or a header or key is not UTF-8.");
+              "The result (match, no-match or fail) if a variable's path needs JSON but the body or key is not JSON, or a header or key is not UTF-8.");
 
   public static final ConfigDef CONFIG_DEF =
       Setting.define(new ConfigDef(), CONTENT, VALUES, INVERT, MISSING, UNREADABLE);

@@ -41,7 +41,7 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
       "Replace the BabelQueue envelope in the record value by its data, as JSON text, a schemaless map or"
-          + " a Struct, and keep the fields of the contract as headers.";
+          + " a Struct, and copy its URN, ids and attempts to headers.";
 
   private enum Format {
     TEXT,

@@ -82,7 +82,7 @@ record MeshEnvelope(@Nullable String wrapField, @Nullable String defaultNode, St
     byte[] written = body == null ? null : body.bytes("meta");
     JsonMembers meta = written == null ? null : MeshMessage.members(written);
     if (meta == null) {
-      throw new MeshViolation("has no meta");
+      throw new MeshViolation("has no meta object in its envelope");
     }
     MeshSubject subject = MeshSubject.ofUrn(envelope.urn());
     String id = plain(envelope.id());

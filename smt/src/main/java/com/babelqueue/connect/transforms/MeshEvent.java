@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform<R> {
   /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
-      "Validate module-to-module mesh events (subject, headers and payload), project them from their"
-          + " structured form, and convert them to and from the BabelQueue envelope.";
+      "Validate module-to-module mesh events (subject, headers and payload), build them from one JSON object, and convert them to and from the BabelQueue envelope.";
 
   private static final EscapingLogger LOG = EscapingLogger.of(MeshEvent.class);
 
@@ -135,7 +134,7 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
     if (causationId != null && !causationReported && !MeshHeaders.isEventId(causationId)) {
       causationReported = true;
       LOG.warn(
-          "Header x-causation-id does not have the form of an x-event-id; it is kept unchanged");
+          "Header x-causation-id does not have the form of an x-event-id (32 lower-case hex digits); MeshEvent keeps it unchanged");
     }
   }
 

@@ -18,7 +18,8 @@ final class MeshFixture {
     byte[] written = event == null ? null : event.bytes("headers");
     JsonMembers headers = written == null ? null : MeshMessage.members(written);
     if (event == null || body == null || headers == null) {
-      throw new MeshViolation("is not structured as module, key, body and headers");
+      throw new MeshViolation(
+          "is not a JSON object with module, key, body and headers, which mode=from-fixture needs");
     }
     MeshHeaders checked = MeshHeaders.of(name -> text(headers, name));
     String node = event.names().contains("node") ? event.text("node") : checked.node();

@@ -68,7 +68,7 @@ final class MeshSettings {
   private static final Setting<String> WRAP_FIELD =
       Setting.text("wrap.field")
           .low(
-              "The member of data that wraps a non-object payload; from-babelqueue unwraps it. If unset, to-babelqueue refuses such a payload.");
+              "The field of the envelope's data that holds a payload other than a JSON object; from-babelqueue unwraps it. If unset, to-babelqueue refuses such a payload.");
 
   static final ConfigDef DEFINITION =
       RefusedRecords.define(

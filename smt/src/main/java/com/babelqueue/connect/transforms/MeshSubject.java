@@ -25,11 +25,11 @@ record MeshSubject(String module, String key) {
   /** Validates a module and a key, and returns their subject. */
   static MeshSubject of(@Nullable String module, @Nullable String key) throws MeshViolation {
     if (module == null || !TOKEN.matcher(module).matches()) {
-      throw new MeshViolation("has a module that is not one token of letters, digits, _ and -");
+      throw new MeshViolation("has an invalid mesh module name; use only letters, digits, _ and -");
     }
     if (key == null || !isDotted(key)) {
       throw new MeshViolation(
-          "has a key that is not tokens of letters, digits, _ and - with dots between them");
+          "has an invalid mesh event key; use dot-separated words of letters, digits, _ and -");
     }
     MeshSubject subject = new MeshSubject(module, key);
     if (subject.text().length() > MAX_TOPIC_LENGTH) {

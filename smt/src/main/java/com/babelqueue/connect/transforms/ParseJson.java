@@ -94,7 +94,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private static final Setting<Unions> SCHEMA_UNIONS =
       Setting.oneOf("schema.unions", Unions.CONFLUENT)
           .low(
-              "The Avro converter for which unions are named, with schema.types=full or an Avro schema: confluent (also for Apicurio) or glue.");
+              "Which Avro converter will serialize the unions from schema.types=full or an Avro schema: confluent (also for Apicurio) or glue.");
 
   private static final Setting<String> SCHEMA_NAME =
       Setting.optionalText("schema.name")
@@ -112,7 +112,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       Setting.oneOf("unknown.members", UnknownMembers.DROP)
           .medium(
               "What happens to a member that the schema does not name: drop leaves it out and logs its name, fail"
-                  + " refuses the record. An Avro schema also names a member by an alias or by its sanitized name.");
+                  + " refuses the record. With an Avro schema, aliases and sanitized names also match.");
 
   private static final Setting<InexactNumbers> INEXACT_NUMBERS =
       Setting.oneOf("inexact.numbers", InexactNumbers.FAIL)
@@ -137,7 +137,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   static final Setting<Integer> MAX_ABSENT_FIELDS =
       Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))
           .low(
-              "The most fields that one Struct, including nested ones, may fill with null or a default. A body that omits more is refused, which protects the worker's heap.");
+              "The most schema fields, including nested fields, that one body may omit. Each takes heap as null or a default, so a body omitting more is refused.");
 
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(

@@ -97,7 +97,10 @@ final class RefusedRecords {
     if (topic.equals(record.topic())) {
       throw failure(
           record,
-          reason + "; " + ROUTE_TOPIC + " names the topic it is on, so set a different topic");
+          reason
+              + "; "
+              + ROUTE_TOPIC
+              + " equals the record's current topic; set a different topic");
     }
     if (reported.add(code)) {
       LOG.warn(

@@ -119,7 +119,9 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
     List<String> names = ALLOWED.of(config);
     if (names.isEmpty() && routesDynamically()) {
       throw new ConfigException(
-          ALLOWED.key(), "", "must name the topics that a message may choose, such as orders.*");
+          ALLOWED.key(),
+          "",
+          "must name the topics that dynamic routing may reach, such as orders.*");
     }
     allowed = AllowedNames.of(names, DENIED.of(config));
     deadLetterTopic =
@@ -193,7 +195,10 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
     if (topic.equals(record.topic())) {
       throw RefusedRecords.failure(
           record,
-          fault + "; " + DEAD_LETTER_TOPIC + " names the topic it is on, so set a different topic");
+          fault
+              + "; "
+              + DEAD_LETTER_TOPIC
+              + " equals the record's current topic; set a different topic");
     }
     return ChangedRecord.deadLetter(record, topic, reason, "The message " + fault);
   }

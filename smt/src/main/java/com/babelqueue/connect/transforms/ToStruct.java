@@ -113,7 +113,9 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
     List<Part> parts = partsOf("fields", entries);
     if (parts.stream().noneMatch(Part::isBody)) {
       throw new ConfigException(
-          "fields", entries, "would lose the body; add a field such as Body:string=body");
+          "fields",
+          entries,
+          "has no field for the message body, which would be lost; add a field such as Body:string=body");
     }
     return parts;
   }
@@ -148,7 +150,10 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
       return refused.refuse(
           record,
           ParseJson.MISMATCH_REASON,
-          "has no " + unfit.type().getName() + " for the field " + unfit.name());
+          "has a value that cannot be converted to "
+              + unfit.type().getName()
+              + " for the field "
+              + unfit.name());
     }
     return keyParts.isEmpty()
         ? ChangedRecord.value(record, schema, value, record.headers())

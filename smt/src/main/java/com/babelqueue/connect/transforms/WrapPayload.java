@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransform<R> {
   /** The summary of this transform for the reference. */
   public static final String OVERVIEW_DOC =
-      "Make a BabelQueue envelope of any record, with URN, id, trace and data from settings, headers, key"
-          + " or fields.";
+      "Wrap any record in a BabelQueue envelope, taking URN, id, trace and data from settings, headers, key or fields.";
 
   public static final ConfigDef CONFIG_DEF = WrapSettings.CONFIG_DEF;
 

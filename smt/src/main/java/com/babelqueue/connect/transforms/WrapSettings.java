@@ -83,7 +83,7 @@ final class WrapSettings {
   private static final Setting<String> WRAP_FIELD =
       Setting.text("wrap.field", null, new ConfigDef.NonEmptyString())
           .medium(
-              "The member of data that wraps non-object content: text as text, other bytes as Base64, a JSON list unchanged. If unset, such a record fails.");
+              "The field of the envelope's data that holds content other than a JSON object. Text and JSON lists are kept; other bytes become Base64. If unset, such content fails.");
 
   private static final Setting<String> QUEUE =
       Setting.text("queue", "${topic}", new NameTemplate.Validator(VARIABLES))
@@ -99,8 +99,7 @@ final class WrapSettings {
   private static final Setting<Envelopes> ENVELOPES =
       Setting.oneOf("envelopes", Envelopes.PASS)
           .low(
-              "What happens to a record whose value is an acceptable envelope already: pass leaves"
-                  + " it as it is, wrap makes it the data of a new envelope. With pass, if the field that"
+              "What happens to a record whose value is already an acceptable envelope: pass leaves it unchanged, wrap nests it in a new envelope. With pass, if the field that"
                   + " data.from names holds an envelope, that envelope becomes the record's value.");
 
   private static final Setting<Output> OUTPUT =

@@ -106,7 +106,7 @@ class ParseJsonAvscNamesTest {
           [B(b),map<A(a)>]         | {'x.B':{'b':'canary'}}          | /f is wrapped
           array<['null',A(a)]>     | [null,{'A':{'a':'canary'}}]     | /f/1 is wrapped
           map<['null',A(a)]>       | {'canary':{'A':{'a':'v'}}}      | /f/* is wrapped
-          [A(a),B(b)]              | {'canary':1}                    | /f has no member that a record
+          [A(a),B(b)]              | {'canary':1}                    | /f has no member that matches
           [A(a),{'type':'record','name':'B','fields':[{'name':'b','type':'int'}]}] | {'canary':1} | /f has no member
           [A(a_b),B(c)]            | {'a-b':'canary','c':'v'}        | /f matches no branch
           [A(a_b),B(c=a-b)]        | {'a-b':'canary'}                | /f matches both

@@ -176,7 +176,7 @@ class ParseJsonAvscTest {
       {'type':'record','name':'S'} | no list of fields
       {'type':'fixed','name':'F'}  | without a valid size
       {'type':'fixed','name':'F','size':12,'logicalType':'duration'}             | is a duration
-      {'type':'fixed','name':'F','size':1,'logicalType':'decimal','precision':3} | needs a size
+      {'type':'fixed','name':'F','size':1,'logicalType':'decimal','precision':3} | with an invalid size
       """)
   void refusesASchemaWithTheNameOfItsField(String type, String fault) {
     assertThatThrownBy(() -> field(type))

@@ -172,7 +172,7 @@ class AvroIT {
     records("orders.dlq", 1);
     assertThat(dlq(0, "list", "orders.dlq")).contains("schema_violation", "artemis:orders");
     assertThat(dlq(0, "show", "orders.dlq", "0:0", "--body")).isEqualTo(refused);
-    assertThat(dlq(1, "redrive", "orders.dlq", "--yes")).contains("Redrove 0", "typed topic");
+    assertThat(dlq(1, "redrive", "orders.dlq", "--yes")).contains("Redrove 0", "with a schema");
 
     files.write(
         ORDER_SCHEMA,

@@ -157,7 +157,7 @@ final class RedriveEngine implements TaskEngine {
       BrokerException cause = outages.refused(topic, e, clock.millis());
       if (!cause.isRetriable()) {
         throw ConnectErrors.fatal(
-            "The redrive of " + topic + " stops: " + cause.getMessage(), cause);
+            "The redrive of " + topic + " failed: " + cause.getMessage(), cause);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -184,9 +184,9 @@ final class RedriveEngine implements TaskEngine {
     StringBuilder text =
         new StringBuilder(
             run.isDryRun()
-                ? "A dry run is over: it would bring %d dead letters back"
+                ? "A dry run is over: it would redrive %d dead letters"
                     .formatted(report.totalRedriven())
-                : "The redrive is over: %d dead letters brought back"
+                : "The redrive is over: %d dead letters redriven"
                     .formatted(report.totalRedriven()));
     report
         .skipped()
@@ -200,7 +200,8 @@ final class RedriveEngine implements TaskEngine {
     long newer =
         assigned.values().stream().mapToLong(p -> p.origin == null ? 0 : p.origin.newer()).sum();
     if (newer > 0) {
-      text.append(". It continued an earlier run of this connector and left ")
+      text.append(
+              ". This run resumed an earlier redrive and stopped at its end offsets, which skipped ")
           .append(newer)
           .append(
               " newer records; to redrive them, use another connector name or reset this connector's offsets");

@@ -134,8 +134,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       }
       if (!offsetsDenied) {
         LOG.warn(
-            "Kafka denies access to group {}, so each restart of this task also redrives all newer"
-                + " dead letters. Grant Describe on that group to the user of {}*",
+            "Kafka denies access to group {}, which stores where the redrive ends, so each restart of this task also redrives all newer dead letters. Grant Describe on that group to the user of {}*",
             group,
             KafkaSettings.CLIENT_PREFIX);
       }
@@ -185,8 +184,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       // Continue without a ledger: users who set up their ACLs for release 1.0.0 have none for the
       // ledger topic.
       LOG.warn(
-          "Kafka denies access to topic {}, so this redrive copies skipped dead letters to the end of {},"
-              + " and another redrive returns the same dead letters again. Grant Create, Read and"
+          "Kafka denies access to topic {}, which tracks redriven dead letters. So this redrive copies skipped dead letters to the end of {}, and another redrive returns the same dead letters again. Grant Create, Read and"
               + " Write on the denied topic to the user of {}*",
           TopicLedger.topicOf(range.topic()),
           range.topic(),
@@ -207,7 +205,10 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       if (!TopicLedger.isForbidden(e)) {
         throw e;
       }
-      LOG.debug("The offsets of group {} cannot be read", config.consumerGroup(), e);
+      LOG.debug(
+          "The offsets of group {} were not imported into the redrive ledger, since Kafka denied access",
+          config.consumerGroup(),
+          e);
     }
   }
 

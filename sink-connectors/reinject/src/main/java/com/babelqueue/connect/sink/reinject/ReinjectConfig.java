@@ -39,15 +39,14 @@ final class ReinjectConfig extends RotatableConfig {
           .high(
               "Mode",
               "retry returns the records of retry topics, <topic>.retry.<n>, to their work"
-                  + " topic after their delay. redrive returns each dead letter of <topic>.dlq once,"
-                  + " and stops where the topic ended when the redrive began, also after a restart."
+                  + " topic after their delay. redrive returns each dead letter of <topic>.dlq once, and ignores dead letters that arrive after the redrive began, even across restarts."
                   + " Set topics or topics.regex to the topics to read.");
 
   static final Setting<List<String>> WORK_TOPICS =
       Setting.list("work.topics", List.of())
           .low(
               "Work topics",
-              "Further topics that a record may return to if the record names that topic as its origin."
+              "Further topics that a record may return to, if it originally came from there."
                   + " If empty, a record returns only to the topic that its retry or dead-letter"
                   + " topic is named after.");
 
@@ -93,8 +92,7 @@ final class ReinjectConfig extends RotatableConfig {
           .form()
           .high(
               "Message format",
-              "What a redrive returns. babelqueue: only envelopes, with their attempts reset and only BabelQueue's headers. auto: envelopes with their other headers too, and all"
-                  + " other messages unchanged. raw: all messages unchanged.");
+              "Which messages are redriven. babelqueue: only envelopes, with attempts reset and only BabelQueue's headers. auto: also keeps an envelope's other headers, and redrives non-envelopes unchanged. raw: all messages unchanged.");
 
   private static final ValueCheck<String> TIME =
       ValueCheck.ofText("a time in UTC such as 2026-01-31T08:00:00Z", ReinjectConfig::parseTime);
@@ -102,20 +100,22 @@ final class ReinjectConfig extends RotatableConfig {
   static final Setting<String> REDRIVE_FROM =
       Setting.text("redrive.from", "", TIME)
           .medium(
-              "Dead since",
+              "Dead-lettered from",
               "Redrives only dead letters that were written at this time or later. Empty for"
                   + " no limit.");
 
   static final Setting<String> REDRIVE_UNTIL =
       Setting.text("redrive.until", "", TIME)
           .medium(
-              "Dead before",
+              "Dead-lettered before",
               "Redrives only dead letters that were written before this time. Empty for no"
                   + " limit.");
 
   private static final Setting<Integer> REDRIVE_MAX =
       Setting.integer("redrive.max", 0, Range.atLeast(0))
-          .medium("How many", "How many dead letters each task redrives at most; 0 for all.");
+          .medium(
+              "Maximum dead letters",
+              "How many dead letters each task redrives at most; 0 for all.");
 
   private static final Setting<Boolean> REDRIVE_DRY_RUN =
       Setting.flag("redrive.dry.run", false)
@@ -134,7 +134,7 @@ final class ReinjectConfig extends RotatableConfig {
       Setting.text("redrive.topic", "")
           .medium(
               "Target topic",
-              "The topic for all redriven records. If empty, each record returns to its original topic, provided that work.topics lists that topic or the dead-letter topic is named after that topic.");
+              "The topic for all redriven records. If empty, each record returns to its original topic, which must be in work.topics or match the dead-letter topic's name (orders for orders.dlq).");
 
   static final Setting<String> REDRIVE_SINK =
       Setting.text("redrive.sink", "")
@@ -147,8 +147,7 @@ final class ReinjectConfig extends RotatableConfig {
       Setting.oneOf("redrive.timestamp", RecordTime.CREATED_AT)
           .low(
               "Timestamp",
-              "The timestamp of a redriven envelope: created-at is when the message was"
-                  + " produced; now keeps the topic's retention from deleting old messages at once."
+              "The timestamp of a redriven envelope: created-at uses meta.created_at; now uses the current time, so that retention does not delete old messages at once."
                   + " Messages that are not envelopes get the current time.");
 
   static final ConfigDef CONFIG_DEF = define();

@@ -68,19 +68,25 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
     for (String topic : parsed.topics()) {
       Optional<RetryTopic> retry = RetryTopic.parse(topic);
       if (retry.isEmpty()) {
-        problems.add(Keys.TOPICS, topic + " is not named <topic>.retry.<n>");
+        problems.add(
+            Keys.TOPICS,
+            topic
+                + " is not named <topic>.retry.<n>; remove it, or set mode=redrive for a dead-letter topic");
       } else if (retry.get().tier() > parsed.tiers().count()) {
         problems.add(
             Keys.TOPICS,
             topic
                 + " is beyond the "
                 + parsed.tiers().count()
-                + " tiers of "
+                + " retry tiers; remove that topic, or add a delay to "
                 + ReinjectConfig.TIERS);
       } else if (RetryTopic.isParked(retry.get().workTopic())) {
         problems.add(
             Keys.TOPICS,
-            topic + " belongs to " + retry.get().workTopic() + ", which is not a work topic");
+            topic
+                + " belongs to "
+                + retry.get().workTopic()
+                + ", which is a retry or dead-letter topic and not a work topic; remove it from this list");
       } else {
         expected.addAll(parsed.tiers().topics(retry.get().workTopic()));
       }

@@ -63,9 +63,9 @@ final class Reinjection {
                         ReinjectConfig.TIERS
                             + ": topic "
                             + partition.topic()
-                            + " is not a retry topic of the "
+                            + " is not named <topic>.retry.<n> with n from 1 to "
                             + tiers.count()
-                            + " tiers"));
+                            + "; unsubscribe from that topic, or add the missing tier"));
     CarriedRecord carried = CarriedRecord.of(record);
     String target = target(carried.header(ContractHeaders.ORIGINAL_TOPIC), parked);
     ReturnAddress owner = ReturnAddress.parse(carried.header(ContractHeaders.SINK));

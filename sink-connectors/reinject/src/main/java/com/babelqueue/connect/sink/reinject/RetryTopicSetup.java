@@ -60,7 +60,7 @@ final class RetryTopicSetup {
         create(missing, topics);
       } else if (!missing.isEmpty()) {
         LOG.warn(
-            "Connector {} has no topic {} to read; create it, or set retry.topics.create=true",
+            "Connector {}: the retry topics {} do not exist; create them, or set retry.topics.create=true",
             config.connectorName(),
             missing);
       }
@@ -109,7 +109,7 @@ final class RetryTopicSetup {
       ReinjectConfig config, List<String> withCreateTime, Set<String> missingWork) {
     if (!missingWork.isEmpty()) {
       LOG.warn(
-          "Connector {}: Kafka has no topic {}; records for it are kept until the topic is created",
+          "Connector {}: Kafka has no topic {}; retries for that work topic wait until you create it",
           config.connectorName(),
           missingWork);
     }

@@ -53,7 +53,7 @@ final class TargetOutages {
       return cause;
     }
     if (known == null) {
-      LOG.warn("{} keeps its records and tries again to write them: {}", task, cause.getMessage());
+      LOG.warn("{} could not write records to Kafka and will retry: {}", task, cause.getMessage());
       outages.put(topic, outage);
     }
     if (outage.retryAt <= now) {
@@ -66,7 +66,7 @@ final class TargetOutages {
   /** Ends a topic's outage after an acknowledged write. */
   void accepted(String topic) {
     if (!outages.isEmpty() && outages.remove(topic) != null) {
-      LOG.info("{} writes to topic {} again", task, topic);
+      LOG.info("{} can write to topic {} again", task, topic);
     }
   }
 

@@ -203,7 +203,7 @@ class RedriveEngineTest {
       assertThat(log.lines())
           .singleElement()
           .asString()
-          .contains(deadLetters + " dead letters brought back");
+          .contains(deadLetters + " dead letters redriven");
     }
   }
 

@@ -57,7 +57,7 @@ class RedriveIT {
           settings("orders.dlq", "redrive.reasons", "failed", "redrive.bypass", "true"));
       Await.until("the redrive says that it is over", LIMIT, () -> !log.lines().isEmpty());
       assertThat(log.lines().get(0))
-          .contains("1 dead letters brought back, 3 not matched by the filter");
+          .contains("1 dead letters redriven, 3 not matched by the filter");
     }
 
     List<ConsumerRecord<byte[], byte[]>> back = cluster.readToEnd("orders");
@@ -106,7 +106,7 @@ class RedriveIT {
                 == 1);
     cluster.write("done.dlq", null, dead("failed"));
 
-    try (LogCapture log = LogCapture.of("left 1 newer")) {
+    try (LogCapture log = LogCapture.of("skipped 1 newer")) {
       cluster.rest().restartTask("done-redrive", 0);
       Await.until(
           "the new task is done",
@@ -157,7 +157,7 @@ class RedriveIT {
     try (LogCapture log = LogCapture.of("A dry run is over")) {
       cluster.run("dry-run", settings);
       Await.until("the dry run says that it is over", LIMIT, () -> !log.lines().isEmpty());
-      assertThat(log.lines().get(0)).contains("would bring 1 dead letters back");
+      assertThat(log.lines().get(0)).contains("would redrive 1 dead letters");
     }
     assertThat(cluster.readToEnd("dry")).isEmpty();
     assertThat(cluster.readToEnd("dry.dlq")).hasSize(2);

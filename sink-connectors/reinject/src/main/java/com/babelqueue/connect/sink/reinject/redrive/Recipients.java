@@ -106,7 +106,7 @@ public final class Recipients {
         return named.topic().equals(work) ? EVERYONE : new Recipient(named, false);
       }
       warnings.add(
-          "Whether group %s reads topic %s is unknown: %s"
+          "Could not check whether group %s reads topic %s, so that sink's dead letters were skipped: %s"
               .formatted(named.group(), work, e.getMessage()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -5,11 +5,12 @@ public enum Skip {
   ALREADY_REDRIVEN("already redriven"),
   NOT_SELECTED("not matched by the filter"),
   NOT_AN_ENVELOPE("not a BabelQueue envelope"),
-  NO_TARGET("from a topic that the dead-letter topic is not named after"),
+  NO_TARGET("without an allowed target topic"),
   NO_SINK("for a sink that is stopped, renamed or deleted"),
   INCOMPLETE("incomplete (the body or a part is missing or damaged)"),
-  TOO_LARGE("too large for the target topic, or to be joined in memory"),
-  TYPED("meant for a typed topic, whose consumers could not read the unconverted body");
+  TOO_LARGE("too large for the target topic, or too large to reassemble from parts in memory"),
+  TYPED(
+      "meant for a topic with a schema (such as Avro), whose consumers could not read the raw body");
 
   private final String description;
 
