@@ -139,7 +139,7 @@ class SecuredSetupIT {
 
   /** Earlier releases needed no ACL on the group. */
   private void assertRedriveKeepsItsEndUnlessItsGroupIsDenied() throws Exception {
-    try (LogCapture log = LogCapture.of("left 2 newer")) {
+    try (LogCapture log = LogCapture.of("skipped 2 newer")) {
       page.run("babelqueue-connect restart orders-redrive");
       Await.until("the redrive is over", LIMIT, () -> !log.lines().isEmpty());
     }
