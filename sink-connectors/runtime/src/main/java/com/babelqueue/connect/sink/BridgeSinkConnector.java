@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The base of all brokers' sink connectors. It validates the settings as a whole, and gives every
- * task the same settings, since Connect assigns the partitions. A subclass adds its definition,
- * cross-key checks and connection test.
+ * task the same settings, since Connect assigns the partitions. A subclass adds its ConfigDef,
+ * cross-setting checks and connection test.
  *
  * <p>Called by the worker's herder threads, one call at a time.
  */
@@ -65,7 +65,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   /** The key that holds the broker's address, blamed when the broker cannot be reached. */
   protected abstract String addressSetting();
 
-  /** Returns the address key in use, for settings that have several. */
+  /** Returns the key of the address setting in use, for connectors that have several. */
   protected String addressSetting(SinkConfig parsed) {
     return addressSetting();
   }
@@ -81,9 +81,9 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   }
 
   /**
-   * Adds the broker's facts about destinations to a survey, without changing anything. Only the
-   * commands {@code check} and {@code apply} call this, and a failure only leaves their survey
-   * incomplete. Any thread.
+   * Reads the destinations' state from the broker for the report of the commands {@code check} and
+   * {@code apply}. It changes nothing, and a failure only leaves that report incomplete. Any
+   * thread.
    *
    * @param names the destinations that the settings determine; at least one
    */
@@ -115,7 +115,8 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   @Override
   public final void start(Map<String, String> props) {
     SettingsValidation.warn(props, config(), new Rules());
-    // Check the destination again, since older configurations were validated without this rule.
+    // Check the destination again, since an older release may have validated these settings without
+    // this check.
     SinkConfig config = configure(props);
     config.checkDestination(SettingsValidation.failing());
     SinkKafkaRules.warnOfTopics(config);
@@ -138,7 +139,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
         .orElseGet(() -> SettingsValidation.validate(props, config(), new Rules()));
   }
 
-  /** Refuses a replay that the broker would drop as duplicates. */
+  /** Refuses to rewind offsets if the broker would drop the replayed records as duplicates. */
   @Override
   public boolean alterOffsets(
       Map<String, String> props, Map<TopicPartition, @Nullable Long> offsets) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class BridgeSinkTask extends SinkTask {
   private static final EscapingLogger LOG = EscapingLogger.of(BridgeSinkTask.class);
 
-  /** The engine. Like the other objects here, it is null until {@code start}. */
+  /** The engine; null until {@code start}, like the fields below. */
   private SinkEngine engine;
 
   /** The producer, or null if the connector itself writes nothing to Kafka. */
@@ -143,8 +143,8 @@ public abstract class BridgeSinkTask extends SinkTask {
   }
 
   /**
-   * Fails the task if Connect skipped a record without error tolerance, as older workers do after a
-   * retriable error (KAFKA-18073).
+   * Fails the task if Connect skipped a record despite {@code errors.tolerance=none}, as older
+   * workers do after a retriable error (KAFKA-18073).
    */
   private void refuseSkips(long errors) {
     if (!tolerant && !engine.hasFailed() && errors > 0) {

@@ -1,7 +1,8 @@
 package com.babelqueue.connect.sink;
 
 /**
- * What determines a message's destination, and so is blamed if the destination refuses messages.
+ * How a message's destination is chosen. This decides whether a lasting refusal counts as a
+ * misconfiguration or as the record's fault.
  */
 public enum Chooser {
   /** The settings alone determine the destination of all messages. */

@@ -10,8 +10,9 @@ import com.babelqueue.connect.sink.internal.ConsumedCluster;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Stops a sink that would combine one cluster's topic ids with another's offsets, so that its
- * broker would mistake new records for duplicates (SINK-7). Owned by the task thread.
+ * Fails the task if {@code kafka.bootstrap.servers} is not the Kafka cluster that the sink
+ * consumes. Deduplication would combine one cluster's topic ids with another's offsets, and mistake
+ * new records for duplicates (SINK-7). Owned by the task thread.
  */
 final class ClusterGuard {
   private static final EscapingLogger LOG = EscapingLogger.of(ClusterGuard.class);
@@ -30,8 +31,8 @@ final class ClusterGuard {
    * Compares the ids of the consumed cluster and of {@code kafka.bootstrap.servers}, once, before
    * the first send. Fails the task only if both ids are known and differ.
    *
-   * @throws BrokerException if Kafka is unavailable or authentication fails; no topic id could be
-   *     read either
+   * @throws BrokerException if Kafka is unavailable or authentication fails, which would also fail
+   *     the topic id lookup
    */
   void check() throws BrokerException {
     if (!due) {

@@ -15,7 +15,10 @@ import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses settings with which a record could arrive more often than promised. Stateless. */
+/**
+ * Refuses settings with which a record could arrive more often than {@code delivery.guarantee}
+ * allows. Stateless.
+ */
 final class DeliveryRules {
 
   private static final String READ_COMMITTED = "read_committed";

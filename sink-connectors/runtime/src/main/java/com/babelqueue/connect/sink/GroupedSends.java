@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * releases the group after the response. So a group has one batch in flight, and the next batch
  * starts without involving the task thread.
  *
- * <p>Nothing is resent from here. After a failure, the messages behind the failed message return to
+ * <p>This class resends nothing. After a failure, the messages behind the failed message return to
  * the engine, which resends them in order.
  *
- * <p>Thread-safe. Failures are reported under the lock, so that the engine can make only one more
- * call of {@link Sender#send} without knowing of them. That call is <em>fenced</em>: its messages
- * are returned too if they would overtake.
+ * <p>Thread-safe. Failures are reported under the lock, so at most one more {@link Sender#send}
+ * call can come before the engine sees a failure. That call is <em>fenced</em>: its messages are
+ * returned too if they would overtake the failed message.
  *
  * @param <M> a send in the broker's form
  */
@@ -51,8 +51,8 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
 
   /** Appends the sends of one {@link Sender#send} call to their groups. */
   public synchronized void add(List<M> entries) {
-    // A fence may be lifted during the call, but a group that had a message returned must return
-    // its later messages too.
+    // Once this call has returned a group's message to the engine, it must return the group's later
+    // messages too, even if the fence is lifted meanwhile.
     Set<Fence> stopped = new HashSet<>();
     for (M entry : entries) {
       if (isFenced(entry, stopped)) {
@@ -63,7 +63,7 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
     }
     fences.clear();
     if (!returned.isEmpty()) {
-      // An identity map wipes its whole table, even when it is empty.
+      // Checked first, since clear() wipes an identity map's whole table even when it is empty.
       returned.clear();
     }
   }
@@ -106,7 +106,10 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
         : known.claim();
   }
 
-  /** Returns how many batches of this size wait for the destinations that have a group to claim. */
+  /**
+   * Returns how many batches of this size the waiting messages would fill. Only destinations with
+   * an unclaimed group count.
+   */
   public synchronized int batches(int size) {
     int batches = 0;
     for (Destination destination : turns) {
@@ -216,12 +219,10 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
       this.key = key;
     }
 
-    /** Returns the name of the group's queue or topic. */
     public String destination() {
       return destination.name;
     }
 
-    /** Returns the number of waiting messages. */
     public int size() {
       synchronized (GroupedSends.this) {
         return entries.size();
@@ -320,7 +321,7 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   }
 
   /**
-   * A group or destination that the next call may not send to.
+   * A failed group or destination, whose messages the next {@link #add} returns to the engine.
    *
    * @param group null for all groups of the destination
    */

@@ -23,8 +23,9 @@ public interface LossDetection {
   void assigned(Collection<TopicPartition> partitions);
 
   /**
-   * Checks for lost messages. Called while open and without unread responses: after each {@link
-   * Sender#open} before anything is sent, and then whenever Connect calls the task.
+   * Checks for lost messages. Called only while the sender is open and has no unread responses:
+   * after each {@link Sender#open} before anything is sent, and then whenever Connect calls the
+   * task.
    *
    * @return the offset to rewind to for each partition that lost messages, reported once; never
    *     beyond the committed offset unless this task has sent that record

@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Tells Connect when to call {@code put} again. Connect calls when it has records, and otherwise
- * after the last timeout set. Owned by the task thread.
+ * Tells Connect when to call {@code put} again. Connect calls when it has records, or when the most
+ * recently set timeout expires. Owned by the task thread.
  */
 final class NextCall {
   /**
@@ -28,7 +28,7 @@ final class NextCall {
   }
 
   /**
-   * Has Connect call when a retry is due.
+   * Asks Connect to call {@code put} when a retry is due.
    *
    * @param wait the time until then; not positive if it is overdue
    */

@@ -33,9 +33,9 @@ public final class OffsetTracker {
   }
 
   /**
-   * Accepts a record. A known offset means that the consumer rewound, because the log was truncated
-   * or the topic recreated. Skipping the record would lose it, since this task never asks Connect
-   * to redeliver (CONNECT-7).
+   * Starts tracking a record, even if its offset was seen before. This task never asks Connect to
+   * redeliver (CONNECT-7), so a repeated offset is a new record: the log was truncated or the topic
+   * recreated.
    */
   Entry take(RecordOrigin origin) {
     Partition partition = partitions.computeIfAbsent(origin.partition(), name -> new Partition());
@@ -57,8 +57,8 @@ public final class OffsetTracker {
   }
 
   /**
-   * Forgets the records of a partition that is to be reread. No commit passes that offset, even
-   * while Connect still reports the old position.
+   * Forgets the records of a partition that is to be reread. No commit passes the rewind offset,
+   * even while Connect still reports the old position.
    *
    * @return the offset to read from: the given one, or that of an earlier record that is not done
    */
@@ -80,7 +80,6 @@ public final class OffsetTracker {
         origin.offset();
   }
 
-  /** Discards the state of these partitions. */
   void forget(Collection<TopicPartition> closed) {
     partitions.keySet().removeAll(closed);
   }
@@ -146,8 +145,8 @@ public final class OffsetTracker {
 
   /**
    * Returns the partitions whose first unfinished record has not changed for at least this long,
-   * with the duration. Records are sent oldest first, so a queued record is not stalled while older
-   * records complete.
+   * with the duration. A record that awaits its first send does not count as stalled while older
+   * records complete, since records are sent oldest first.
    */
   Map<TopicPartition, Duration> stalled(Duration atLeast) {
     Map<TopicPartition, Duration> stalled = new HashMap<>();
@@ -197,7 +196,7 @@ public final class OffsetTracker {
     /** The offset of a pending rewind until a record arrives; otherwise {@code Long.MAX_VALUE}. */
     private long rewoundTo = Long.MAX_VALUE;
 
-    /** The first open offset when {@link #stalled} last checked; -1 for none. */
+    /** The first unfinished offset when {@link #stalled} last checked; -1 for none. */
     private long watched = -1;
 
     /** The monotonic time in ns when the partition last made progress. */
@@ -210,8 +209,8 @@ public final class OffsetTracker {
     private int compactAt = COMPACT_AFTER;
 
     /**
-     * Removes done records from a large queue. Any number of done records may pile up behind a
-     * record whose destination is blocked.
+     * Removes done records from {@link #open} once it is large. Any number of done records may pile
+     * up behind a record whose destination is blocked.
      */
     private void compact() {
       if (open.size() >= compactAt) {

@@ -17,8 +17,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message that a sender gets for a record: the body and all that a binding may project from it
- * (CON-5). Immutable, provided that nobody changes its arrays; any thread may read it.
+ * The message that a sender gets for a record: the body, and the values that the sender may put
+ * into the broker's native fields (CON-5). Immutable, provided that nobody changes its arrays; any
+ * thread may read it.
  */
 public final class OutboundMessage {
   private final String destination;
@@ -75,8 +76,8 @@ public final class OutboundMessage {
   }
 
   /**
-   * Returns the destination together with its route: the unit that keeps its order and is blocked
-   * independently.
+   * Returns the destination combined with its routing key, if any. Order is kept, and failures
+   * block sending, separately for each such value.
    */
   public String queue() {
     return route == null ? destination : destination + " (" + route + ")";
@@ -91,26 +92,26 @@ public final class OutboundMessage {
   }
 
   /**
-   * Returns the scanned envelope to project from, whose counter may be older than {@link
-   * #attempts()}. Null if the body is sent raw, without any projection (PRJ-3).
+   * Returns the parsed envelope, whose members fill the broker's native fields. Its attempts count
+   * may be older than {@link #attempts()}. Null if the body is sent raw (PRJ-3).
    */
   public @Nullable Envelope envelope() {
     return envelope;
   }
 
   /**
-   * Returns the attempts count, reconciled between header and body (KFK-4), as in {@link #body()};
-   * 0 for a raw body.
+   * Returns the attempts count that {@link #body()} holds, reconciled from the record's header and
+   * value (KFK-4); 0 for a raw body.
    */
   public int attempts() {
     return attempts;
   }
 
   /**
-   * Returns the headers to carry besides the contract's, sorted by name. None is blank or has one
-   * of the contract's Kafka names (HDR-2, HDR-5, HDR-6). Values are Strings, {@code byte[]} if they
-   * are not UTF-8, or typed by {@code headers.types}. A header that the target's binding projects
-   * overrides one of the same name (HDR-3).
+   * Returns the headers to copy to the message, sorted by name. They exclude blank headers and the
+   * Kafka headers that the BabelQueue contract defines (HDR-2, HDR-5, HDR-6). Values are Strings,
+   * {@code byte[]} if they are not UTF-8, or typed by {@code headers.types}. A header that the
+   * sender derives from the envelope overrides a copied header of the same name (HDR-3).
    *
    * <p>With {@code message.format} raw or auto, values are text or whatever {@link
    * SinkConfig#nativeFields} declares, and the headers of a {@linkplain #isRaw raw} message may be
@@ -130,8 +131,8 @@ public final class OutboundMessage {
   }
 
   /**
-   * Returns the values for the fields that {@link SinkConfig#nativeFields} declares, which override
-   * an envelope's projection. All other properties are among the {@link #headers}.
+   * Returns the properties for which the broker has a field ({@link SinkConfig#nativeFields}). They
+   * override values derived from an envelope. All other properties are among the {@link #headers}.
    */
   public MessageProperties properties() {
     return properties;
@@ -148,7 +149,6 @@ public final class OutboundMessage {
         : IdempotencyKeys.ofEnvelope(envelope.id());
   }
 
-  /** Returns the record's key, or null. */
   public byte @Nullable [] key() {
     return key;
   }
@@ -202,7 +202,10 @@ public final class OutboundMessage {
     return ids == null ? render(template) : ids.apply(template);
   }
 
-  /** Returns the text of a record header, even one that is not carried; null if it is absent. */
+  /**
+   * Returns the text of a record header, even if it is not copied to the message; null if it is
+   * absent.
+   */
   public @Nullable String header(String name) {
     return variables.apply(SinkConfig.VARIABLE_HEADER + name);
   }
@@ -268,20 +271,18 @@ public final class OutboundMessage {
       return this;
     }
 
-    /** Sets the headers, as {@link OutboundMessage#headers()} gives them. */
     public Builder headers(List<NativeHeader> carried) {
       this.headers = List.copyOf(carried);
       return this;
     }
 
-    /** Sets the properties, as {@link OutboundMessage#properties()} gives them. */
     public Builder properties(MessageProperties inFields) {
       this.properties = inFields;
       return this;
     }
 
     /**
-     * Marks the message as an ordinary one.
+     * Marks the message as raw (not an envelope).
      *
      * @param messageId its id, even if the broker has no field for it; null for none
      */
@@ -290,8 +291,8 @@ public final class OutboundMessage {
     }
 
     /**
-     * Marks the message as an ordinary one, with an id of any type that {@link MessageProperties}
-     * allows.
+     * Marks the message as raw (not an envelope), with an id of any type that {@link
+     * MessageProperties} allows.
      */
     public Builder rawWithId(@Nullable Object messageId) {
       this.raw = true;
@@ -299,13 +300,11 @@ public final class OutboundMessage {
       return this;
     }
 
-    /** Sets the key; null for none. */
     public Builder key(byte @Nullable [] recordKey) {
       this.key = recordKey;
       return this;
     }
 
-    /** Sets the delay; null for none. */
     public Builder delay(@Nullable Duration wanted) {
       this.delay = wanted;
       return this;
@@ -317,7 +316,7 @@ public final class OutboundMessage {
       return this;
     }
 
-    /** Sets what {@link OutboundMessage#renderId} calls. */
+    /** Sets the function that renders id templates. */
     public Builder ids(Function<NameTemplate, @Nullable String> render) {
       this.ids = render;
       return this;
@@ -329,7 +328,7 @@ public final class OutboundMessage {
       return this;
     }
 
-    /** Sets what {@link OutboundMessage#renderGroup} calls when a template has no value. */
+    /** Sets the callback for a group template that has no value. */
     public Builder onMissingGroup(Consumer<NameTemplate> warn) {
       this.onMissingGroup = warn;
       return this;

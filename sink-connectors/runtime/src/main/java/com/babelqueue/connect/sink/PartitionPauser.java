@@ -12,8 +12,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Pauses partitions while too much waits to be sent, so that the consumer keeps polling but reads
- * nothing. Owned by the task thread.
+ * Pauses partitions while the send backlog is at its limit, so that the consumer keeps polling but
+ * reads nothing. Owned by the task thread.
  */
 final class PartitionPauser {
   private static final int BLOCKED_FACTOR = 10;
@@ -81,7 +81,10 @@ final class PartitionPauser {
     metrics.intake(paused || !deferred.isEmpty() ? Intake.BOUND_REACHED : reading);
   }
 
-  /** Whether further records for blocked destinations have to stay in Kafka. */
+  /**
+   * Whether the backlog of blocked destinations is full, so that their further records must stay in
+   * Kafka.
+   */
   boolean defers(Backlog blocked) {
     return severalDestinations && isFull(blocked);
   }

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Captures what a sender would send for one record in a {@code preview}, or why it cannot. Not
- * thread-safe.
+ * Captures, for the {@code preview} command, the message that a sender would send for one record,
+ * or why it would reject the record. Not thread-safe.
  */
 public final class PreviewedSend implements Send {
   private final OutboundMessage message;
@@ -40,7 +40,8 @@ public final class PreviewedSend implements Send {
   /**
    * Records the message as a consumer would get it.
    *
-   * @param properties those in the broker's own fields, including the group or session
+   * @param properties the properties stored in the broker's native fields, including the group or
+   *     session
    */
   public void as(MessageProperties properties, List<NativeHeader> headers, byte[] body) {
     Duration delay = message.delay();

@@ -4,8 +4,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * A record's position in Kafka, regardless of transforms that change its topic. Offsets are
- * committed under it. Immutable.
+ * A record's position in Kafka, regardless of transforms that change its topic. Offset commits use
+ * this position. Immutable.
  *
  * @param partition the consumed topic and partition
  * @param offset the record's offset in it
@@ -17,7 +17,7 @@ public record RecordOrigin(TopicPartition partition, long offset) {
         record.originalKafkaOffset());
   }
 
-  /** Formats the position as the transforms' messages do, for logs and errors. */
+  /** Formats the position for logs and errors, in the same format as the transforms use. */
   @Override
   public String toString() {
     return "topic "

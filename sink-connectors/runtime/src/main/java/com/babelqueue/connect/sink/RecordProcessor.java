@@ -38,10 +38,7 @@ final class RecordProcessor {
   private final ErrantRecords errant;
   private final SinkMetrics metrics;
 
-  /**
-   * The topics for which a warning about skipped {@link MessageMappingResult.Aside} records was
-   * already logged.
-   */
+  /** The sink's own retry or dead-letter topics whose skipped records were already warned about. */
   private final Set<String> loggedOwnTopics = new HashSet<>();
 
   /** The accepted records that await {@link #admit}. */

@@ -8,7 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks the topics through which a sink's retries and redrives return to it (RTY-8). Stateless.
+ * Validates a sink's use of return topics, which bring retried and redriven records back to that
+ * sink alone (RTY-8). Stateless.
  */
 final class ReturnTopics {
 

@@ -12,8 +12,8 @@ public interface Send {
   RecordOrigin origin();
 
   /**
-   * Whether later messages may have been sent before this message, so that their stored offsets do
-   * not prove that this message was sent.
+   * Whether later messages may have been sent before this message. If so, a higher offset stored at
+   * the broker does not prove that this message arrived.
    */
   boolean isOvertaken();
 
@@ -35,7 +35,7 @@ public interface Send {
   void retry(String reason);
 
   /**
-   * Reports that the message was not sent, and waits until the connector resumes; see {@link
+   * Reports that the message was not sent because the connector is paused; see {@link
    * Sender#returnUnsent}.
    */
   default void unsent() {
@@ -44,8 +44,8 @@ public interface Send {
 
   /**
    * Reports a refusal that may be temporary: a negative confirm, a full queue. With retry tiers it
-   * counts as a failed attempt (RTY-1). Otherwise the message is resent; if the record chose its
-   * destination, only for {@link SinkConfig#REFUSED_TIMEOUT}.
+   * counts as a failed attempt (RTY-1). Otherwise the message is resent. With dynamic routing,
+   * resending stops after {@link SinkConfig#REFUSED_TIMEOUT}.
    *
    * @param reason a short stable code, such as {@code queue_full}
    * @param detail readable text, without any payload
@@ -54,8 +54,8 @@ public interface Send {
 
   /**
    * Reports a missing destination, route or permission, which an operator may fix. It is handled
-   * like {@link #refused}, but the timeout also applies if the record did not choose its
-   * destination. With a fixed destination, the task fails after the timeout.
+   * like {@link #refused}, but that timeout applies to every destination. With a fixed destination,
+   * the task fails after the timeout.
    *
    * @param reason a short stable code, such as {@code no_route}
    * @param detail readable text, without any payload
@@ -64,7 +64,7 @@ public interface Send {
 
   /**
    * Reports that the broker can never accept this message: too large, illegal characters, an
-   * unsupported delay (DLY-2). The record is errant.
+   * unsupported delay (DLY-2). The record is handled as an errant record.
    *
    * @param reason a short stable code, such as {@code too_large}
    * @param detail readable text, without any payload

@@ -17,11 +17,15 @@ final class SendLinger {
   private static final long MAX_NANOS = NextCall.SOON.toNanos();
 
   /**
-   * The factor that shortens each linger, since it is unknown how long a response has been waiting.
+   * The fraction of the measured round trip to wait next time. The measurement may be too long,
+   * since a response can arrive before it is read.
    */
   private static final double SHRINK_FACTOR = 7.0 / 8;
 
-  /** The gap in ns that counts as idle. Connect delivers available records sooner than this. */
+  /**
+   * The time in ns between a read and the next send after which the task counts as idle. With a
+   * backlog, Connect delivers records sooner.
+   */
   private static final long IDLE_NANOS = Duration.ofMillis(1).toNanos();
 
   private final SenderConnection connection;

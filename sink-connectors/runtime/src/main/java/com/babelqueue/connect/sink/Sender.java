@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The broker-specific part of a sink: it sends messages and reports the outcome of each. The engine
  * handles limits, order after a failure, offsets, retries, dead letters and reconnects.
  *
- * <p><b>Threads.</b> All methods except the last {@link #close} run on the task thread. Outcomes
+ * <p><b>Threads.</b> All methods except the final {@link #close} run on the task thread. Outcomes
  * may be reported on any thread, even before {@link #send} returns. No call may block longer than
  * the client's own request timeout.
  *
@@ -42,8 +42,9 @@ public interface Sender extends AutoCloseable {
   void send(List<Send> sends) throws BrokerException, InterruptedException;
 
   /**
-   * Whether the last {@link #send} has left its outcomes to {@link #readAnswers}, as a client
-   * without a receiving thread does. No other send follows until then. False while closed.
+   * Whether the responses to the last {@link #send} must still be read with {@link #readAnswers},
+   * because the client has no receiving thread. No other send follows until they are read. False
+   * while closed.
    */
   default boolean hasUnreadAnswers() {
     return false;
@@ -66,7 +67,7 @@ public interface Sender extends AutoCloseable {
   }
 
   /**
-   * Whether the broker is known to be alive although it does not confirm, such as by heartbeats.
+   * Whether heartbeats or similar signs show that the broker is alive, even if it confirms nothing.
    * The engine then waits much longer, since resending over a new connection only creates
    * duplicates.
    */
@@ -83,7 +84,7 @@ public interface Sender extends AutoCloseable {
     return true;
   }
 
-  /** Whether the broker named the sent data as its reason for closing the connection. */
+  /** Whether the broker's error says that it closed the connection because of a sent message. */
   default boolean blamesMessage(BrokerException failure) {
     return false;
   }
@@ -118,15 +119,15 @@ public interface Sender extends AutoCloseable {
   default void returnUnsent() {}
 
   /**
-   * Releases what the sender holds exclusively for revoked partitions. Also called while closed;
-   * must not wait.
+   * Releases exclusive resources of revoked partitions, such as named producers. Also called while
+   * closed; must not wait.
    */
   default void revoked(Collection<TopicPartition> partitions) {}
 
   /**
    * Closes the connection; never throws. Sends without an outcome may or may not have arrived. It
-   * may be called without a preceding {@link #open}. The last call runs on a separate thread, for
-   * which the task waits at most 2 s, so that a hanging broker cannot delay a stop.
+   * may be called without a preceding {@link #open}. The final call runs on a separate thread, for
+   * which the task waits at most 1 s, so that a hanging broker cannot delay a stop.
    */
   @Override
   void close();

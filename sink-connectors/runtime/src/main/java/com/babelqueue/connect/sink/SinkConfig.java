@@ -32,8 +32,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings every sink connector has, whichever broker it writes: how much may be in flight, and
- * what happens to a record that the contract or the broker refuses.
+ * The settings every sink connector has, whatever its broker: the in-flight limits, and what
+ * happens to an invalid or refused record.
  *
  * <p>A broker's own configuration extends it with the broker's keys. Immutable after construction;
  * any thread may read it.
@@ -187,8 +187,8 @@ public abstract class SinkConfig extends BridgeConfig {
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_TOPIC);
 
   /**
-   * The minimum size of each share of {@code max.in.flight.bytes}. A heap easily holds several such
-   * shares, and a smaller share would hold few messages.
+   * The minimum of each byte limit derived from {@code max.in.flight.bytes}. A heap easily holds
+   * several times this size, and a lower limit would allow few messages.
    */
   private static final long MIN_PART_BYTES = 4L << 20;
 
@@ -215,8 +215,8 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /**
-   * Adds the common keys, for a broker so fast that the usual in-flight limit would slow it across
-   * a network.
+   * Adds the common keys with another in-flight default, for fast brokers that the usual default
+   * would throttle across a network.
    *
    * @param inFlight the default of {@code max.in.flight.messages}
    */
@@ -271,8 +271,8 @@ public abstract class SinkConfig extends BridgeConfig {
   public abstract String destinationSetting();
 
   /**
-   * Returns the template, such as a routing key, that decides with {@link #destination()} whether
-   * the broker accepts a message. A refusal delays no message with another route.
+   * Returns the template of the route within a destination, such as a routing key. If the broker
+   * refuses one route, messages with other routes continue.
    *
    * @return null if there is none
    */
@@ -288,8 +288,8 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /**
-   * Returns what the broker can store of an ordinary message; by default text headers and no
-   * fields.
+   * Returns the message fields and header types that the broker supports; by default text headers
+   * and no fields.
    */
   public NativeFields nativeFields() {
     return NativeFields.UNDECLARED;
@@ -355,7 +355,7 @@ public abstract class SinkConfig extends BridgeConfig {
     return partOfBytes(8);
   }
 
-  /** Returns how many bytes may wait to be sent. */
+  /** Returns how many bytes may wait for destinations that are not blocked. */
   final long flowingBytes() {
     return partOfBytes(4);
   }
@@ -407,7 +407,7 @@ public abstract class SinkConfig extends BridgeConfig {
     return ReturnAddress.of(work, topics, group);
   }
 
-  /** Whether a record of the consumed topic is addressed to another sink. */
+  /** Whether a retried or redriven record is addressed to another sink, and so must be skipped. */
   public final boolean leavesTo(ReturnAddress owner, String consumed) {
     // A sink that subscribes to another sink's return topic has taken that topic over, as after a
     // rename.

@@ -49,7 +49,8 @@ final class SinkEngine {
 
   /**
    * The number of records, across all tasks, after which a commit is requested. It is a quarter of
-   * the ids that Artemis remembers by default (SINK-5).
+   * Artemis' default duplicate-id cache, so that records resent after a crash are still detected
+   * (SINK-5).
    */
   static final int RECORDS_PER_COMMIT = 5_000;
 
@@ -154,8 +155,8 @@ final class SinkEngine {
 
   /**
    * Accepts records and sends what the limits allow. While the broker is unavailable the records
-   * wait, and at the limit the partitions are paused: an exception would only have Connect repeat
-   * the records, and log the exception each time (CONNECT-18). A paused connector sends nothing.
+   * wait, and a full backlog pauses the partitions. Throwing instead would only make Connect
+   * redeliver the records and log each exception (CONNECT-18). A paused connector sends nothing.
    *
    * @throws ConnectException if an earlier call found that the task must fail. It is thrown one
    *     call late, since Connect commits nothing of a batch whose put threw
@@ -256,7 +257,7 @@ final class SinkEngine {
     return committable;
   }
 
-  /** Has Connect deliver again what the broker confirmed and then lost. */
+  /** Rewinds partitions to the records that the broker confirmed and then lost. */
   private void rewindToLost() throws BrokerException {
     if (losses == null || connection.hasUnreadAnswers()) {
       return;
@@ -334,11 +335,11 @@ final class SinkEngine {
   }
 
   /**
-   * Sends until nothing may be sent, or the wait times out.
+   * Sends messages until no more may be sent, or {@link #PUT_WAIT} is over.
    *
    * @param more whether Connect may have more records. If so, this method waits for outcomes only
-   *     once the backlog is full: brokers confirm in bursts, and the messages that refill the
-   *     window must be ready
+   *     once the backlog is full. Brokers confirm in bursts, so enough messages must be queued to
+   *     refill the send window
    * @return whether the time ran out while sending. Connect can pause only between puts
    */
   private boolean send(boolean more) throws BrokerException {
@@ -422,7 +423,7 @@ final class SinkEngine {
   }
 
   private void disconnect(BrokerException cause) {
-    // Count at least the message at fault, in case dead-lettering it throws.
+    // This count remains if connectionLost throws while dead-lettering the one message at fault.
     int unconfirmed = 1;
     try {
       unconfirmed = pipeline.connectionLost(cause);
@@ -436,8 +437,9 @@ final class SinkEngine {
    * Schedules the next put, since Connect otherwise calls only when it has records.
    *
    * @param gathering whether this call skipped waiting for confirmations, in case Connect has more
-   *     records. The next call then waits, so that a message behind an unconfirmed one is sent
-   *     promptly. The same applies to a full window, for which each call waits only briefly
+   *     records. The next put then follows at once and does the waiting, so that a message behind
+   *     an unconfirmed one is sent promptly. A full send window also causes an immediate put, since
+   *     each put waits only briefly
    */
   private void callAgain(boolean gathering, boolean paused) {
     if (failure.isPresent()

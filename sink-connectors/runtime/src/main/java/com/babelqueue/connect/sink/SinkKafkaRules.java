@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The checks, in validation and at the start, for a connector that writes retries and dead letters
- * to Kafka itself. Stateless.
+ * Checks the settings and topics of a sink that writes retries and dead letters to Kafka itself,
+ * during validation and at startup. Stateless.
  */
 final class SinkKafkaRules {
   private static final EscapingLogger LOG = EscapingLogger.of(SinkKafkaRules.class);
@@ -53,8 +53,8 @@ final class SinkKafkaRules {
   }
 
   /**
-   * Refuses settings that write records to Kafka again, since the sink never sees a decoded
-   * record's bytes.
+   * Refuses the sink's own retry and dead-letter topics when a converter decodes the records, since
+   * the sink then lacks the original bytes.
    */
   private static void refuseWhatNeedsBytes(
       SinkConfig parsed, String converter, ConfigErrors problems) {

@@ -40,7 +40,7 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   /** Records that Connect has skipped without a dead letter. */
   volatile long skippedAfterErrors;
 
-  /** The stall that {@link StallReports} has found. */
+  /** Why the task is stalled, as {@link StallReports} last found. */
   volatile Stall blocked = Stall.NONE;
 
   /** Why a record last had to wait for another attempt. */

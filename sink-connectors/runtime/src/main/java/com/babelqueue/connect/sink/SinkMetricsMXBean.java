@@ -34,13 +34,13 @@ public interface SinkMetricsMXBean extends TaskStateMXBean {
   /** Confirmed messages that had no subscriber, with {@code rabbitmq.unroutable=drop}. */
   long getUnrouted();
 
-  /** Records that the schema version gate refused. */
+  /** Records refused for an unsupported schema version header. */
   long getGateRefusals();
 
-  /** Records that should be envelopes and are not acceptable ones. */
+  /** Records that should be BabelQueue envelopes but are invalid. */
   long getPoison();
 
-  /** Records that the schema version gate refused, by the topic they were read from. */
+  /** Records refused for an unsupported schema version header, by the topic they were read from. */
   Map<String, Long> getGateRefused();
 
   /** Records written to a retry topic and acknowledged, by the topic they were read from. */

@@ -12,14 +12,14 @@ import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * The plugin's side of {@code preview}: maps a record as a task does, without any I/O. The command
- * line calls {@link #open} by reflection, so that signature must not change (see {@link Preview}).
- * The command line prefers a subclass that is named like the connector, with Preview in place of
- * Connector. This class is not part of the promised API. Not thread-safe.
+ * Implements the {@code preview} command inside the plugin: maps a record as a task does, without
+ * any I/O. The command line calls {@link #open} by reflection, so that signature must not change
+ * (see {@link Preview}). The command line prefers a subclass that is named like the connector, with
+ * Preview in place of Connector. This class is not part of the promised API. Not thread-safe.
  */
 public class SinkPreview {
 
-  /** Gives the message the form in which the broker's sender would send it, or rejects it. */
+  /** Converts the message as the broker's sender would, or rejects it. */
   protected void project(SinkConfig config, PreviewedSend send) {
     OutboundMessage message = send.message();
     send.as(message.properties(), message.headers(), message.body());

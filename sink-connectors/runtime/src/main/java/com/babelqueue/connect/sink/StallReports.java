@@ -79,8 +79,8 @@ final class StallReports {
   }
 
   /**
-   * Returns the partitions that stall, and for how long. A refusal counts at once while the task
-   * has sent nothing, since a wrong setting is then its likely cause.
+   * Returns the partitions that stall, and for how long. If the task has sent nothing yet, a
+   * refusal counts as a stall at once, since a wrong setting is the likely cause.
    */
   private Map<TopicPartition, Duration> stalled() {
     boolean refused =

@@ -33,14 +33,14 @@ import org.jspecify.annotations.Nullable;
  * reconnect, since it would resend its current message ahead of all unconfirmed ones. A lost
  * connection is an outage, and the engine reconnects.
  *
- * <p>All JMS calls except the last close run on the task thread; see {@link Sender}.
+ * <p>All JMS calls except the final {@code close} run on the task thread; see {@link Sender}.
  */
 final class ArtemisSender implements Sender {
   private static final EscapingLogger LOG = EscapingLogger.of(ArtemisSender.class);
 
   private static final int MAX_TIMEOUT_FACTOR = 4;
 
-  /** Limits the logged warnings, since records may name any number of destinations. */
+  /** The maximum number of logged warnings, since records may name any number of destinations. */
   private static final int MAX_WARNINGS = 100;
 
   private final ArtemisSinkConfig config;
@@ -48,7 +48,6 @@ final class ArtemisSender implements Sender {
   private final LongSupplier ticker;
   private final OutboundHeaders headers = new OutboundHeaders();
 
-  /** The multiplier of the send timeout. */
   private int timeoutFactor = 1;
 
   /**
@@ -90,8 +89,7 @@ final class ArtemisSender implements Sender {
     }
     if (connection.isClassic() && !warnedOfClassic) {
       warnedOfClassic = true;
-      // The broker does not reveal its transport.transformer setting, and a message cannot override
-      // it.
+      // Always warn: the sink can neither read nor override the broker's transport.transformer.
       LOG.warn(
           "The broker is ActiveMQ Classic, which by default gives OpenWire and STOMP consumers the"
               + " AMQP encoding of a message instead of its body. Unless all consumers use AMQP,"
@@ -116,8 +114,8 @@ final class ArtemisSender implements Sender {
   }
 
   /**
-   * Caps the multiplier: a message without credit blocks the task for the whole timeout, and the
-   * task must not drop out of its consumer group.
+   * Sets the send timeout's multiplier. It is capped, since a send without credit blocks for the
+   * whole timeout, which could drop the task out of its consumer group.
    */
   @Override
   public void patience(int times) {

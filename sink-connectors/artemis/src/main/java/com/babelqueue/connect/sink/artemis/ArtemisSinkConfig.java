@@ -157,7 +157,6 @@ public final class ArtemisSinkConfig extends SinkConfig {
     return broker;
   }
 
-  /** Returns the message group's template, or null if none is set. */
   @Nullable NameTemplate group() {
     return group;
   }
@@ -167,7 +166,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
     return ROUTING_TYPE.of(this);
   }
 
-  /** Whether a template has produced one of the broker's internal names. */
+  /** Whether the destination is a template, and this name is internal to the broker. */
   boolean isReserved(String name) {
     return !destination.isFixed() && !AllowedNames.allBut(reservedNames()).allow(name);
   }

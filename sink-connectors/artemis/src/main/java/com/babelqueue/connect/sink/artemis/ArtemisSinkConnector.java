@@ -55,7 +55,7 @@ public final class ArtemisSinkConnector extends BridgeSinkConnector {
         new ArtemisConnections(config.broker(), config.connectorName() + "-validation");
     Consumer<Finding> findings =
         finding -> {
-          // Findings are reported here only for a check. Otherwise the task logs them.
+          // Report findings only if the command line is validating. Otherwise the task logs them.
           if (PluginFindings.areWanted(config)) {
             PluginFindings.report(config, finding);
           }

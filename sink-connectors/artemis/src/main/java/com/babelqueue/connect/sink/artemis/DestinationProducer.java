@@ -137,7 +137,7 @@ final class DestinationProducer {
     return found.isCurrent(now);
   }
 
-  /** Adopts a newer lookup result, or returns false if its route needs another producer. */
+  /** Replaces the cached route, or returns false if the newer route needs another producer. */
   boolean renew(Routes.Found newer) {
     boolean same = found.route().leadsTo(newer.route());
     if (same) {
@@ -171,7 +171,8 @@ final class DestinationProducer {
               ? DeliveryMode.NON_PERSISTENT
               : DeliveryMode.PERSISTENT,
           config.priority(own),
-          // JMS counts the time to live from the send, so the message could expire before it is
+          // Add the delay: JMS counts the time to live from the send, so the message could expire
+          // before it is
           // due.
           timeToLive == 0 ? 0 : timeToLive + delayMs,
           new Completion(send));

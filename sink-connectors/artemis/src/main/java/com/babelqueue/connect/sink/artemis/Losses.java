@@ -11,7 +11,7 @@ final class Losses extends ConnectionLoss {
   private final ArtemisFailures failures;
   private final Consumer<BrokerException> lost;
 
-  /** The first failure; null while there is none. Guarded by this. */
+  /** The first failure, or null. Guarded by this. */
   private @Nullable BrokerException first;
 
   /** Whether the connection is being closed on purpose. Guarded by this. */

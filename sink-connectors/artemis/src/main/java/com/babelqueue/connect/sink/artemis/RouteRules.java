@@ -36,7 +36,7 @@ final class RouteRules {
   }
 
   /**
-   * Returns the route to a name from the settings or a record.
+   * Returns the route to a destination, named as in the settings or a record.
    *
    * @throws BrokerException if no message would arrive; retriable if that may be temporary
    */
@@ -132,8 +132,8 @@ final class RouteRules {
   }
 
   /**
-   * Returns the route to a topic without subscriptions. Subscribers come and go, so the route is
-   * refused only if the name is really a queue's.
+   * Returns the route to a topic without subscriptions. A subscriber may appear later, so the route
+   * is refused only if the name belongs to a queue.
    */
   private Route toEmptyTopic(DestinationName name, @Nullable QueueDescription named)
       throws JMSException, BrokerException {
@@ -155,7 +155,7 @@ final class RouteRules {
       if (!isTopic) {
         throw refusal(name.name() + " is a queue, not a topic; " + remedy);
       }
-      // An earlier sink that sent multicast to this queue has made its address a topic too.
+      // The address is both a queue and a topic, as happens after a sink sent multicast to it.
       findings.accept(
           Finding.problem(SETTING, cause, "for the queue of that name, " + remedy)
               .warningIf(name.type() != null));

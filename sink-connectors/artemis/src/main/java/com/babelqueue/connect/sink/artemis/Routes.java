@@ -38,7 +38,7 @@ final class Routes {
   private final JmsConnection connection;
   private final Consumer<Finding> findings;
 
-  /** The cached routes by name as written, oldest first. */
+  /** The cached routes by unresolved destination name, oldest first. */
   private final Map<String, Found> known = new LinkedHashMap<>();
 
   private boolean lookupsEnabled;
@@ -79,7 +79,7 @@ final class Routes {
     if (route == null) {
       route = before == null ? guess(written) : before.route();
     }
-    // The runtime has checked only the name as written, not the resolved one.
+    // The engine checked only the unresolved name against the reserved names.
     if (!route.name().equals(written) && config.isReserved(route.name())) {
       throw BrokerException.unusable(SETTING, route.name() + " is reserved by the broker", null);
     }
@@ -198,7 +198,7 @@ final class Routes {
     return new Route(written, type, true, false);
   }
 
-  /** Releases the lookup's resources on the broker. Never throws. */
+  /** Closes the management lookup, which holds resources on the broker. Never throws. */
   void endLookups() {
     if (lookup != null) {
       lookup.close();

@@ -132,7 +132,7 @@ final class SendingConnection {
   }
 
   /**
-   * Attaches to the destination if it is fixed.
+   * Opens the destination's producer, unless the destination is a template.
    *
    * @param mayCreate false for a validation, which then skips a missing destination
    * @param now the ticker's value
@@ -166,7 +166,7 @@ final class SendingConnection {
   }
 
   /**
-   * Implements {@link com.babelqueue.connect.sink.Sender#send}.
+   * Sends messages in order; see {@link com.babelqueue.connect.sink.Sender#send}.
    *
    * @param now the monotonic time in ns
    */
@@ -175,7 +175,7 @@ final class SendingConnection {
     try {
       sendEach(sends, now);
     } finally {
-      // Close the batch first, since it also holds the acknowledgements of the lookups' responses.
+      // Flush the batch before ending the lookups, since it also buffers their acknowledgements.
       batch.close();
       routes.endLookups();
     }
@@ -226,7 +226,7 @@ final class SendingConnection {
       return false;
     }
     if (message.isRaw() && !message.headers().stream().allMatch(SendingConnection::isWellFormed)) {
-      // The headers include any property that did not fit its native field.
+      // This covers properties too: a malformed property is carried as a header.
       send.rejected("invalid_message", "a header or property has an unpaired surrogate");
       return false;
     }
@@ -362,8 +362,8 @@ final class SendingConnection {
     if (ArtemisSinkConfig.CORE_IDS.of(config)) {
       head = ArtemisProperties.withCoreId(head);
     }
-    // Only a message that came over AMQP 1.0 has a body kind. Consumers of such messages support
-    // all AMQP types.
+    // A body kind header shows that the message came over AMQP 1.0. Its consumers support all AMQP
+    // types, so it needs no conversion for Core.
     return message.header(MessageProperty.BODY_KIND.header()) == null
         ? ArtemisProperties.forCore(head)
         : head;
@@ -382,7 +382,10 @@ final class SendingConnection {
         + origin.offset();
   }
 
-  /** Rethrows an interrupt, since the client clears the flag and wraps the exception. */
+  /**
+   * Throws if an interrupt caused the failure. The client wraps the interrupt and clears the
+   * thread's flag.
+   */
   private static void throwIfInterrupted(Throwable failure) throws InterruptedException {
     if (Causes.find(failure, InterruptedException.class).isPresent()) {
       InterruptedException interrupted = new InterruptedException("while sending to Artemis");
@@ -394,7 +397,7 @@ final class SendingConnection {
   /** Closes the connection, waiting briefly for confirmations unless it is lost. Never throws. */
   void close() {
     if (losses.ignore()) {
-      // Each session would wait for confirmations that cannot arrive.
+      // Shorten the timeout, or each session would wait for confirmations that cannot arrive.
       connection.setCloseTimeout(MIN_TIMEOUT_MS);
     }
     ArtemisConnections.close(connection);

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.sink.pulsar;
 
-/** Which messages of a topic travel in one batch, which is what Pulsar stores and delivers. */
+/** How a topic's messages are grouped into batches. Pulsar stores and delivers whole batches. */
 enum BatchingMode {
   /** Consecutive messages, whatever their keys. */
   TOPIC,

@@ -24,8 +24,8 @@ final class PulsarMessages {
   private PulsarMessages() {}
 
   /**
-   * Sends a message asynchronously. A body that the producer's schema refuses fails alone, before
-   * it joins a batch.
+   * Sends a message asynchronously. If the producer's schema refuses the body, only this message
+   * fails, before it joins a batch.
    *
    * @param numbered whether the record's offset is the sequence id, by which Pulsar detects
    *     duplicates
@@ -37,7 +37,8 @@ final class PulsarMessages {
     TypedMessageBuilder<byte[]> message =
         schema == null ? producer.newMessage() : producer.newMessage(schema);
     message.properties(properties(from, schema != null));
-    // If a KeyValue pair has no key, a consumer would decode the record's key in its place.
+    // Omit the record's key if the schema is a separated KeyValue: consumers would decode it as the
+    // pair's key.
     PulsarProperties.write(
         message, from.body(), from.properties(), choice.isKeyInMessageKey() ? null : from.key());
     PulsarProjection.delay(message, from.delay());
@@ -57,8 +58,8 @@ final class PulsarMessages {
    * @param hasSchema whether it is sent under the schema that its header describes
    */
   static Map<String, String> properties(OutboundMessage from, boolean hasSchema) {
-    // A schema header that does not describe the current body is kept for the consumer that decodes
-    // the body.
+    // Keep the schema header if the message is not sent under that schema, since a consumer may
+    // need it to decode the body.
     List<NativeHeader> headers =
         !hasSchema && NativeHeader.valueOf(from.headers(), SchemaHeader.HEADER.name()) != null
             ? from.headers()

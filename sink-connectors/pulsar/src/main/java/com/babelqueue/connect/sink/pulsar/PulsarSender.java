@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * engine resumes after the confirmed messages.
  *
  * <p><b>Failures.</b> A {@link com.babelqueue.connect.broker.pulsar.SendRefusal} concerns one
- * message or topic. Anything else is an outage or a misconfiguration of the whole sender, including
- * no confirmation within three quarters of {@code send.timeout.ms}.
+ * message or topic. Any other failure is an outage or a misconfiguration of the whole sender. That
+ * includes a confirmation that takes longer than three quarters of {@code send.timeout.ms}.
  *
  * <p>See {@link Sender} for threads.
  */
@@ -38,7 +38,6 @@ final class PulsarSender implements Sender {
    */
   private @Nullable SendingSession session;
 
-  /** Creates the sender without connecting. */
   PulsarSender(PulsarSinkConfig config, Clock clock) {
     this.config = config;
     this.clock = clock;

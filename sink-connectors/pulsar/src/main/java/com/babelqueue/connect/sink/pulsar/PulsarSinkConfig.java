@@ -78,15 +78,14 @@ public final class PulsarSinkConfig extends SinkConfig {
   /** The maximum bytes of bodies in one batch. */
   static final int BATCH_BYTES = 128 * 1024;
 
-  /** The maximum messages in one batch. */
   static final int BATCH_MESSAGES = 1_000;
 
-  /** A publish delay in ms so long that only a flush ends a batch. */
+  /** A batching delay in ms that is so long that only a flush ends a batch. */
   private static final int UNTIL_FLUSH_MS = 60_000;
 
   /**
-   * The default of {@code max.in.flight.messages}. It covers a latency of 20 ms at the rate at
-   * which a task can read from Kafka.
+   * The default of {@code max.in.flight.messages}. It sustains a task's full Kafka read rate at a
+   * broker latency of 20 ms.
    */
   private static final int IN_FLIGHT = 10_000;
 
@@ -259,7 +258,7 @@ public final class PulsarSinkConfig extends SinkConfig {
       builder.batcherBuilder(BatcherBuilder.KEY_BASED);
     }
     if (key.from() != null) {
-      // Pulsar tracks sequence ids separately for each partition of a topic.
+      // Use one Pulsar partition, since each partition tracks sequence ids separately.
       builder
           .producerName(key.name())
           .messageRouter(new OnePartition(key.from().partition()))
@@ -273,7 +272,7 @@ public final class PulsarSinkConfig extends SinkConfig {
         : builder;
   }
 
-  /** Sends everything to one partition of a topic. */
+  /** Routes all messages of one Kafka partition to the same Pulsar partition. */
   private record OnePartition(int kafkaPartition) implements MessageRouter {
     private static final long serialVersionUID = 1L;
 

@@ -66,7 +66,7 @@ public final class PulsarSinkConnector extends BridgeSinkConnector {
         config.reach(clients, client, limit);
       }
     } finally {
-      // Waiting for the client's threads would exceed the validation's time limit.
+      // Do not wait for the client's threads, which would exceed the validation's time limit.
       PulsarClients.abandon(client);
     }
   }

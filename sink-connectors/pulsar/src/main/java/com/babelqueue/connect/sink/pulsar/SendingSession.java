@@ -32,13 +32,16 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Pulsar client and its producers. Owned by the task thread, except for the last close and
- * {@link #lost}, which any thread may call.
+ * One Pulsar client and its producers. Owned by the task thread, except for the final {@link
+ * #close} and {@link #lost}, which any thread may call.
  */
 final class SendingSession {
   private static final EscapingLogger LOG = EscapingLogger.of(SendingSession.class);
 
-  /** The timeout for connecting or creating a producer, which outlasts the client's own retries. */
+  /**
+   * The timeout for connecting or creating a producer. It is longer than the client's own retries
+   * take.
+   */
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(8);
 
   private final PulsarSinkConfig config;
@@ -117,8 +120,8 @@ final class SendingSession {
   /**
    * Sends messages, in order for each topic. Topics whose producers are not ready come last.
    *
-   * @throws BrokerException on an outage or a misconfiguration; immediately after a connection loss
-   *     that the engine has not yet seen, since nothing may overtake the lost messages
+   * @throws BrokerException on an outage or a misconfiguration. After a connection loss it is
+   *     thrown before anything is sent, so that nothing overtakes the lost messages
    */
   void send(List<Send> sends) throws BrokerException, InterruptedException {
     BrokerException known = loss.get();

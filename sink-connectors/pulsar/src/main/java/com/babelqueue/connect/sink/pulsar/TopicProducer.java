@@ -43,7 +43,10 @@ final class TopicProducer {
   /** The client's producer, or null until {@link #open} has succeeded. */
   private @Nullable Producer<byte[]> producer;
 
-  /** The last offset that earlier producers of this name stored. Records up to it are skipped. */
+  /**
+   * The last Kafka offset that Pulsar stored from an earlier producer with the same name. Records
+   * up to it are skipped.
+   */
   private long stored = -1;
 
   private final BatchBounds batch = new BatchBounds();
@@ -68,7 +71,7 @@ final class TopicProducer {
   /** Whether a batch was refused, possibly for just one of its messages. Any thread. */
   private volatile boolean batchRefused;
 
-  /** Whether the producer was closed on purpose. The task thread sets it before closing. */
+  /** Whether {@link #retire} has closed the producer. The task thread sets it before closing. */
   private volatile boolean retired;
 
   private TopicProducer(
@@ -133,7 +136,6 @@ final class TopicProducer {
     return allOutcomes.isDone();
   }
 
-  /** Returns the time of the last use, in ms. */
   long lastUsed() {
     return lastUsed;
   }
@@ -158,8 +160,8 @@ final class TopicProducer {
   /**
    * Waits until messages can be sent.
    *
-   * @return why the topic refuses messages, unless that is a misconfiguration
-   * @throws BrokerException on any other failure
+   * @return why the topic refuses messages, or empty if the producer is ready
+   * @throws BrokerException on an outage or a misconfiguration
    */
   Optional<SendRefusal> awaitReady(Duration limit) throws BrokerException {
     schemas.forgetRefusals();
@@ -223,7 +225,8 @@ final class TopicProducer {
       send.retry("an earlier message of topic " + topic + " failed");
       return;
     }
-    // The client sizes batches by bodies alone, so it would batch messages with large headers.
+    // Flush around a large message: the client counts only bodies, so large headers could overfill
+    // a batch.
     boolean alone = batched && isLarge(send.message());
     if (alone) {
       flush();
@@ -245,8 +248,8 @@ final class TopicProducer {
   }
 
   /**
-   * Waits for all outcomes if the message starts a new batch. Pulsar confirms as a duplicate any
-   * sequence id up to the last stored one, so no later batch may be stored after a refused one.
+   * Waits for all outcomes if the message starts a new batch. If Pulsar refused a batch and stored
+   * the next, it would drop the resent batch as a duplicate, because of its lower sequence ids.
    */
   private void awaitPreviousBatch(OutboundMessage next, @Nullable EncodedSchema schema)
       throws BrokerException, InterruptedException {
@@ -336,8 +339,8 @@ final class TopicProducer {
   }
 
   /**
-   * Rejects a message. A named producer then retries later messages, since storing them first would
-   * make the next task skip the rejected message.
+   * Rejects a message. With exactly-once, later messages are then marked for retry: if Pulsar
+   * stored their offsets first, a restarted task would skip the rejected record.
    */
   private void reject(Send send, String reason, String detail) {
     if (key.isNamed()) {

@@ -34,8 +34,8 @@ final class TopicSchemas {
   private static final String PAIR_ENCODING = "kv.encoding.type";
 
   /**
-   * The schema properties that change what the bytes mean. The broker ignores properties when it
-   * compares schemas.
+   * The schema properties that change what the bytes mean. The sink compares them itself, since the
+   * broker's schema comparison ignores properties.
    */
   private static final List<String> ENCODING_PROPERTIES =
       List.of(PAIR_ENCODING, "key.schema.type", "value.schema.type");
@@ -45,12 +45,12 @@ final class TopicSchemas {
   private final boolean validates;
   private final Schema<byte[]> ofProducer;
 
-  /** The cached choices by the schema header's value. */
+  /** The cached schema choices, by the schema header's value. */
   private final Map<String, Choice> known = new HashMap<>();
 
   private long size;
 
-  /** The choice for records without a schema; null until the first such record. */
+  /** The schema choice for records without a schema header; null until the first such record. */
   private @Nullable Choice plain;
 
   TopicSchemas(SendingSession session, String topic) {

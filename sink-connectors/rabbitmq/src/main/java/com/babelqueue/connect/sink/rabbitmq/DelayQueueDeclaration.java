@@ -19,9 +19,9 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>A delay queue with {@code x-expires} has to be classic, because a declaration restarts only a
  * classic queue's expiry. A quorum queue is renewed only by a fetch, which lets later messages
- * overtake the fetched one. Releases up to 1.4.0 left the type to the virtual host, so the name may
- * belong to a quorum queue. New messages then go to a classic <em>substitute</em>. Owned by the
- * task's thread.
+ * overtake the fetched one. Releases up to 1.4.0 left the type to the virtual host, so an existing
+ * delay queue may be a quorum queue. New messages then go to a <em>substitute</em>: a classic queue
+ * with another name. Owned by the task's thread.
  */
 final class DelayQueueDeclaration {
   private static final EscapingLogger LOG = EscapingLogger.of(DelayQueueDeclaration.class);
@@ -64,14 +64,14 @@ final class DelayQueueDeclaration {
             "reject-publish"));
   }
 
-  /** Declares a queue of {@code rabbitmq.delay=queue}, or restarts its {@code x-expires}. */
+  /** Declares a classic delay queue, or restarts its {@code x-expires} timer. */
   void declareClassic(String name) throws BrokerException {
     declareExpiring(name, CLASSIC);
   }
 
   /**
-   * Declares a delay queue for {@code rabbitmq.delay=queue} or its substitute, and returns the one
-   * to use.
+   * Declares a classic delay queue, under a substitute name if a quorum queue has this name.
+   * Returns the queue to publish to.
    */
   Target chooseAndDeclare(String name) throws BrokerException {
     // With quorum_relaxed_checks_on_redeclaration, as on Amazon MQ, a quorum queue accepts both
@@ -85,7 +85,8 @@ final class DelayQueueDeclaration {
     if (RabbitMqProjection.isTooLong(substitute)) {
       return keepQuorumQueue(name, false, "the name " + substitute + " is too long");
     }
-    // One renewal keeps the quorum queue until all its messages are due. If the substitute exists,
+    // Renew the quorum queue once, so that it lasts until its messages are due. If the substitute
+    // exists,
     // an earlier task has done that renewal.
     boolean isFirstTask = !exists(substitute);
     if (isFirstTask) {
@@ -102,7 +103,7 @@ final class DelayQueueDeclaration {
     }
   }
 
-  /** Declares the queue of {@code rabbitmq.delay=queue} on a broker without classic queues. */
+  /** Declares a delay queue for {@code rabbitmq.delay=queue} on a broker without classic queues. */
   Target declareWithoutClassic(String name) throws BrokerException {
     if (acceptsType(name, QUORUM)) {
       return keepQuorumQueue(name, false, "the broker has disabled classic queues");

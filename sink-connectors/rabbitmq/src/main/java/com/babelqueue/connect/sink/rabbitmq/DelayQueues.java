@@ -10,8 +10,9 @@ import java.util.function.LongSupplier;
  * without a limit producers could fill the broker with queues. A delay queue that is not redeclared
  * deletes itself, except with {@code rabbitmq.delay=quorum}.
  *
- * <p>RabbitMQ does not count a publish as a use. So {@link Topology} renews each queue while it is
- * in use, long before it would expire with its messages. Owned by the task thread.
+ * <p>A publish does not restart a queue's {@code x-expires} timer. So {@link Topology} redeclares
+ * each queue that it publishes to, long before the queue would expire with its messages. Owned by
+ * the task thread.
  */
 final class DelayQueues {
   /** How long a queue outlives its last declaration, in addition to its delay. */
@@ -47,7 +48,7 @@ final class DelayQueues {
     return delayMs + EXPIRY_MARGIN_MS;
   }
 
-  /** Whether a queue was declared recently enough to outlive another message. */
+  /** Whether a queue was declared so recently that it cannot expire before a new message is due. */
   boolean isReady(String name) {
     Declared last = declared.get(name);
     return last != null && !last.stale && millis.getAsLong() - last.at < RENEW_AFTER_MS;
@@ -69,7 +70,9 @@ final class DelayQueues {
     return declared.containsKey(name) || declared.size() < limit;
   }
 
-  /** Returns the queue to publish to: the named one, or its substitute. */
+  /**
+   * Returns the queue to publish to: the named delay queue, or the classic queue that replaces it.
+   */
   Target target(String name) {
     Declared last = declared.get(name);
     return last == null ? new Target(name, false) : last.target;

@@ -12,9 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dynamic routes that the user may not publish to. RabbitMQ refuses such a message by closing
- * the channel, and all unconfirmed messages must be resent. So until the permission is granted,
- * retries use a separate channel and do not disturb other messages.
+ * Tracks the record-chosen exchanges and routing keys that the RabbitMQ user may not publish to.
+ * RabbitMQ refuses such a message by closing the channel, and all unconfirmed messages must be
+ * resent. So until the permission is granted, retries use a separate channel and do not disturb
+ * other messages.
  *
  * <p>The task thread publishes; refusals arrive on any thread.
  */

@@ -15,12 +15,12 @@ import org.apache.kafka.common.config.ConfigException;
 
 /**
  * The AMQP basic properties that {@code rabbitmq.property.<name>} sets on each message, in addition
- * to those of the BabelQueue contract. The names match the source's headers. Immutable.
+ * to those of the BabelQueue contract. The names match the RabbitMQ source's headers. Immutable.
  */
 final class PropertySettings {
   static final String PREFIX = "rabbitmq.property.";
 
-  /** The time-to-live property, which would also expire a message in a delay queue. */
+  /** The time-to-live property. In a delay queue it would end the delay early. */
   static final String EXPIRATION = "expiration";
 
   /**
@@ -65,7 +65,6 @@ final class PropertySettings {
     return templates.containsKey(name);
   }
 
-  /** Returns the names of the configurable properties, for documentation and errors. */
   static String names() {
     return String.join(", ", KNOWN.keySet());
   }
@@ -136,7 +135,6 @@ final class PropertySettings {
     return number;
   }
 
-  /** Sets one property from text. */
   @FunctionalInterface
   private interface Property {
     /** Sets the property, or throws {@link NumberFormatException} for an invalid number. */

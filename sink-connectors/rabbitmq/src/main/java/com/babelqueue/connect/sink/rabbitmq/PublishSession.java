@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A publishing session, which lasts as long as one channel with publisher confirms and its sequence
- * numbers.
+ * Publishes over one channel with publisher confirms. The session ends with that channel, since
+ * confirm sequence numbers are per channel.
  *
  * <p>The task thread opens it, publishes and closes it. The client's thread delivers confirms,
  * returns, resource alarms and the shutdown.
@@ -101,7 +101,8 @@ final class PublishSession {
     String reason = null;
     Map<String, String> unavailable = new HashMap<>();
     for (Send send : sends) {
-      // The block applies to the rest of the batch, so that no message overtakes a waiting one.
+      // Once blocked, retry the rest of the batch even if the alarm clears, so that no message
+      // overtakes a waiting one.
       reason = reason == null ? blocked : reason;
       if (reason == null) {
         publishOrRefuse(send, unavailable);
@@ -115,8 +116,8 @@ final class PublishSession {
    * Publishes a message, or refuses it if its dynamic destination is unavailable, so that other
    * destinations continue.
    *
-   * @param unavailable the causes by destination; later messages must not overtake the first
-   *     refused one
+   * @param unavailable the failure of each unavailable destination, whose later messages are
+   *     refused too, to keep the order
    */
   private void publishOrRefuse(Send send, Map<String, String> unavailable) throws BrokerException {
     String destination = send.message().destination();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Publishes with confirms on one channel, so that the broker keeps each destination's order. AMQP
  * 0-9-1 has no batches: each message is one publish, and is confirmed asynchronously.
  *
- * <p>Owned by the task thread, which starts another thread for the last {@link #close}.
+ * <p>Owned by the task thread, which starts another thread for the final {@link #close}.
  */
 final class RabbitMqSender implements Sender {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);

@@ -171,7 +171,10 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return toExchange() ? EXCHANGE.key() : QUEUE.key();
   }
 
-  /** Returns an exchange's routing key, since a binding may be missing for only some keys. */
+  /**
+   * Returns the routing key's template, or null without an exchange. Each key is blocked
+   * separately, since only some keys may lack a binding.
+   */
   @Override
   public @Nullable NameTemplate route() {
     return toExchange() ? routingKey : null;
@@ -289,7 +292,6 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return EXCHANGE.of(this) != null;
   }
 
-  /** Returns the routing key's template, or null if none is set. */
   @Nullable NameTemplate routingKey() {
     return routingKey;
   }

@@ -23,7 +23,7 @@ final class Routing {
 
   private static final String DEFAULT_EXCHANGE = "";
 
-  /** The limit of the broker's and the plugin's timers: about 49 days. */
+  /** The longest delay that RabbitMQ and its delayed-message plugin support: about 49 days. */
   static final long MAX_DELAY_MS = 0xFFFF_FFFFL;
 
   private final RabbitMqSinkConfig config;
@@ -109,7 +109,7 @@ final class Routing {
       if (!config.toExchange() && topology != null) {
         topology.needBinding(routingKey);
       }
-      // The plugin returns every mandatory message that it delays, as if it had no route.
+      // Not mandatory: the plugin would return every delayed message as unroutable.
       return new Route(config.delayExchange(), routingKey, false, ms);
     }
     if (DelayQueues.expiresAfter(ms) > MAX_DELAY_MS) {
@@ -117,7 +117,7 @@ final class Routing {
           DELAY, "a delay of " + ms + " ms is longer than a delay queue can be kept");
     }
     // Quorum and classic delay queues have different names, since a queue cannot change its type. A
-    // source's wildcard skips both kinds.
+    // source's queue wildcard matches neither name.
     String infix = config.delayMode() == DelayMode.QUORUM ? ".quorum.delay." : ".delay.";
     String waiting = name("the delay queue's name", routingKey + infix + ms);
     String queue = topology == null ? waiting : topology.needDelayQueue(waiting, routingKey, ms);

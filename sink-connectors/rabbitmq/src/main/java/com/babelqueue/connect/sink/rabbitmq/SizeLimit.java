@@ -7,8 +7,8 @@ import com.rabbitmq.client.BasicProperties;
 
 /**
  * Rejects oversized messages, for which the broker would close the channel with all its unconfirmed
- * publishes. One instance serves all channels, since it learns the broker's limit from such a
- * closure.
+ * publishes. One instance serves all channels, since it learns the broker's limit from the error
+ * that closes a channel.
  *
  * <p>Thread-safe.
  */

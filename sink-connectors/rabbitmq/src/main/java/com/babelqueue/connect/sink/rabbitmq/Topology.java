@@ -20,9 +20,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks, and if configured declares, queues and exchanges: each once per connection, when a
- * message first needs it. It uses separate channels, since a refusal closes its channel and fails
- * every unconfirmed publish there.
+ * Checks that queues and exchanges exist, and declares them if configured. Each is handled once per
+ * connection, when a message first needs it. It uses separate channels, since a refusal closes its
+ * channel and fails every unconfirmed publish there.
  *
  * <p>Owned by the task thread, or by the validating thread.
  */
@@ -173,7 +173,7 @@ final class Topology {
           Routing.DELAY, "queue " + name + " would exceed " + RabbitMqSinkConfig.DELAY_QUEUES_MAX);
     }
     try {
-      // A message that expires into a missing queue is lost.
+      // Check the destination first: a message that expires into a missing queue is lost.
       applyDeclaration(queue);
       target =
           declareDelayQueue(
@@ -204,7 +204,8 @@ final class Topology {
       return declaration.declareWithoutClassic(name);
     }
     try {
-      // Once a task uses a substitute queue it keeps doing so, since messages in two queues could
+      // Stay with a classic queue that has replaced a quorum delay queue, since messages in two
+      // queues could
       // overtake each other.
       if (!target.queue().equals(name) || (!wasDeleted && queues.isKnownAsClassic(name))) {
         declaration.declareClassic(target.queue());
@@ -249,7 +250,7 @@ final class Topology {
   /**
    * Attributes a failure to the record instead of a setting.
    *
-   * @param setting the key that such a failure names
+   * @param setting the setting whose failures are blamed on the record
    * @return the failure, if it names another setting or none
    * @throws UnfitMessageException if the failure names this setting
    */

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * Matches confirms and returns to the unconfirmed publishes of one channel.
  *
  * <p>A return has no sequence number, and the sink must not add one to the message. But returns
- * arrive in publishing order, each before its confirm. So a return belongs to the first publish
- * after the last returned one with the same exchange, routing key and body. If several publishes
- * match, the closest properties decide, since a headers exchange routes by them; fully equal
- * publishes are interchangeable. A returned message is unroutable, whether the broker then confirms
- * it positively (RabbitMQ) or negatively (Qpid).
+ * arrive in publishing order, each before its confirm. So the search starts after the last returned
+ * publish, and compares exchange, routing key and body. If several publishes match, the closest
+ * properties decide, since a headers exchange routes by them; fully equal publishes are
+ * interchangeable. A returned message is unroutable, whether the broker then confirms it positively
+ * (RabbitMQ) or negatively (Qpid).
  *
  * <p>Thread-safe: the task thread adds, and the client's thread delivers responses one at a time in
  * wire order. Outcomes are reported outside the lock.
@@ -109,7 +109,7 @@ final class UnconfirmedPublishes {
   }
 
   /**
-   * Reports as unroutable the messages whose missing permission closed the channel.
+   * Reports as unroutable the publishes that the broker's permission error names.
    *
    * @param errorText the broker's error text; see {@link
    *     com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures#forbidden}

@@ -29,8 +29,8 @@ final class WriteDeadline implements AutoCloseable {
   private final ScheduledExecutorService timer;
 
   /**
-   * The connection's socket, which is the last one opened. Set before its use, and read by the
-   * timer.
+   * The socket that the client opened last, which the connection uses. Set before its use, and read
+   * by the timer.
    */
   private volatile @Nullable Socket socket;
 

@@ -15,17 +15,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offsets of one partition that Redis has confirmed, for each queue. If the offset stored
- * beside a queue is lower, Redis has lost messages. Owned by the task thread.
+ * The offsets of one partition that Redis has confirmed, for each queue. If the offset that Redis
+ * stores for a queue is lower than the confirmed offset, Redis has lost messages. Owned by the task
+ * thread.
  *
  * <p>There is no stored offset to rewind to if Redis has none for the queue, or if this class no
  * longer tracks the queue. Then only the <i>recent</i> records are resent, those of the last one or
- * two {@link #WINDOW}s. Replication lag is shorter than that; a server without older offsets was
- * emptied or replaced, and must not get the whole topic again.
+ * two {@link #WINDOW}s. A failover loses only recent writes. A server that lacks older offsets too
+ * was emptied or replaced, and must not get the whole topic again.
  *
- * <p>A checkpoint is {@code redis/1 <partition id> <recent from> <forgotten up to>}, then {@code
- * <queue>:<first>:<last>} for the most recently written queues, newest first, with URL-encoded
- * names.
+ * <p>A checkpoint, stored in the committed offset's metadata, is {@code redis/1 <partition id>
+ * <recent from> <forgotten up to>}, then {@code <queue>:<first>:<last>} for the most recently
+ * written queues, newest first, with URL-encoded names.
  */
 final class ConfirmedOffsets {
   static final Duration WINDOW = Duration.ofMinutes(10);
@@ -43,8 +44,8 @@ final class ConfirmedOffsets {
   private static final int MAX_CHARACTERS = 1_000;
 
   /**
-   * The most characters for a checkpoint's partition id and queue list on Event Hubs. Its offset
-   * metadata holds only 1,024, and must also hold a stall report.
+   * The most characters for a checkpoint's partition id and queue list on Event Hubs. Event Hubs
+   * limits offset metadata to 1,024 characters, which must also hold a stall report.
    */
   private static final int MAX_CHARACTERS_ON_EVENT_HUBS = 300;
 

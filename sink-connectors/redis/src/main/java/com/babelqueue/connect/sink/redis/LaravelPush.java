@@ -30,7 +30,7 @@ final class LaravelPush extends ListPush {
     super(queue, ListEnd.RIGHT.push());
   }
 
-  /** Warns if the settings name a key that no Laravel worker reads. */
+  /** Warns if {@code redis.queue} is a key that no Laravel worker reads. */
   static void warnOfKey(RedisSinkConfig config) {
     if (config.isLaravel() && config.destination().isFixed()) {
       JobIdLists.warningOfLaravelKey(RedisSinkConfig.QUEUE.key(), RedisSinkConfig.QUEUE.of(config))

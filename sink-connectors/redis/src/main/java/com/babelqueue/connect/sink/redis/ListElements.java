@@ -6,8 +6,8 @@ import com.babelqueue.connect.sink.OutboundMessage;
 
 /**
  * Decides whether a message is pushed in a frame, which wraps the body with its headers. Consumers
- * of envelopes understand frames. Ordinary consumers do not, so their messages are framed only on
- * request. Owned by the task thread.
+ * of envelopes understand frames. Other consumers do not, so ordinary messages are framed only if
+ * {@code redis.frame.enabled} is explicitly true. Owned by the task thread.
  */
 final class ListElements {
   private static final EscapingLogger LOG = EscapingLogger.of(ListElements.class);

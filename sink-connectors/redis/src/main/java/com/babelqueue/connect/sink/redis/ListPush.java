@@ -47,7 +47,6 @@ class ListPush {
     this.push = push;
   }
 
-  /** Returns the command that adds an element. */
   Command push() {
     return push;
   }
@@ -77,8 +76,8 @@ class ListPush {
   }
 
   /**
-   * Returns the push to write after this one's reply. After a refusal there is none, and the later
-   * pushes' messages are retried.
+   * Returns the push to write after the reply: the next push, or this push if it must be rewritten.
+   * After a refusal, returns empty and marks the later pushes' messages for retry.
    */
   Optional<ListPush> following() {
     if (accepted) {
@@ -127,14 +126,14 @@ class ListPush {
   }
 
   /**
-   * Waits for the reply, and reports the sends if they were refused; otherwise see {@link
+   * Waits for the reply, and reports refused sends. Accepted sends are reported later, by {@link
    * #confirm}.
    *
    * @param fixed whether the list's name is fixed, so that an unusable list is a misconfiguration
    *     and not the record's fault
    * @throws BrokerException on a refusal that no record caused; nothing is reported
-   * @throws JedisAskDataException if the list's slot is migrating to another node, which accepts
-   *     the elements; nothing is reported
+   * @throws JedisAskDataException if the list's slot is migrating to another node, where the push
+   *     must be repeated; nothing is reported
    * @throws redis.clients.jedis.exceptions.JedisException if the connection is lost
    */
   void settle(boolean fixed, RedisFailures failures) throws BrokerException {

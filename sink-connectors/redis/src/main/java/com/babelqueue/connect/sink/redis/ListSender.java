@@ -33,8 +33,8 @@ import redis.clients.jedis.exceptions.JedisException;
  * lists, and their replies are read once the engine has gathered the next batch. Used by one thread
  * at a time.
  *
- * <p>A delay is rejected (DLY-2), unless the queue is Laravel's. A transient server error is
- * retried, and a record that names a key of another type is refused. {@link
+ * <p>A delayed message is rejected (DLY-2), unless the queue is Laravel's. A transient server error
+ * is retried, and a record that names a key of another type is refused. {@link
  * com.babelqueue.connect.broker.redis.RedisFailures} classifies other errors. A lost connection is
  * an outage, reported after all remaining replies are read.
  */
@@ -68,7 +68,6 @@ final class ListSender implements Sender {
   /** The written pushes whose replies are not yet read. */
   private List<ListPush> unread = List.of();
 
-  /** Creates the sender without connecting. */
   ListSender(RedisSinkConfig config) {
     this.config = config;
     this.laravel = config.isLaravel();
@@ -118,7 +117,8 @@ final class ListSender implements Sender {
   }
 
   /**
-   * Checks the server's slot and eviction rules for a validation. The sender must be open.
+   * Checks, during validation, that a Laravel queue's keys share a hash slot, and warns if the
+   * server may evict queues. The sender must be open.
    *
    * @throws BrokerException if the server would accept no message
    */
@@ -326,7 +326,10 @@ final class ListSender implements Sender {
     return connections.failures().inUse(doing, RedisSinkConfig.QUEUE.key(), e);
   }
 
-  /** Returns true: a push is atomic, and the next push waits for its reply. */
+  /**
+   * Returns true: nothing overtakes a failed message, since pushes are atomic and each waits for
+   * the previous reply.
+   */
   @Override
   public boolean holdsBack() {
     return true;

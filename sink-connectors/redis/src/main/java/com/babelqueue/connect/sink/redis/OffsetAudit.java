@@ -39,7 +39,10 @@ import redis.clients.jedis.exceptions.JedisException;
 final class OffsetAudit implements LossDetection {
   private static final EscapingLogger LOG = EscapingLogger.of(OffsetAudit.class);
 
-  /** The average number of offsets read per {@link #INTERVAL}. */
+  /**
+   * The limit of stored offsets read per {@link #INTERVAL}, on average. Larger audits run less
+   * often.
+   */
   private static final int OFFSETS_PER_INTERVAL = 100;
 
   private final RedisSinkConfig config;
@@ -137,7 +140,7 @@ final class OffsetAudit implements LossDetection {
     }
   }
 
-  /** Returns a partition's confirmed offsets, or null if this task does not own it. */
+  /** Returns a partition's confirmed offsets, or null if this task does not own the partition. */
   @Nullable ConfirmedOffsets of(TopicPartition partition) {
     return partitions.get(partition);
   }

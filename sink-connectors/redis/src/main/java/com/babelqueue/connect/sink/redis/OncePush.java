@@ -30,9 +30,9 @@ class OncePush extends ListPush {
   /**
    * The Lua script. Its arguments are the push command, the confirmed offsets, and for each element
    * its partition (empty without exactly-once), offset, argument count and arguments. If the server
-   * lacks a confirmed offset it pushes nothing, since that would hide the gap from {@link
-   * OffsetAudit}. It returns the number of skipped elements. Errors are returned rather than
-   * thrown, since each server version words a thrown one differently.
+   * has lost a confirmed offset, the script pushes nothing, since a push would hide the gap from
+   * {@link OffsetAudit}. The script returns the number of skipped elements. It returns errors
+   * rather than throwing them, since the text of thrown errors varies by server version.
    */
   private static final byte[] SCRIPT =
       """
@@ -102,7 +102,7 @@ class OncePush extends ListPush {
     arguments += 3 + pushed.size();
   }
 
-  /** Returns the result of {@link #pushed} for each element. */
+  /** Returns each element's command arguments; see {@link #pushed}. */
   List<List<byte[]>> allPushed() {
     return added.stream().map(Element::pushed).toList();
   }

@@ -66,8 +66,8 @@ public final class RedisSinkConfig extends SinkConfig {
                   + " jobs. Delayed delivery is supported; headers are dropped.");
 
   /**
-   * The default of {@code max.in.flight.messages}. With one push at a time, it covers a latency of
-   * 20 ms at the rate at which a task can read from Kafka.
+   * The default of {@code max.in.flight.messages}. With one push at a time, it sustains a task's
+   * full Kafka read rate at a latency of 20 ms.
    */
   private static final int IN_FLIGHT = 10_000;
 
@@ -123,8 +123,8 @@ public final class RedisSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns the key of the hash with each partition's last offset that this connector pushed to a
-   * list. It is in the list's hash slot.
+   * Returns the key of a list's offsets hash, which holds the last offset pushed from each
+   * partition. The key shares the list's hash slot.
    */
   String offsetsKey(String list) {
     return HashSlots.tagged(list) + OFFSETS + connectorName();

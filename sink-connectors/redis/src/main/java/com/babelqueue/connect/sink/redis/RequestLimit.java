@@ -5,10 +5,10 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.Send;
 
 /**
- * Decides whether a batch is split to stay within {@link ServerRules#MAX_ARGUMENTS}. The parts must
- * be sent in sequence to keep the order, which costs round trips, and no server reports whether it
- * has that limit. So batches are split once an over-limit push has failed for any reason, unless
- * such a push was accepted earlier. Owned by the task's thread.
+ * Decides whether a batch is split to stay within {@link ServerRules#MAX_ARGUMENTS}. Splitting
+ * costs round trips, since the parts are sent in sequence to keep the order. No server reports
+ * whether it has that limit. So splitting starts only after an over-limit push has failed for any
+ * reason, and never if the server has accepted an over-limit push. Owned by the task's thread.
  */
 final class RequestLimit {
   private static final EscapingLogger LOG = EscapingLogger.of(RequestLimit.class);

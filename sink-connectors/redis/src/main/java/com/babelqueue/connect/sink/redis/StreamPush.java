@@ -15,10 +15,10 @@ import redis.clients.jedis.Protocol.Command;
 
 /**
  * Adds entries to a stream, with the headers as fields beside the body: in a {@link
- * StreamTransaction} where that is possible, and otherwise with the script.
+ * StreamTransaction} where that is possible, and otherwise with {@link OncePush}'s Lua script.
  */
 final class StreamPush extends OncePush {
-  /** The most headers per entry that fit into one command of a script. */
+  /** The maximum number of headers per entry that a Lua script can pass to XADD. */
   static final int MAX_HEADERS = 3_000;
 
   private final String bodyField;
@@ -49,7 +49,7 @@ final class StreamPush extends OncePush {
             .toList();
   }
 
-  /** Whether a message has more fields than an entry can be written with. */
+  /** Whether a message's headers or fields exceed {@link #MAX_HEADERS}. */
   static boolean hasTooManyFields(OutboundMessage message, String bodyField) {
     return message.header(EntryFields.HEADER) == null
         ? message.headers().size() > MAX_HEADERS

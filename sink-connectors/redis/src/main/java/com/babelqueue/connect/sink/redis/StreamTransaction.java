@@ -18,10 +18,9 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * Adds entries to one stream with MULTI, an XADD for each, and EXEC, in one round trip. Unlike a
  * script, this does not make the server copy each body.
  *
- * <p>The server discards all entries if it refuses one while queuing (memory, permission, role,
- * hash slot), if such a state holds at EXEC, or if the connection ends before EXEC. An error within
- * EXEC rolls nothing back, but XADD errors concern the key, so every later entry fails too. Used by
- * the task's thread.
+ * <p>The server discards all entries if it refuses an XADD or the EXEC (for memory, permission,
+ * role or hash slot), or if the connection ends before EXEC. An error within EXEC rolls nothing
+ * back, but XADD errors concern the key, so every later entry fails too. Used by the task's thread.
  */
 final class StreamTransaction {
   private static final byte[] QUEUED = "QUEUED".getBytes(UTF_8);
@@ -156,16 +155,19 @@ final class StreamTransaction {
     return false;
   }
 
-  /** Whether an error of EXEC would also affect the script, which needs no permission for EXEC. */
+  /**
+   * Whether an EXEC error is a server condition that would fail the fallback Lua script too. NOPERM
+   * would not, since the script needs no EXEC.
+   */
   private static boolean namesState(JedisDataException ofExec) {
     String code = RedisFailures.code(ofExec);
     return !UNEXPLAINED.contains(code) && !code.equals("NOPERM");
   }
 
   /**
-   * Evaluates the replies after a refused MULTI: the user lost that permission after the probe, so
-   * each XADD ran separately, in order. If one XADD was refused, all entries are resent, as after a
-   * lost connection.
+   * Evaluates the replies after a refused MULTI: the user lost the MULTI permission after
+   * connecting, so each XADD ran separately, in order. If one XADD was refused, all entries are
+   * resent, as after a lost connection.
    */
   private boolean ranSingly(@Nullable JedisDataException refusal, boolean queued) {
     support.refused();

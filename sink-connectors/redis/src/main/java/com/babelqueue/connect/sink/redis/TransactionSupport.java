@@ -14,9 +14,9 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Decides whether a {@link StreamTransaction} may replace the script. Each connection first runs an
- * empty transaction, because after a refused MULTI the server would run each XADD separately. Owned
- * by the task thread.
+ * Decides whether a {@link StreamTransaction} may replace {@link OncePush}'s Lua script. Each
+ * connection first runs an empty transaction, because after a refused MULTI the server would run
+ * each XADD separately. Owned by the task thread.
  */
 final class TransactionSupport {
   private static final EscapingLogger LOG = EscapingLogger.of(TransactionSupport.class);
@@ -27,7 +27,7 @@ final class TransactionSupport {
   /** The stream last written to; null before the first message. */
   private @Nullable String stream;
 
-  /** The connections that ran the empty transaction. */
+  /** The connections that passed the probe, an empty transaction. */
   private final Set<Connection> proven = new HashSet<>();
 
   /** Whether a server has refused a transaction since the sender connected. */
@@ -47,7 +47,7 @@ final class TransactionSupport {
   }
 
   /**
-   * Records a stream before its batch is written. A second stream disables transactions: a sharding
+   * Records which stream the next batch goes to. A second stream disables transactions: a sharding
    * proxy such as Envoy sends commands pipelined after a transaction to that transaction's shard.
    */
   void writesTo(String next) {
@@ -81,7 +81,7 @@ final class TransactionSupport {
       // Some proxies close the connection on an unsupported command.
       refused();
     }
-    // On a server where EXEC was renamed, the transaction is still open.
+    // Reconnect, since the transaction is still open if the server has renamed EXEC.
     nodes.discard(connection);
     return nodes.holding(key);
   }

@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * errors.deadletterqueue.topic.name} or only logs them. Without a reporter (CONNECT-9) an errant
  * record fails the task.
  *
- * <p>The reporter completes immediately both when there is nothing to write and when its producer
- * refused the record (CONNECT-17). So with a topic, Connect's counters tell the cases apart.
- * Without JMX there are no counters, and the record counts as refused: a very quick write then
- * costs a duplicate dead letter, and two such writes in a row fail the task.
+ * <p>The reporter returns a completed future both when there is nothing to write and when its
+ * producer refused the record (CONNECT-17). With a dead-letter topic, Connect's JMX failure counter
+ * shows whether the record was refused. Without JMX, a completed future counts as a refusal. A very
+ * quick write is then repeated, which duplicates the dead letter, and a second very quick write
+ * fails the task.
  */
 final class ConnectErrorReporter implements ErrantRecordHandler {
 
@@ -42,10 +43,9 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
   /** Connect's reporter, or null if none is configured. */
   private final @Nullable ErrantRecordReporter reporter;
 
-  /** Whether Connect has a dead-letter topic. */
   private final boolean hasTopic;
 
-  /** The advice that names the missing settings with which the task would continue. */
+  /** The error text that tells which settings would let the task continue. */
   private final String remedy;
 
   private final ErrorCounter unwritten;
@@ -92,8 +92,8 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     }
     Future<?> written = reportAndVerify(errant, message);
     if (written == null) {
-      // The dead letter contains the error text twice, so it may fit the size limit with only the
-      // reason code.
+      // Retry with only the reason code: the dead letter holds the error text twice, which may have
+      // made it too large.
       written = reportAndVerify(errant, errant.error().reason());
     }
     if (written == null) {

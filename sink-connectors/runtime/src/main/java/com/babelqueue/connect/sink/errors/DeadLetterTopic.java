@@ -82,8 +82,8 @@ final class DeadLetterTopic implements ErrantRecordHandler {
   }
 
   /**
-   * Adds the header that names this sink, unless the record returns to a work topic that this sink
-   * may not be reading.
+   * Adds the header that addresses a retry or redrive to this sink. It is omitted if the record
+   * will return to another work topic, which this sink might not read.
    */
   void nameOwner(ProducerRecord<byte[], byte[]> record, WorkTopic work) {
     record.headers().remove(ContractHeaders.SINK);

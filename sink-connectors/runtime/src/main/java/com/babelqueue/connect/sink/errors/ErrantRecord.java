@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param record the object that Connect passed, since its error reporter compares by identity
  * @param origin its position in Kafka
- * @param envelope its acceptable envelope; null if there is none, so that it may only be copied
+ * @param envelope the record's valid envelope, or null, in which case the record may only be copied
  *     unchanged (DL-5)
  * @param attempts the envelope's counter, reconciled from header and body (KFK-4); 0 without one
  * @param error the reason

@@ -31,8 +31,8 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks errant records, and refused records if there are retry topics, until a retry or
- * dead-letter topic has them. Only then are their offsets done. Owned by the task thread.
+ * Tracks errant or refused records until they are written to a retry or dead-letter topic. Only
+ * then are their offsets done. Owned by the task thread.
  */
 public final class ErrantRecords {
   private static final EscapingLogger LOG = EscapingLogger.of(ErrantRecords.class);
@@ -63,7 +63,8 @@ public final class ErrantRecords {
   }
 
   /**
-   * Chooses the sink's own topics or Connect's reporter, according to the settings.
+   * Creates an instance that writes to the sink's own retry and dead-letter topics or to Connect's
+   * error reporter, as configured.
    *
    * @param reporter Connect's reporter; null if none is configured
    * @param writes writes to Kafka, if that is possible
@@ -119,7 +120,7 @@ public final class ErrantRecords {
             .deadLetterTopic(config.deadLetterTopic(), origin);
   }
 
-  /** Gives a record that can never be sent to the handler. */
+  /** Dead-letters a record that can never be sent. */
   public void add(ErrantRecord errant, OffsetTracker.Entry entry) {
     metrics.faults.increment();
     RecordError error = errant.error();

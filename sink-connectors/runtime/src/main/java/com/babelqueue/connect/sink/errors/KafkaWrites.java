@@ -123,12 +123,10 @@ public final class KafkaWrites {
     return inFlight > 0;
   }
 
-  /** Returns the number of unacknowledged records. */
   public int records() {
     return open.size();
   }
 
-  /** Returns the bytes of the unacknowledged records. */
   public long bytes() {
     return bytes;
   }
@@ -162,7 +160,7 @@ public final class KafkaWrites {
   private void begin(TopicWrites topic, Write write) {
     inFlight++;
     try {
-      // Records are added only if writes are possible.
+      // The writer is not null, since callers add records only if arePossible().
       Objects.requireNonNull(writer)
           .write(write.record(), failure -> outcomes.add(() -> end(topic, write, failure)));
     } catch (BrokerException e) {

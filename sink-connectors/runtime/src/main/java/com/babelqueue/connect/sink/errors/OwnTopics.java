@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retry and dead-letter topics that the connector writes and would read too, since {@code
- * topics.regex} matches them. Their records would fail again, in an endless loop. Immutable.
+ * Recognizes the connector's own retry and dead-letter topics among those that {@code topics.regex}
+ * matches. Their records would fail again, in an endless loop. Immutable.
  */
 public final class OwnTopics {
   /**
@@ -84,7 +84,7 @@ public final class OwnTopics {
             .findFirst();
   }
 
-  /** Derives from a pattern a topic name that it is likely to match. */
+  /** Returns a sample topic name that the pattern is likely to match. */
   public static String sample(String regex) {
     return regex
         .replaceAll("\\|[^)]*", "")

@@ -19,9 +19,9 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Builds a record that is written to Kafka again with a changed envelope. Its headers are newly
- * projected, its key is unchanged (KFK-2, KFK-10), and its timestamp is the time of the write
- * (RTY-6, KFK-9).
+ * Builds a record that is written to Kafka again with a changed envelope. Its contract headers are
+ * rebuilt from the envelope, its key is unchanged (KFK-2, KFK-10), and its timestamp is the time of
+ * the write (RTY-6, KFK-9).
  *
  * <p>Not thread-safe.
  */
@@ -30,10 +30,10 @@ final class RepublishedRecord {
   private final List<Header> headers = new ArrayList<>();
 
   /**
-   * Projects the envelope's headers.
+   * Derives the BabelQueue contract's headers from the envelope.
    *
    * @param carried the source of the key and other headers
-   * @param attempts the counter to project, which {@code body} holds too (RTY-2, DL-2)
+   * @param attempts the attempts count for the header, which {@code body} holds too (RTY-2, DL-2)
    */
   RepublishedRecord(CarriedRecord carried, Envelope envelope, int attempts) {
     this.carried = carried;
@@ -41,8 +41,8 @@ final class RepublishedRecord {
   }
 
   /**
-   * Converts a consumed record to bytes: a Map or Struct to the JSON that was scanned, and a key
-   * that a transform produced to text.
+   * Converts a consumed record to bytes. A Map or Struct value becomes JSON, and a structured key
+   * becomes text.
    */
   static CarriedRecord carry(SinkRecord record) {
     Object value = record.value();
@@ -61,7 +61,7 @@ final class RepublishedRecord {
             record.headers()));
   }
 
-  /** Appends a header of the contract. */
+  /** Appends a BabelQueue contract header. */
   RepublishedRecord with(String name, String text) {
     headers.add(CarriedRecord.header(name, text.getBytes(UTF_8)));
     return this;
@@ -70,7 +70,7 @@ final class RepublishedRecord {
   /**
    * Appends the consumed record's own headers, keeping their order, repetitions and bytes.
    *
-   * @param wanted selects them by name; the contract's are always omitted (HDR-3)
+   * @param wanted selects them by name; contract headers are always omitted (HDR-3)
    */
   RepublishedRecord withOutOfBand(Predicate<String> wanted) {
     for (Header header : carried.headers()) {

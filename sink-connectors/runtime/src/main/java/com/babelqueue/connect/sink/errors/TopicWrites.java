@@ -68,7 +68,10 @@ final class TopicWrites {
     }
   }
 
-  /** Classifies a failure with {@link Backoff#judge}; call it before {@link #failed}. */
+  /**
+   * Classifies a failure as retriable or fatal ({@link Backoff#judge}); call this before {@link
+   * #failed}.
+   */
   BrokerException judge(BrokerException failure) {
     return backoff.judge(failure);
   }

@@ -11,12 +11,12 @@ import java.util.Collection;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * The topic that a record belongs to, after which its retry and dead-letter topics are named.
+ * A record's original topic, from which the names of its retry and dead-letter topics are derived.
  * Immutable.
  *
  * @param name the record's {@code bq-original-topic} if the settings allow it (RTY-3, DL-3), else
- *     the consumed topic's work topic, else the consumed topic. The header is untrusted input, and
- *     must not let a producer reach others' topics
+ *     the consumed topic without any retry, dead-letter or return suffix. The header is untrusted
+ *     input, and must not let a producer reach others' topics
  * @param consumed the topic it was read from
  */
 public record WorkTopic(String name, String consumed) {
@@ -31,7 +31,10 @@ public record WorkTopic(String name, String consumed) {
         consumed);
   }
 
-  /** Returns a tier's retry topic. It may be the consumed topic, since attempts are limited. */
+  /**
+   * Returns a tier's retry topic. It may be the consumed topic: the attempt limit prevents an
+   * endless loop.
+   */
   String retryTopic(int tier, RecordOrigin origin) {
     String named = new RetryTopic(name, tier).name();
     String target = TopicTemplate.isLegal(named) ? named : new RetryTopic(consumed, tier).name();

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 /**
  * The headers that describe an earlier delivery of a message and would be false on a new delivery:
  * the sources' {@code headers.metadata} headers, and those that RabbitMQ adds to a message. Names
- * are exact, since a user's header may begin with a broker's name too. Stateless.
+ * are matched in full, not by prefix, since a user's header may also begin with a broker's name.
+ * Stateless.
  */
 final class BookkeepingHeaders {
   private static final Set<String> NAMES =
@@ -34,7 +35,9 @@ final class BookkeepingHeaders {
 
   private BookkeepingHeaders() {}
 
-  /** Returns all such headers, except those that the user lists by their full name. */
+  /**
+   * Returns the bookkeeping header names, except those that {@code headers.include} lists in full.
+   */
   static Set<String> except(List<String> wanted) {
     return NAMES.stream()
         .filter(name -> !wanted.contains(name))

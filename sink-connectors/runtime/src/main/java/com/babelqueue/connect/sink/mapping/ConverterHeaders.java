@@ -8,8 +8,8 @@ import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * The headers in which a registry's serializer names the schema of a key or value. They are stale
- * once a converter has decoded the data, and needed if the bytes are passed on. Immutable.
+ * The headers in which a schema registry's serializer names the schema of a key or value. They are
+ * stale once a converter has decoded the data, and needed if the bytes are passed on. Immutable.
  */
 final class ConverterHeaders {
 

@@ -29,9 +29,9 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the record headers that accompany the envelope. It drops Kafka's contract names, {@link
- * BookkeepingHeaders} and blank ones, keeps the last of a repeated name, and sorts them (HDR-1 to
- * HDR-6, KFK-5). Immutable.
+ * Selects the record headers that accompany the envelope. It drops the BabelQueue contract's
+ * headers, {@link BookkeepingHeaders} and blank headers. It keeps the last value of a repeated
+ * name, and sorts by name (HDR-1 to HDR-6, KFK-5). Immutable.
  */
 public final class HeaderMapper {
 
@@ -101,7 +101,7 @@ public final class HeaderMapper {
         || (renames.names(name) && filter.carries(name));
   }
 
-  /** Whether the settings let a header of this name onto a message. */
+  /** Whether the settings allow copying a header of this name to a message. */
   boolean travels(String name) {
     return !bookkeeping.contains(name) && !AsciiWhitespace.isBlank(name) && filter.carries(name);
   }
@@ -143,8 +143,8 @@ public final class HeaderMapper {
   }
 
   /**
-   * Converts a header value, keeping the type that a transform gave it. Top-level bytes become text
-   * if they are text.
+   * Converts a header value, keeping the type that a transform gave it. Top-level bytes become a
+   * string if they are valid UTF-8.
    */
   static @Nullable Object plain(@Nullable Object value, boolean nested) {
     if (value instanceof Number

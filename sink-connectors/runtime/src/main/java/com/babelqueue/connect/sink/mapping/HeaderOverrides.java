@@ -54,8 +54,8 @@ final class HeaderOverrides {
   }
 
   /**
-   * Returns the key or header that makes up the whole template, with its bytes or type; otherwise
-   * null.
+   * Returns the record's key or header, with its bytes or type intact, if the template is only that
+   * variable; otherwise null.
    */
   private static @Nullable Object copied(String text, SinkRecord record, boolean typed) {
     if (text.equals(KEY)) {

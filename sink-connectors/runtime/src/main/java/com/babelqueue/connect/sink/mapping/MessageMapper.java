@@ -38,13 +38,14 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a record becomes. It checks the version gate, decodes and accepts the body, in that
- * order (GATE-1, CON-5, POI-1), and then builds the rest of the message. Task thread only.
+ * Maps a record to a message, or decides that it is skipped or errant. It checks the schema version
+ * header, then decodes and validates the body (GATE-1, CON-5, POI-1), and then builds the rest of
+ * the message. Task thread only.
  */
 public final class MessageMapper {
   /**
-   * The maximum length of a dynamic destination. A name larger than a frame would close the
-   * connection and fail other sends.
+   * The maximum length of a dynamic destination. A name larger than a protocol frame would close
+   * the connection and fail other sends.
    */
   private static final int MAX_NAME_LENGTH = 1_024;
 
@@ -98,7 +99,8 @@ public final class MessageMapper {
    */
   public SinkRecord styled(SinkRecord consumed) {
     SinkRecord record = style == JsonStyle.PLAIN ? PlainJson.of(consumed) : consumed;
-    // A record from a return topic is routed by its work topic's name.
+    // A retry or redrive that arrives through a return topic is routed by its original topic's
+    // name.
     return record.topic() == null || !record.topic().contains(ReturnAddress.INFIX)
         ? record
         : record.newRecord(
@@ -125,7 +127,7 @@ public final class MessageMapper {
     }
     if (PutAsideHeaders.areOf(record) && !routesByTopic) {
       // A transform rerouted this record to a dead-letter topic, but this sink's destination
-      // ignores the topic.
+      // ignores the topic, so dead-letter it here.
       return new MessageMappingResult.Errant(
           new RecordError(
               header(record, DeadLetterHeaders.REASON), header(record, DeadLetterHeaders.DETAIL)));

@@ -17,7 +17,7 @@ public sealed interface MessageMappingResult {
   record Aside() implements MessageMappingResult {}
 
   /**
-   * The record is errant.
+   * The record can never be sent, and goes to the error handling.
    *
    * @param envelope its acceptable envelope; null if there is none
    * @param attempts the envelope's reconciled counter; 0 without one
@@ -37,6 +37,9 @@ public sealed interface MessageMappingResult {
    */
   record Fatal(RecordError error, String setting) implements MessageMappingResult {}
 
-  /** A retry or redrive for the sink with this consumer group (RTY-7). */
+  /**
+   * The record is skipped as a retry or redrive for another sink, which has this consumer group
+   * (RTY-7).
+   */
   record OfOtherSink(String group) implements MessageMappingResult {}
 }

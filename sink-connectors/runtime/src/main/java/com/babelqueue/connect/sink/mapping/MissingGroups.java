@@ -10,8 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Warns once for each template of a group, session or routing key that has no value. The message is
- * still sent, so only this warning shows that its order or route is lost. Thread-safe.
+ * Warns, once per setting, when a record has no value for a group, session or routing key template.
+ * The message is still sent, so only this warning shows that its order or route is lost.
+ * Thread-safe.
  */
 final class MissingGroups {
 

@@ -6,12 +6,14 @@ import com.babelqueue.connect.envelope.PayloadText;
 import com.babelqueue.connect.envelope.PlainData;
 import org.apache.kafka.connect.sink.SinkRecord;
 
-/** Applies {@code json.style=plain}. Stateless. */
+/**
+ * Applies {@code json.style=plain}: times become ISO 8601 text, and unions are unwrapped.
+ * Stateless.
+ */
 final class PlainJson {
 
   private PlainJson() {}
 
-  /** Returns the record with its key and value in the plain JSON style. */
   static SinkRecord of(SinkRecord record) {
     try {
       Object value = PlainData.of(record.valueSchema(), record.value());

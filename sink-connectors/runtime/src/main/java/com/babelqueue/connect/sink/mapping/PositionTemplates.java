@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Renders the templates of ids, properties and headers so that two records never render the same
  * topic, partition and offset (SINK-7). In a template with {@code ${offset}}, {@code ${topic}} is
- * the consumed topic. A name from a routing transform is kept if it can only mean that topic, since
- * consumers have stored such ids. Immutable.
+ * the consumed topic. The exception is a topic name from a routing transform that identifies the
+ * consumed topic unambiguously. That name is kept, since consumers have already stored ids that
+ * contain it. Immutable.
  */
 final class PositionTemplates {
   /**

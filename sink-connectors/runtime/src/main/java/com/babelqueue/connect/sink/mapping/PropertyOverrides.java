@@ -15,7 +15,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Applies {@code message.<property>}, which set properties of every message. Immutable. */
+/**
+ * Applies the {@code message.<property>} settings, which set properties of every message.
+ * Immutable.
+ */
 final class PropertyOverrides {
 
   private final Map<MessageProperty, NameTemplate> templates;

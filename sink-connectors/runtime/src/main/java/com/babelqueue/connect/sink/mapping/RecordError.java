@@ -8,8 +8,8 @@ import com.babelqueue.connect.logging.PrintableText;
 /**
  * Why a record cannot become a message, or why the broker did not take it.
  *
- * @param reason stable, for dead letters, counters and searches
- * @param detail what an operator needs beside it; never the payload
+ * @param reason a stable code for dead letters, counters and searches
+ * @param detail the explanation for an operator; never the payload
  */
 public record RecordError(String reason, String detail) {
   public static final String GATE = "schema_version_gate";

@@ -21,7 +21,8 @@ public final class RecordKey {
     try {
       return PayloadText.of(record.keySchema(), key);
     } catch (IllegalArgumentException e) {
-      // JSON lacks NaN, for example. Most sinks never use the key, so this does not refuse the
+      // The key has no JSON form (NaN, for example). Most sinks never use the key, so do not refuse
+      // the
       // record.
       return HeaderMapper.textOrBytes(key);
     }

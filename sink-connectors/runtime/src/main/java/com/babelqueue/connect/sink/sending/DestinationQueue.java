@@ -59,10 +59,10 @@ final class DestinationQueue {
    */
   private long heldUntil;
 
-  /** The highest sequence that must be confirmed before anything new is sent. */
+  /** The sequence number up to which messages must be confirmed before new messages are sent. */
   private long recoverUpTo = NOT_RECOVERING;
 
-  /** The highest sequence that was ever sent. */
+  /** The highest sequence number ever sent. */
   private long sentUpTo = NOT_RECOVERING;
 
   /** Whether nothing was confirmed since the last failure. */
@@ -213,8 +213,8 @@ final class DestinationQueue {
   }
 
   /**
-   * Clears what was in flight. A backoff continues, but the destination no longer counts as
-   * refusing.
+   * Resets the in-flight counts after a lost connection. A backoff continues, but the destination
+   * no longer counts as refusing.
    */
   void connectionLost() {
     inFlight = 0;

@@ -118,9 +118,9 @@ final class DestinationQueues {
   }
 
   /**
-   * Takes the messages that may be sent, oldest first across all queues. The first message that
-   * does not fit ends the call, or smaller messages could overtake it for ever. A destination that
-   * has used its share of the limits is skipped.
+   * Takes the messages that may be sent, oldest first across all queues. It stops at the first
+   * message that exceeds the in-flight limits, so that smaller messages cannot starve that message.
+   * A destination that has used its share of the limits is skipped.
    *
    * @param inFlight the messages in flight and their limits
    * @param each receives the messages, and adds them to those in flight
@@ -168,8 +168,8 @@ final class DestinationQueues {
   void attemptEnded(PendingMessage pending) {
     DestinationQueue queue = queue(pending);
     queue.attemptEnded(pending);
-    // Messages moved to a retry or dead-letter topic also count as successes, since a narrow window
-    // would only slow them.
+    // Grow the send window even if the message went to a retry or dead-letter topic: a narrow
+    // window would only delay the next messages.
     queue.history.window.succeeded();
     dropIfIdle(queue);
   }
@@ -189,7 +189,10 @@ final class DestinationQueues {
             error);
   }
 
-  /** Ends a message's last failed attempt. Later messages are sent without a backoff. */
+  /**
+   * Ends the attempt of a message that will not be resent after its refusals. Later messages are
+   * sent without a backoff.
+   */
   void gaveUp(PendingMessage pending) {
     queue(pending).gaveUp();
     attemptEnded(pending);

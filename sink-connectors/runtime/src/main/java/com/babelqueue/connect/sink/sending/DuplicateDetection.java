@@ -37,9 +37,9 @@ public final class DuplicateDetection {
   private long waitingBytes;
 
   /**
-   * Creates the detection.
+   * Creates a duplicate filter.
    *
-   * @param deduplicator a new one, closed with this; null to send every message
+   * @param deduplicator a new deduplicator, which {@link #close} closes; null to send every message
    * @param backoffs creates the backoffs for a failing store
    * @param ticker a monotonic clock in nanoseconds
    */
@@ -79,8 +79,8 @@ public final class DuplicateDetection {
   /**
    * Checks an accepted message for duplicates.
    *
-   * @return whether to send it now. Otherwise it is done, or waits until {@link #succeeded} or
-   *     {@link #failed} returns it
+   * @return whether to send it now. Otherwise it is a skipped duplicate, or waits for an earlier
+   *     message with the same id until {@link #succeeded} or {@link #failed} returns it
    */
   boolean admit(PendingMessage pending) {
     String id = pending.message.idempotencyKey();
@@ -164,7 +164,6 @@ public final class DuplicateDetection {
     return deduplicator == null ? 0 : deduplicator.waiting();
   }
 
-  /** Returns the bytes of the messages that wait for another with the same id. */
   long waitingBytes() {
     return waitingBytes;
   }

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the attempts in flight, oldest first, within the limits on count and bytes. Owned by the
- * task's thread.
+ * Holds the unconfirmed send attempts, oldest first, within the limits on count and bytes. Owned by
+ * the task's thread.
  */
 final class InFlightSends {
   private static final long MAX_USED_PER_FREE = 3;
@@ -38,7 +38,7 @@ final class InFlightSends {
   private long bytes;
 
   /**
-   * The monotonic time in ns of the last response, or of a later send when nothing was in flight.
+   * The monotonic time in ns since which the broker has been silent while messages were in flight.
    */
   private long silentSince;
 
@@ -95,7 +95,6 @@ final class InFlightSends {
     return true;
   }
 
-  /** All attempts in flight, oldest first. */
   Iterable<SendAttempt> all() {
     return attempts;
   }
@@ -108,7 +107,7 @@ final class InFlightSends {
     window.resumeAfter(now - silentSince);
   }
 
-  /** Sends the next message alone. */
+  /** Narrows the send window, so that the next message is sent alone. */
   void probe() {
     window.failed(attempts.size());
   }

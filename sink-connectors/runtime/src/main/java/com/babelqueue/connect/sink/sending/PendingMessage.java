@@ -31,15 +31,21 @@ public final class PendingMessage {
   int endings;
 
   /**
-   * The monotonic time in ns of this message's last {@code Suspects} trial, or when a connection
-   * first ended with only this message in flight.
+   * The monotonic time in ns when a connection first ended with only this message in flight. It
+   * restarts whenever {@link Suspects} tries a later message first.
    */
   @Nullable Long failingSince;
 
-  /** How many messages the last {@code Suspects} trial for this message skipped. */
+  /**
+   * How many messages {@link Suspects} last skipped to test whether this message breaks the
+   * connection.
+   */
   int skippedInTrial;
 
-  /** Whether a later message to its destination was sent first in a successful trial. */
+  /**
+   * Whether {@link Suspects} sent a later message to this destination first, and the broker
+   * responded.
+   */
   boolean overtaken;
 
   /** Whether the message needs no further send: confirmed, a duplicate, errant or revoked. */

@@ -18,8 +18,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 
 /**
  * Handles temporary refusals. A message is resent until its destination has accepted nothing for
- * {@link SinkConfig#REFUSED_TIMEOUT}; then the record or the setting that chose the destination is
- * blamed. Owned by the task thread.
+ * {@link SinkConfig#REFUSED_TIMEOUT}; then a dynamically routed record is given up, and an
+ * unroutable fixed destination fails the task. Owned by the task thread.
  */
 final class RefusedDeliveries {
   private static final long MIN_GRACE_NANOS = Duration.ofSeconds(5).toNanos();
@@ -58,8 +58,8 @@ final class RefusedDeliveries {
   }
 
   /**
-   * Handles throttling. It may affect the whole broker, so a record is blamed only while other
-   * destinations work.
+   * Handles throttling. It may affect the whole broker, so a record is given up only while other
+   * destinations accept messages.
    */
   void busy(PendingMessage pending, String reason) {
     metrics.retried.increment();
@@ -71,7 +71,10 @@ final class RefusedDeliveries {
         chooser == Chooser.RECORD && othersAccept);
   }
 
-  /** Handles a refusal. A full fixed destination has no time limit. */
+  /**
+   * Handles a refusal, such as a full queue. The refusal timeout applies only if the record's
+   * content chose the destination.
+   */
   void refused(PendingMessage pending, RecordError error) {
     long now = ticker.getAsLong();
     DestinationHistory history = queues.history(pending);
@@ -81,15 +84,16 @@ final class RefusedDeliveries {
   }
 
   /**
-   * Returns for how many ns a queue must have accepted nothing before its refusal costs an attempt.
+   * Returns for how many ns a queue must have accepted nothing before a refusal counts towards
+   * {@code max.attempts}.
    */
   private long gracePeriodNanos(PendingMessage pending) {
     int attempts =
         AttemptsRule.KAFKA.reconcile(
             pending.message.attempts(),
             HeaderText.last(pending.record.headers(), ContractHeaders.ATTEMPTS));
-    // Before the last attempt, allow the previous retry delay: a queue that accepted messages
-    // meanwhile is only slow.
+    // On the last attempt, the grace period is the previous retry delay: a queue that accepted
+    // messages in that time is only slow.
     return attempts < Math.max(1, maxAttempts - 1)
         ? MIN_GRACE_NANOS
         : Math.max(MIN_GRACE_NANOS, tiers.delay(tiers.afterFailure(attempts - 1)).toNanos());
@@ -125,8 +129,8 @@ final class RefusedDeliveries {
   /**
    * Resends a message, or abandons it.
    *
-   * @param mayBlame whether the record is blamed once its destination has accepted nothing for too
-   *     long
+   * @param mayBlame whether the record is given up once its destination has accepted nothing for
+   *     too long
    */
   private void resendOrGiveUp(PendingMessage pending, RecordError error, boolean mayBlame) {
     long now = ticker.getAsLong();

@@ -86,7 +86,7 @@ final class SendAttempt implements Send {
     }
   }
 
-  /** Keeps consecutive attempts adjacent in hash sets. */
+  /** Hashes the sequence number, so that consecutive attempts are adjacent in hash sets. */
   @Override
   public int hashCode() {
     return Long.hashCode(pending.sequence);

@@ -8,8 +8,8 @@ import java.util.PriorityQueue;
 import java.util.function.Predicate;
 
 /**
- * Messages in the order in which they were accepted, where a failed message returns to its
- * position. Adding a new message takes constant time. Owned by the task's thread.
+ * A queue of messages in acceptance order. A failed message that is added again regains its
+ * original position. Adding a new message takes constant time. Owned by the task's thread.
  */
 final class SendOrder {
   /** The messages that were added in ascending sequence. */

@@ -48,7 +48,8 @@ public final class SendPipeline {
 
   /**
    * The messages being written to a retry or dead-letter topic under exactly-once. Nothing is sent
-   * meanwhile: the broker would store a later offset, and the next task would skip these messages.
+   * meanwhile: the broker would store a later offset, and after a crash the task would skip these
+   * messages.
    */
   private final List<PendingMessage> awaitingKafka = new ArrayList<>();
 
@@ -188,7 +189,7 @@ public final class SendPipeline {
   }
 
   /**
-   * Gives the sender what {@link #next} has returned.
+   * Passes the messages from {@link #next} to the sender.
    *
    * @throws BrokerException when the connection is lost
    */
@@ -270,7 +271,7 @@ public final class SendPipeline {
     }
   }
 
-  /** Queues the next waiting message with the same id, if any, in this one's place. */
+  /** Replaces an abandoned message with its next waiting duplicate, if any. */
   private void sendNextCopy(PendingMessage pending) {
     PendingMessage next = duplicates.failed(pending);
     if (next != null) {
@@ -352,8 +353,8 @@ public final class SendPipeline {
   }
 
   /**
-   * Ends a failed attempt. Returns false if the failure is irrelevant, since the connection is an
-   * earlier one or the message is settled.
+   * Ends a failed attempt. Returns false if the failure is irrelevant, since it comes from an
+   * earlier connection or the message is settled.
    */
   private boolean endFailedAttempt(SendAttempt attempt) {
     if (!endAttempt(attempt)) {

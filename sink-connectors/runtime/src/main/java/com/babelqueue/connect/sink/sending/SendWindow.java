@@ -13,9 +13,9 @@ final class SendWindow {
   static final int WIDE = 1 << 20;
 
   /**
-   * The window size above which slow growth is one message per hundred confirmed, instead of half a
-   * message per round trip. A queue that fills up refuses about one window, so with a large window
-   * about 1% of messages are resent.
+   * The size below which the window counts as narrow. After doubling ends, a narrow window grows by
+   * half a message per round trip, and a larger window by one message per hundred confirmed. A
+   * queue that fills up refuses about one window, so about 1% of messages are then resent.
    */
   private static final int NARROW = 50;
 
@@ -62,7 +62,7 @@ final class SendWindow {
     size = 1;
   }
 
-  /** Lifts the limit, since refused messages are no longer resent. */
+  /** Removes the limit. Called once refused messages are given up instead of resent. */
   void widen() {
     size = WIDE;
   }

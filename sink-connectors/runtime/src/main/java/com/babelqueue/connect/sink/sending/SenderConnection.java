@@ -19,13 +19,16 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Opens and closes the sender. {@link Reconnector} says when. Owned by the task's thread. */
+/**
+ * Opens and closes the sender. {@link Reconnector} schedules the reconnects. Owned by the task's
+ * thread.
+ */
 public final class SenderConnection {
   private static final EscapingLogger LOG = EscapingLogger.of(SenderConnection.class);
 
   /**
-   * How long a stop waits for the client to close. With the last commit's wait, the total stays
-   * under Connect's 5 s.
+   * How long a stop waits for the client to close. Together with the last commit's wait, it stays
+   * under Connect's 5 s shutdown timeout.
    */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 
@@ -97,7 +100,7 @@ public final class SenderConnection {
   }
 
   /**
-   * Ends an outage if an idle connection has lasted long enough.
+   * Marks an outage as over if the connection has stayed open long enough without traffic.
    *
    * @return whether there is no outage
    */
@@ -156,7 +159,7 @@ public final class SenderConnection {
   }
 
   /**
-   * Closes the sender after a failure, and starts the backoff if that is retriable.
+   * Closes the sender after a failure, and starts the backoff if the failure is retriable.
    *
    * @param unconfirmed how many messages must be resent
    * @return the failure, classified as an outage or as a misconfiguration that fails the task

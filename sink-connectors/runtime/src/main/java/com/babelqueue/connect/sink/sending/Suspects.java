@@ -10,9 +10,10 @@ import java.util.function.Predicate;
 
 /**
  * Identifies a message that keeps breaking the connection (SINK-2). A lost connection alone is no
- * evidence, since an outage may still let clients connect. Evidence is an error of the broker or
- * its client that blames the message, or a trial: after {@code refused.timeout.ms} a later message
- * is sent first, once, and reaches the same destination. Owned by the task thread.
+ * evidence, since an outage may still let clients connect. Evidence is either a broker or client
+ * error that blames the message, or a successful <em>trial</em>. In a trial, which starts after
+ * {@code refused.timeout.ms}, the suspect is skipped once to test whether a later message reaches
+ * the same destination. Owned by the task thread.
  */
 final class Suspects {
   private static final EscapingLogger LOG = EscapingLogger.of(Suspects.class);
@@ -42,7 +43,8 @@ final class Suspects {
   }
 
   /**
-   * Judges a requeued message that was in flight alone when the connection ended.
+   * Decides whether a connection loss was caused by the only message in flight, which is already
+   * requeued.
    *
    * @param blamed whether the broker or its client named the message as the cause
    * @return whether it is at fault

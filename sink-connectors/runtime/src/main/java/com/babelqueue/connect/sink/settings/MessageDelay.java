@@ -9,7 +9,10 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/** The setting {@code message.delay.ms}, and how it and the header bq-delay are read. Stateless. */
+/**
+ * Defines {@code message.delay.ms}, and parses delays from that setting and the header bq-delay.
+ * Stateless.
+ */
 public final class MessageDelay {
   /** The result of {@link #millis} for an invalid delay (DLY-2). */
   public static final long UNREADABLE = -1;
@@ -65,7 +68,7 @@ public final class MessageDelay {
   }
 
   private static void check(String key, String text) {
-    // Rendering each variable as a digit also reveals a unit, as in ${header.wait}s.
+    // Render each variable as a digit, so that a stray unit, as in ${header.wait}s, is refused too.
     if (text.startsWith("-")
         || millis(NameTemplate.parse(key, text, TemplateVariables.ALL).render("1")) == UNREADABLE) {
       throw new ConfigException(key, text, "must be " + FORM);

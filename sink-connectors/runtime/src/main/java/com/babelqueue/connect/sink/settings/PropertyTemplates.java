@@ -35,7 +35,6 @@ public final class PropertyTemplates {
     return templates;
   }
 
-  /** Defines the settings. */
   public static void addTo(ConfigSection section) {
     for (MessageProperty property : SETTABLE) {
       section.add(

@@ -13,9 +13,10 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Fills and sends one batch of one group. A group has one batch in flight at a time: the SDK keeps
- * no order among sends that wait for credit, and retries a failed send after later sends. The SDK's
- * calls are asynchronous; all else runs on the session's thread.
+ * Fills and sends one batch of messages that share an ordering group (session, partition key or
+ * Kafka partition). A group has one batch in flight at a time: the SDK keeps no order among sends
+ * that wait for credit, and retries a failed send after later sends. The SDK's calls are
+ * asynchronous; all else runs on the session's thread.
  */
 final class BatchSend {
   private static final EscapingLogger LOG = EscapingLogger.of(BatchSend.class);
@@ -33,7 +34,7 @@ final class BatchSend {
   private static final Duration THROTTLED_PAUSE = Duration.ofMillis(500);
 
   /**
-   * The retries of a throttled batch, after which the engine backs off and restarts with one
+   * How often a throttled batch is retried before the engine backs off and restarts with one
    * message.
    */
   private static final int THROTTLED_REPEATS = 6;
@@ -103,8 +104,8 @@ final class BatchSend {
   }
 
   private void fill(ServiceBusMessageBatch batch) {
-    // An empty batch already reports reserved bytes, which on a link for large messages exceed any
-    // batch limit.
+    // Add the size that the SDK reports for the empty batch. On a link for large messages, that
+    // reserved size alone exceeds any batch limit.
     long limit = (long) batch.getSizeInBytes() + maxBytes;
     for (Outgoing next = group.peek(); next != null; next = group.peek()) {
       boolean first = messages.isEmpty();

@@ -3,7 +3,10 @@ package com.babelqueue.connect.sink.servicebus;
 import com.azure.messaging.servicebus.ServiceBusSenderAsyncClient;
 import reactor.core.publisher.Mono;
 
-/** The client of one queue or topic, and what is known about it. Owned by the session's thread. */
+/**
+ * The sender client of one queue or topic, with that entity's session and partitioning traits.
+ * Owned by the session's thread.
+ */
 final class EntityLink {
   final String name;
   final ServiceBusSenderAsyncClient client;

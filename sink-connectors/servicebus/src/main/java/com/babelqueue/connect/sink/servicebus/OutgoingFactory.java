@@ -98,8 +98,9 @@ final class OutgoingFactory {
   }
 
   /**
-   * Returns a message's properties. A forwarded body also gets the content type and encoding that a
-   * Service Bus source recorded, which consumers need to decode the body.
+   * Returns a message's properties. A body sent by {@code poison.policy=forward} also gets the
+   * content type and encoding that a Service Bus source recorded, which consumers need to decode
+   * the body.
    */
   private static MessageProperties properties(OutboundMessage message) {
     if (message.envelope() != null || message.isRaw()) {

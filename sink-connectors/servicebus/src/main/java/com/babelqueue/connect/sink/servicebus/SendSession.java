@@ -31,7 +31,7 @@ import reactor.core.publisher.Mono;
  * engine resends what has no outcome.
  */
 final class SendSession implements AutoCloseable {
-  /** The limit of open links, exceeded only while they have something to send. */
+  /** The limit of open sender links. It is exceeded only while all links have messages to send. */
   private static final int MAX_ENTITIES = 100;
 
   private final ServiceBusSinkConfig config;
@@ -94,7 +94,7 @@ final class SendSession implements AutoCloseable {
     run(this::startBatches);
   }
 
-  /** Returns to the engine the messages that are in no batch yet. Any thread. */
+  /** Gives the messages that are not yet in a batch back to the engine. Any thread. */
   void returnUnsent() {
     run(sends::returnUnsent);
   }

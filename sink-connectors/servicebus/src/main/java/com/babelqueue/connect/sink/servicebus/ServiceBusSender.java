@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Sends to Service Bus in batches as large as the link allows. A batch is accepted or refused as a
  * whole; if one message is the cause, all are resent one by one.
  *
- * <p><b>Order.</b> It is kept within a session, else within a partition key, else within a Kafka
- * partition. Each of these has one batch in flight at a time, and messages after a refused one wait
- * until it is resent. A batch holds only one session or partition key, as partitioned entities
- * demand.
+ * <p><b>Order.</b> Messages keep their order within a session, else within a partition key, else
+ * within a Kafka partition. Each of these has one batch in flight at a time, and messages after a
+ * refused one wait until it is resent. A batch holds only one session or partition key, as
+ * partitioned entities demand.
  *
  * <p><b>Retries.</b> A throttled batch is resent on the same connection. After any other failure
  * that is not a message's fault, the connection counts as lost. A message with an unknown outcome
@@ -48,7 +48,6 @@ final class ServiceBusSender implements Sender {
    */
   private @Nullable SendSession session;
 
-  /** The multiplier of the send timeout. */
   private int timeoutFactor = 1;
 
   /**
@@ -69,7 +68,7 @@ final class ServiceBusSender implements Sender {
     }
   }
 
-  /** Implements {@link #open}, and lets an interrupt propagate. */
+  /** Connects and checks the fixed entity. Unlike {@link #open}, it lets an interrupt propagate. */
   void openAndCheck(Consumer<BrokerException> lost) throws BrokerException, InterruptedException {
     config.settings().tryAddress();
     Duration timeout = SinkConfig.SEND_TIMEOUT.of(config);

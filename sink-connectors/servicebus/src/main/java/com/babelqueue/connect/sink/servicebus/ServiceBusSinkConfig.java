@@ -97,8 +97,9 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                   + " or for each Kafka partition if messages have neither.");
 
   /**
-   * The default of {@code max.in.flight.messages}. It is high because Connect reads a MiB of each
-   * partition in turn, and each partition has only one batch in flight.
+   * The default of {@code max.in.flight.messages}. Each partition has only one batch in flight, and
+   * Connect reads 1 MiB of each partition in turn, so only a high limit lets partitions send in
+   * parallel.
    */
   private static final int IN_FLIGHT = 10_000;
 
@@ -211,12 +212,10 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                     null));
   }
 
-  /** Returns the session id's template, or null if it is not set. */
   @Nullable NameTemplate sessionId() {
     return sessionId;
   }
 
-  /** Returns the partition key's template, or null if it is not set. */
   @Nullable NameTemplate partitionKey() {
     return partitionKey;
   }

@@ -15,8 +15,8 @@ final class SplitBatch {
   }
 
   /**
-   * Counts an accepted message. If all messages are accepted singly, only batching them can have
-   * caused the refusal.
+   * Counts an accepted message. If all messages are accepted singly, batching caused the refusal,
+   * which may show that the entity partitions by message id.
    */
   void sentTo(EntityLink entity) {
     unsent--;

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The messages of one call, from one or several groups of a queue. Owned by its sending thread. */
+/**
+ * The messages of one SendMessageBatch call, from one or several groups of a queue. Owned by its
+ * sending thread.
+ */
 final class Batch {
   final ResolvedQueue queue;
   final List<BatchEntry> entries = new ArrayList<>(SqsBinding.MAX_BATCH);
@@ -41,8 +44,8 @@ final class Batch {
   }
 
   /**
-   * Whether another group may join the batch. In high-throughput mode each call with a group counts
-   * against its partition's quota, so no group is split just to fill a batch.
+   * Whether another group may join the batch. On a high-throughput FIFO queue a group joins only if
+   * it fits completely, since each call counts against the quota of the group's SQS partition.
    */
   private boolean accepts(GroupedSends<BatchEntry>.Group group) {
     return hasCapacityFor(group.peek())

@@ -24,7 +24,7 @@ import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 /**
  * Sends up to ten messages of a queue in one call, and reports each outcome. Thread-safe.
  *
- * <p>Errors quote only SQS's code, since its texts may repeat the message's content.
+ * <p>Errors quote only SQS's error code, since SQS's error texts may repeat the message's content.
  */
 final class BatchCall {
   /** This connector's reason codes for some of SQS's error codes. */
@@ -151,7 +151,10 @@ final class BatchCall {
    * @param reason SQS's code, or why it was not tried
    */
   record Resend(BatchEntry entry, String reason) {
-    /** Reports the failure to the engine. An unusable KMS key is not retried for ever. */
+    /**
+     * Reports the failure to the engine. A KMS key error is reported as unroutable, so that it is
+     * not retried for ever.
+     */
     void report() {
       if (SqsFailures.isOfQueue(reason) && !SqsFailures.isThrottling(reason)) {
         entry

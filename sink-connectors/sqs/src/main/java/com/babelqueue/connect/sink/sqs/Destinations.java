@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The task thread looks up; any thread may evict a queue.
  */
 final class Destinations implements AutoCloseable {
-  /** The lookup threads, enough for a thousand queues in some 2 s at 20 ms a call. */
+  /**
+   * The number of lookup threads: enough to look up 1,000 queues in about 2 s at 20 ms per call.
+   */
   private static final int THREADS = 16;
 
   private static final String MISSING = "destination";

@@ -26,7 +26,7 @@ import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
  * task thread.
  */
 final class EntryFactory {
-  /** SQS's longest delay. */
+
   static final long MAX_DELAY_SECONDS = 900;
 
   private static final String DELAY = "delay";
@@ -128,8 +128,8 @@ final class EntryFactory {
           : SqsProjection.of(message.envelope(), headers);
     }
     SqsProjection plain = SqsProjection.ofRaw(headers);
-    // If a message from SQS has ten attributes, packing its old id would hide one attribute from
-    // the consumer.
+    // Do not pack just to keep the original message id: with ten attributes, the packed attribute
+    // would displace one that the consumer needs.
     boolean suffices =
         plain.dropped().isEmpty() || (config.packsRawByDefault() && plain.dropsOnlyTheId());
     return !packs || (suffices && encoded == null)
@@ -216,7 +216,6 @@ final class EntryFactory {
     droppedHeaders += projection.dropped().size();
   }
 
-  /** Returns the number of dropped headers. */
   long droppedHeaders() {
     return droppedHeaders;
   }

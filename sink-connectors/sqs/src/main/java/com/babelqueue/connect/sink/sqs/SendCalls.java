@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * thread fills a batch only when it is free to send it, so batches are as full as the load allows
  * and none lingers.
  *
- * <p>The first call that fails as a whole ends the session: nothing more is sent, so that nothing
- * overtakes, and the engine resends what has no outcome. The failure is reported once the other
- * calls have ended, since the engine would abandon and so duplicate them. The task thread adds
- * messages; the pool's threads report outcomes.
+ * <p>The first call that fails as a whole counts as a lost connection: nothing more is sent, so
+ * that nothing overtakes, and the engine resends what has no outcome. The failure is reported once
+ * the other calls have ended, since the engine would otherwise abandon those calls and send their
+ * messages twice. The task thread adds messages; the pool's threads report outcomes.
  */
 final class SendCalls implements AutoCloseable {
   /** The first pause before a throttled message is resent. It doubles each time. */
@@ -53,7 +53,7 @@ final class SendCalls implements AutoCloseable {
   /** How many of the running threads are in a call. Guarded by lock. */
   private int sending;
 
-  /** Guarded by lock. */
+  /** Whether {@link #close} was called. Guarded by lock. */
   private boolean closed;
 
   /** The failure that ended the session, or null. Guarded by lock. */
@@ -86,7 +86,7 @@ final class SendCalls implements AutoCloseable {
     }
   }
 
-  /** Returns to the engine the messages that are in no call yet. */
+  /** Gives the messages that are not yet in a batch back to the engine. */
   void returnUnsent() {
     synchronized (lock) {
       sends.returnUnsent();
@@ -132,7 +132,7 @@ final class SendCalls implements AutoCloseable {
    * Resends throttled messages while their groups wait. Returning them to the engine would stall
    * the whole queue each time, and SQS may throttle a tenth of all messages.
    *
-   * @return those that still failed
+   * @return the messages that still failed
    */
   private List<Resend> repeatThrottled(List<Resend> failed) throws BrokerException {
     List<Resend> again = failed;

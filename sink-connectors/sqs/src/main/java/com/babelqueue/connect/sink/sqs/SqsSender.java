@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Order.</b> Standard queues have none. On a FIFO queue a group has one batch in flight at a
  * time, and messages after a failed one wait until it is resent. Within a batch SQS decides on each
- * message separately: if it accepts a group's later message but not an earlier one, they are
- * reordered.
+ * message separately: if SQS accepts a group's later message but refuses an earlier one, the two
+ * are reordered.
  *
  * <p><b>Duplicates.</b> A message with an unknown outcome is resent. A FIFO queue drops the copy by
  * its deduplication id within five minutes of the first; a standard queue keeps both.
@@ -45,7 +45,6 @@ final class SqsSender implements Sender {
   private final Clock clock;
   private final EntryFactory factory;
 
-  /** The engine's multiplier of a call's timeout. */
   private int timeoutFactor = 1;
 
   /** The current session, or null while closed. */

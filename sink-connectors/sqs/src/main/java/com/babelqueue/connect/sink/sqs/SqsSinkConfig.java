@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public final class SqsSinkConfig extends SinkConfig {
+
   /** The value of {@code sqs.batch.bytes} that means the queue's {@code MaximumMessageSize}. */
   private static final int QUEUE_DECIDES = 0;
 
@@ -143,7 +144,10 @@ public final class SqsSinkConfig extends SinkConfig {
     return SqsBinding.FIELDS;
   }
 
-  /** Whether {@link #PACK} is left at its default, which depends on the message. */
+  /**
+   * Whether {@code sqs.pack} is unset, so that raw messages are packed where needed, but envelopes
+   * are not.
+   */
   boolean packsRawByDefault() {
     return packsRawByDefault;
   }
@@ -159,8 +163,8 @@ public final class SqsSinkConfig extends SinkConfig {
   }
 
   /**
-   * Reserves ARNs unless the template is an ARN, since a record could otherwise reach another
-   * account's queues.
+   * Returns a pattern that forbids ARNs, unless the template itself is an ARN, since a record could
+   * otherwise reach another account's queues.
    */
   @Override
   protected List<String> reservedNames() {
@@ -193,12 +197,10 @@ public final class SqsSinkConfig extends SinkConfig {
     return settings;
   }
 
-  /** Returns the message group's template, or null if it is not set. */
   @Nullable NameTemplate groupId() {
     return groupId;
   }
 
-  /** Returns the deduplication id's template, or null if it is not set. */
   @Nullable NameTemplate deduplicationId() {
     return deduplicationId;
   }
@@ -209,7 +211,6 @@ public final class SqsSinkConfig extends SinkConfig {
     return set == QUEUE_DECIDES ? maxMessageBytes : set;
   }
 
-  /** How many calls may send at once. */
   int sendThreads() {
     return SqsSettings.calls(SEND_THREADS.of(this), settings().maxConnections());
   }
