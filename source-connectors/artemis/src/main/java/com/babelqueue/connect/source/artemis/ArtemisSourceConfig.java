@@ -29,8 +29,7 @@ public final class ArtemisSourceConfig extends SourceConfig {
       Setting.text("artemis.subscription", null, new NonEmptyString())
           .medium(
               "Subscription",
-              "Reads topics (multicast addresses), named in artemis.queues, through this shared "
-                  + "durable subscription; its queue is named like to-kafka.prices:global. Other consumers of "
+              "The shared durable subscription for reading the topics (multicast addresses) in artemis.queues. Its queue is named SUBSCRIPTION.TOPIC:global. Other consumers of "
                   + "the subscription share its messages. The subscription is created at the first start and outlives the connector: delete its queue when you delete the connector, or the queue keeps growing.");
 
   static final Setting<String> SELECTOR =

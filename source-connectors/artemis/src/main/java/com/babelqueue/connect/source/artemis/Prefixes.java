@@ -71,7 +71,7 @@ final class Prefixes {
               entry.getKey()
                   + " and "
                   + entry.getValue()
-                  + " are the same; remove one of the two entries",
+                  + " name the same destination; remove one of the two entries",
               null);
         }
       }
@@ -109,7 +109,7 @@ final class Prefixes {
     if (name.type() == RoutingType.ANYCAST && attachment.toTopics()) {
       throw BrokerException.unusable(
           SETTING,
-          "the prefix makes %s a queue, but %s reads topics; remove the prefix or that setting"
+          "the prefix marks %s as a queue, but %s is set, which reads topics; remove the prefix or that setting"
               .formatted(name.name(), ArtemisSourceConfig.SUBSCRIPTION),
           null);
     }

@@ -45,8 +45,7 @@ final class DeadLetterNames {
   void check(List<String> queues, BiConsumer<String, String> problems) {
     if (!localName("any").matches("[^/\\s]+")) {
       problems.accept(
-          TOPIC.key(),
-          "must give the last part of a topic's name, without tenant or namespace, such as orders.dlq");
+          TOPIC.key(), "must be a topic name without tenant or namespace, such as orders.dlq");
     } else if (queues.stream().anyMatch(queue -> localName(queue).equals(queue))) {
       problems.accept(TOPIC.key(), "must not be the topic that messages are rejected from");
     }

@@ -62,7 +62,7 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
             reading.incomplete(
                 "its checksum or metadata is damaged; skip the message with pulsar-admin");
           } else if (message.getEncryptionCtx().isPresent()) {
-            reading.unreadable("no key of " + EncryptionKeys.PRIVATE + " decrypts the message");
+            reading.unreadable("no key in " + EncryptionKeys.PRIVATE + " decrypts the message");
           } else if (note != null) {
             refuse(reading, UNDECODABLE);
           }

@@ -120,12 +120,14 @@ final class ListedTopics {
     }
     if (askedAt == null) {
       LOG.warn(
-          "Topics {} do not exist and are awaited; reading starts once they exist",
+          "Topics {} do not exist; the task starts reading them once they are created",
           awaited.keySet());
     }
     askedAt = now;
     Map<String, Integer> found = collectFound(Duration.ZERO, false);
-    found.keySet().forEach(topic -> LOG.info("Topic {} exists now and is read", topic));
+    found
+        .keySet()
+        .forEach(topic -> LOG.info("Topic {} now exists, and the task starts reading it", topic));
     awaited.replaceAll(
         (topic, lookup) ->
             lookup.isCompletedExceptionally()

@@ -48,8 +48,7 @@ public final class PulsarSourceConfig extends SourceConfig {
               "Topics",
               "The topics to read, partitioned or not, as orders, tenant/namespace/orders or "
                   + "persistent://tenant/namespace/orders. The topics are assigned to at most tasks.max tasks. In "
-                  + "templates, ${queue} is the last part of the name. max.in.flight.messages must allow three messages per partition. With ten or more topics per task, each topic may exceed "
-                  + "that limit by two messages and each partition by three. Set this or "
+                  + "templates, ${queue} is the last part of the name. max.in.flight.messages must allow three messages per partition. A task with ten or more topics may exceed that limit by two messages per topic and three per partition. Set this or "
                   + "pulsar.topics.pattern.");
 
   private static final StrictValidator PATTERN =
@@ -79,7 +78,7 @@ public final class PulsarSourceConfig extends SourceConfig {
               "Subscription type",
               "How consumers share the subscription: Shared (round-robin), Key_Shared (one consumer per key), "
                   + "Failover (one active, others stand by) or Exclusive (only one). Only Shared and Key_Shared let several tasks share a topic, "
-                  + "but their redeliveries are out of order. With exactly.once.support=required the type is Exclusive unless set to Failover.");
+                  + "but their redeliveries are out of order. With exactly.once.support=required, only Exclusive (then the default) and Failover are allowed.");
 
   private static final Setting<String> INITIAL_POSITION =
       Setting.text("pulsar.subscription.initial.position", "earliest", POSITIONS)
@@ -95,7 +94,7 @@ public final class PulsarSourceConfig extends SourceConfig {
               "Broker's limit of unsettled messages",
               "The cluster's maxUnackedMessagesPerConsumer; 0 is unlimited. "
                   + "max.in.flight.messages must be lower, or the cluster would stop delivering before the connector reaches its limit. "
-                  + "Prefetched messages count towards both limits; only a producer's last batch, which arrives whole, may exceed the limits.");
+                  + "Prefetched messages count towards both limits. A producer's batch arrives whole, and may exceed the limits.");
 
   /**
    * The default of {@code max.in.flight.messages}. It is higher than for most sources, since a few
@@ -185,7 +184,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     if (!keys.isEmpty() && rejects()) {
       problems.accept(
           EncryptionKeys.PRIVATE.key(),
-          "cannot be used if messages are rejected: their dead-letter copies in Pulsar would not be encrypted");
+          "cannot be combined with a policy that rejects messages: their dead-letter copies in Pulsar would not be encrypted");
     }
     deadLetters().check(queueNames(), problems);
     TopicPattern.check(this, problems);
@@ -198,7 +197,7 @@ public final class PulsarSourceConfig extends SourceConfig {
       problems.accept(
           SUBSCRIPTION_TYPE.key(),
           "must be Exclusive or Failover with exactly.once.support=required: another consumer would get"
-              + " messages that are in Kafka and not settled in Pulsar");
+              + " messages that are already in Kafka but not yet acknowledged in Pulsar");
     }
     if (pattern != null) {
       problems.accept(

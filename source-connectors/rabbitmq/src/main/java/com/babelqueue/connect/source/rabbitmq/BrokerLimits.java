@@ -48,8 +48,7 @@ final class BrokerLimits {
     if (refusal.reset().usePattern(UNACKNOWLEDGED).find()) {
       unacknowledged = Integer.parseInt(refusal.group(1));
       LOG.warn(
-          "The broker closed the connection for more than {} unacknowledged messages, and the task now"
-              + " stays within that limit. Set {} lower to avoid this reconnect after each start",
+          "The broker closed the connection because it allows only {} unacknowledged messages. The task now stays within that limit. Lower {} to avoid this reconnect after each start",
           unacknowledged,
           RabbitMqSourceConfig.MAX_IN_FLIGHT_MESSAGES);
     }

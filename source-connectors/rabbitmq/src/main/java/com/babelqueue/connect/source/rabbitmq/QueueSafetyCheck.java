@@ -249,7 +249,7 @@ final class QueueSafetyCheck {
               + stream
               + " ends before offset "
               + next
-              + ", up to which it was read; if the stream was recreated, stop the connector, delete its offsets and resume it";
+              + ", where the connector left off; if the stream was recreated, stop the connector, delete its offsets and resume it";
       throw deliversOthers
           ? BrokerException.unusable(RabbitMqSourceConfig.QUEUES.key(), fault, null)
           : BrokerException.outage(fault, null);
@@ -363,7 +363,7 @@ final class QueueSafetyCheck {
           RabbitMqSourceConfig.QUEUES.key(),
           "queue "
               + queue
-              + " is deleted with its messages when its last consumer ends, and so whenever this connector stops; declare it without auto-delete",
+              + " is auto-delete: RabbitMQ deletes it with its messages when its last consumer ends, as when this connector stops; declare it without auto-delete",
           null);
     }
     if (drops() && !properties.deadLetters()) {

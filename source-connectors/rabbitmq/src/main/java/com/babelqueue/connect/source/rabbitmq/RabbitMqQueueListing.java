@@ -145,7 +145,7 @@ final class RabbitMqQueueListing implements SelectiveListing {
     if (url == null) {
       throw BrokerException.misconfigured(
           RabbitMqSourceConfig.MANAGEMENT_URL.key(),
-          "must say where the management plugin is for a wildcard, since AMQP cannot list queues",
+          "must be set to the management plugin's URL when rabbitmq.queues has a wildcard, since AMQP cannot list queues",
           null);
     }
     return new ManagementApi(rabbitMq.broker(), RabbitMqSourceConfig.MANAGEMENT_URL.key(), url);

@@ -40,14 +40,13 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.flag("rabbitmq.version.gate", false)
           .low(
               "Version gate",
-              "Whether a message whose header x-schema-version is not 1 is handled according to "
-                  + "poison.policy before its body is read. The body's own version is always checked.");
+              "Whether to check the header x-schema-version before reading the body. Versions other than 1 are handled according to poison.policy. The body's own version is always checked.");
 
   static final Setting<Boolean> DEAD_LETTERS_BY_POLICY =
       Setting.flag("rabbitmq.dead.letters.by.policy", false)
           .low(
               "Dead letters by policy",
-              "Whether a RabbitMQ policy, which clients cannot see, gives the queues a dead-letter exchange. Without such an exchange, RabbitMQ drops rejected messages. If false and "
+              "Declares that a RabbitMQ policy, which clients cannot see, gives the queues a dead-letter exchange. Without such an exchange, RabbitMQ drops rejected messages. If false and "
                   + POISON_POLICY
                   + ", "
                   + OVERSIZE_POLICY

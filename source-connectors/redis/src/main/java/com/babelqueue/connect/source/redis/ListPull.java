@@ -283,7 +283,9 @@ final class ListPull {
       Replies.read(count, connection::skimOne);
     } catch (JedisDataException e) {
       // Only the recovery after a reconnect finds the remaining elements.
-      throw new JedisException("elements are left in the processing list", e);
+      throw new JedisException(
+          "requeuing elements from the processing list failed; they are recovered after a reconnect",
+          e);
     }
     backlog += count;
   }

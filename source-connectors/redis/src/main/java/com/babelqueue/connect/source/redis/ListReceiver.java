@@ -250,7 +250,7 @@ final class ListReceiver extends RedisReceiver {
             new Unsettled(
                 delivery,
                 SkippedValue.is(UnacknowledgedElements.element(delivery))
-                    ? "the message is too large to be moved without a script and stays in its processing list; allow the Redis user EVAL"
+                    ? "the message is too large to be moved without a script and stays in its processing list; grant the Redis user the EVAL command"
                     : "the message was not in its processing list any more"));
       }
     }

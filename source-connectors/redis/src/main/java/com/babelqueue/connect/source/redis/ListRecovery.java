@@ -41,7 +41,7 @@ final class ListRecovery {
       back += processing.sweep(config.formerLists(lists.queue()));
       if (back > 0) {
         LOG.info(
-            "{} messages that were left in processing lists are back at the head of queue {}",
+            "Requeued {} unacknowledged messages from processing lists to the head of queue {}",
             back,
             lists.queue());
       }

@@ -190,7 +190,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
       warnedOfNoFence = true;
       LOG.warn(
           "Connector {} reads without fencing, so a task that freezes and is replaced can cause"
-              + " duplicates and change the order ({}). Allow the Redis user EVAL, GET and SET on that key",
+              + " duplicates and change the order ({}). Grant the Redis user EVAL, GET and SET on that key",
           config.connectorName(),
           reason);
     }

@@ -44,7 +44,7 @@ public final class RedisSourceConfig extends SourceConfig {
               ListTemplate.VALIDATOR)
           .low(
               "Processing list",
-              "The list that holds a queue's messages in flight; ${reader} numbers the tasks that read the queue, from 0. Nobody else may use the list: a starting task requeues the messages in this list and in the lists of former readers. In a cluster the list must be in the queue's hash slot, as "
+              "The list that holds a queue's messages in flight; ${reader} numbers the tasks that read the queue, from 0. Nobody else may use the list: a starting task requeues its contents, and those of removed tasks' lists. In a cluster the list must be in the queue's hash slot, as "
                   + "{${queue}}:processing:${connector}-${reader} is.");
 
   static final Setting<String> DEAD_LETTER_LIST =
@@ -72,7 +72,7 @@ public final class RedisSourceConfig extends SourceConfig {
       Setting.number("redis.stream.claim.idle.ms", 60_000, ConfigDef.Range.atLeast(1_000))
           .low(
               "Take over after (ms)",
-              "The idle time in ms after which another consumer's pending entry is claimed. The connector resets the idle time of its own in-flight entries after half that time.");
+              "How long in ms another consumer's pending entry must be idle before the connector claims it. The connector renews its own in-flight entries after half that time.");
 
   private static final Setting<Boolean> STREAM_DELETE =
       Setting.flag("redis.stream.delete.acknowledged", false)

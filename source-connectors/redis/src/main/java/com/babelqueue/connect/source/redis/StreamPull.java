@@ -236,7 +236,7 @@ final class StreamPull {
       if (reached != null) {
         String stream = commands.keys().queue();
         LOG.warn(
-            "The group of stream {} was deleted; the new group begins after entry {}",
+            "The consumer group of stream {} was deleted; the task recreated it and continues after entry {}",
             stream,
             reached);
       }

@@ -91,7 +91,7 @@ final class EntityPause {
     }
     if (reading > PAUSE.toNanos() && !unreadable.contains(entity.toString())) {
       refused = false;
-      LOG.info("{} is read again after its pause", entity);
+      LOG.info("Resumed reading {}, which was disabled, throttled or unresponsive", entity);
     }
   }
 }

@@ -27,7 +27,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .high(
               "Queues",
               "The queues to read, and subscriptions as TOPIC/subscriptions/NAME; append"
-                  + " /$DeadLetterQueue to read dead letters. Each of up to tasks.max tasks reads at most 2,400 queues and subscriptions. A wildcard such as orders-* also matches queues created later, and needs the Manage permission on the namespace.");
+                  + " /$DeadLetterQueue to read dead letters. Each task reads at most 2,400 queues and subscriptions. A wildcard such as orders-* also matches queues created later, and needs the Manage permission on the namespace.");
 
   /** The SDK's prefetch. Its maximum leaves half of the SDK's buffer for requested messages. */
   static final Setting<Integer> PREFETCH =
@@ -59,7 +59,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
       Setting.flag("servicebus.sessions.enabled", false)
           .medium(
               "Sessions",
-              "Whether the queues and subscriptions have sessions. Each session is read in order, and kafka.key=group makes the session id the record"
+              "Whether the queues and subscriptions are session-enabled. Each session is read in order, and kafka.key=group makes the session id the record"
                   + " key.");
 
   static final Setting<Integer> SESSIONS_MAX =

@@ -105,7 +105,7 @@ final class MessageReader {
             || message.messageAttributes().containsKey("SQSLargePayloadSize"))
         && !pointersExplained.getAndSet(true)) {
       LOG.warn(
-          "Message {} is a pointer of SQS's extended client, so its payload stays in S3 and only the pointer reaches Kafka. Keep the S3 objects until consumers have fetched them",
+          "Message {} comes from the SQS Extended Client: its payload stays in S3, and only the pointer to it reaches Kafka. Keep the S3 objects until consumers have fetched them",
           message.messageId());
     }
   }

@@ -179,7 +179,9 @@ final class ResponseBudget {
     private void giveUp() {
       if (waiting.remove(this)) {
         abandoned = true;
-        turn.completeExceptionally(new IOException("the response is left unread"));
+        turn.completeExceptionally(
+            new IOException(
+                "the SQS response was abandoned while it waited for capacity under max.in.flight.bytes"));
       }
     }
 

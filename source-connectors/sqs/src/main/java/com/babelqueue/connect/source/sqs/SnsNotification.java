@@ -91,7 +91,7 @@ record SnsNotification(Message message, List<NativeHeader> metadata) {
     String type = published == null ? null : published.text("Type");
     String value = published == null ? null : text(published, "Value");
     if (type == null || value == null) {
-      throw new IllegalArgumentException("no attribute as SNS writes them");
+      throw new IllegalArgumentException("an SNS message attribute lacks Type or Value");
     }
     MessageAttributeValue.Builder attribute = MessageAttributeValue.builder().dataType(type);
     return type.startsWith("Binary")
@@ -108,7 +108,7 @@ record SnsNotification(Message message, List<NativeHeader> metadata) {
   private static @Nullable String text(JsonMembers members, String name) {
     String text = members.text(name);
     if (text != null && !ExactText.isWellFormed(text)) {
-      throw new IllegalArgumentException("no text as SNS writes it");
+      throw new IllegalArgumentException("an SNS field contains an unpaired surrogate");
     }
     return text;
   }

@@ -24,7 +24,7 @@ public final class SqsSourcePreview extends SourcePreview {
     String body = SqsText.ofBody(sample.bytes());
     if (body == null || body.isEmpty()) {
       throw new IllegalArgumentException(
-          "SQS carries no body that is empty or binary, or that has control characters");
+          "SQS does not accept a message body that is empty, is binary or contains control characters");
     }
     String time = Long.toString(Preview.TIME.toEpochMilli());
     Map<MessageSystemAttributeName, String> system =
