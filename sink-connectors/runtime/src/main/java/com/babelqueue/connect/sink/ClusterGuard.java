@@ -46,7 +46,7 @@ final class ClusterGuard {
           KafkaSettings.BOOTSTRAP_SERVERS);
     } else if (!named.equals(consumed)) {
       throw ConnectErrors.fatal(
-          "%s names Kafka cluster %s, but this sink reads cluster %s, so it could skip new records as already sent. Set that setting to the brokers that the sink reads"
+          "%s names Kafka cluster %s, but this sink reads cluster %s, so it could skip new records as already sent. Set %1$s to the brokers that the sink reads"
               .formatted(KafkaSettings.BOOTSTRAP_SERVERS, named, consumed));
     }
     due = false;

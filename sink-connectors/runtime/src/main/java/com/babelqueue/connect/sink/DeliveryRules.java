@@ -43,7 +43,7 @@ final class DeliveryRules {
           KafkaSettings.BOOTSTRAP_SERVERS,
           "is needed for "
               + SinkConfig.DELIVERY
-              + ", to tell a topic from an older one of the same name");
+              + ", which reads topic ids to distinguish a recreated topic from the deleted one");
     }
     if (!parsed.deduplicatesById() && parsed.idempotency().enabled()) {
       problems.add(

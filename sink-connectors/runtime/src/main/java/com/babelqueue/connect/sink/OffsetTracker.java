@@ -41,7 +41,7 @@ public final class OffsetTracker {
     Partition partition = partitions.computeIfAbsent(origin.partition(), name -> new Partition());
     if (origin.offset() <= partition.highest) {
       LOG.warn(
-          "{} comes after offset {}: the consumer has rewound, so the task sends the records from there on",
+          "The record at {} arrived after offset {}: the consumer has rewound, so the task sends the records from the lower offset on",
           origin,
           partition.highest);
       // Unfinished records before this offset stay tracked.

@@ -161,9 +161,9 @@ final class RecordProcessor {
               + origin
               + " cannot be sent: "
               + fatal.error()
-              + ". Another value of "
+              + ". Change "
               + fatal.setting()
-              + " lets the task go on");
+              + " to let the task continue");
     } else {
       entry.done();
       if (mapped instanceof MessageMappingResult.Skipped) {
@@ -171,7 +171,7 @@ final class RecordProcessor {
       } else if (mapped instanceof MessageMappingResult.OfOtherSink other) {
         if (metrics.ofOtherSinks.sum() == 0) {
           LOG.info(
-              "Task {} skips the retries and redrives of other sinks, first one of group {} at {}",
+              "Task {} skips retries and redrives that are addressed to other sinks; the first is for consumer group {}, at {}",
               task,
               other.group(),
               origin);
@@ -179,7 +179,7 @@ final class RecordProcessor {
         metrics.ofOtherSinks.increment();
       } else if (loggedOwnTopics.add(origin.partition().topic())) {
         LOG.warn(
-            "Task {} skips the records of {}, which it wrote there itself; change {} so that it does not match"
+            "Task {} skips the records of {}, which is its own retry or dead-letter topic; change {} so that it does not match"
                 + " that topic",
             task,
             origin.partition().topic(),

@@ -28,7 +28,7 @@ final class ReturnTopics {
                         && !isRenamedFirst(topic, ConnectorSettings.of(config)))) {
       problems.add(
           "transforms",
-          "would see the return topic instead of a record's original topic. Put the transform back first in this list (a RegexRouter named back), with"
+          "would see the return topic instead of a record's original topic. Add a RegexRouter with the alias 'back' as the first transform, with"
               + " transforms.back.type=org.apache.kafka.connect.transforms.RegexRouter,"
               + " transforms.back.regex=(.+)[.]return-to[.].+ and transforms.back.replacement=$1");
     }

@@ -47,16 +47,13 @@ public abstract class SinkConfig extends BridgeConfig {
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
-          "The limit of unconfirmed messages per task, and so of duplicates after a lost"
-              + " connection. A crash also repeats the messages confirmed since the last offset commit. A"
+          "The limit of unconfirmed messages per task; a lost connection can duplicate that many. A crash also repeats the messages confirmed since the last offset commit. A"
               + " task commits after this many records, or 5000/tasks.max if that is more. "
               + "The default is 10000 on Service Bus, Pulsar and Redis.");
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
       inFlightBytesSetting(
-          "The most bytes of messages that one task holds: an eighth sent and unconfirmed, a "
-              + "quarter waiting to be sent, and half waiting for destinations that refuse messages. "
-              + "Each part is at least 4 MiB, or this setting's value if that is less. A single"
+          "The limit in bytes of one task's messages. Unconfirmed messages may use an eighth, queued messages a quarter, and messages for blocked destinations half. Each share is at least 4 MiB, or this setting's value if that is less. A single"
               + " larger message is sent alone.");
 
   public static final Setting<Integer> MAX_RATE =
@@ -79,8 +76,7 @@ public abstract class SinkConfig extends BridgeConfig {
           .as(Duration::ofMillis)
           .medium(
               "Refusal timeout",
-              "How long in ms a queue, exchange or topic may refuse every message. After that, each"
-                  + " record that was routed there dynamically gets one more attempt and is then "
+              "How long in ms a queue, exchange or topic may keep refusing all messages. After that, each dynamically routed record gets one more attempt and is then "
                   + "dead-lettered. A fixed destination may stay full or busy indefinitely; a missing fixed destination fails the task after this time. Other destinations continue until the backlog is"
                   + " full (20000 records by default); then the partition waits. If one message keeps breaking the"
                   + " connection for this long, a later message is tried first; see docs/delivery.md.");
@@ -92,7 +88,7 @@ public abstract class SinkConfig extends BridgeConfig {
               "How often a record may arrive. at-least-once allows duplicates after a crash or a lost"
                   + " connection; effectively-once prevents them within the broker's deduplication window. Support"
                   + " varies by broker; see docs/exactly-once.md. effectively-once and exactly-once need "
-                  + "consumer.override.isolation.level=read_committed, and on Redis, Pulsar and Artemis "
+                  + "consumer.override.isolation.level=read_committed, and on Redis, Pulsar and Artemis also "
                   + KafkaSettings.BOOTSTRAP_SERVERS
                   + ".");
 
@@ -118,7 +114,7 @@ public abstract class SinkConfig extends BridgeConfig {
               Map.of("dead-letter-topic", PoisonPolicy.DEAD_LETTER))
           .high(
               "Poison records",
-              "What happens to a record that should be an envelope but is not acceptable, or that the version gate refuses: dead-letter (alias dead-letter-topic), fail (stop the task) or forward (send only the value and headers). For ordinary messages "
+              "What happens to a record that should be a BabelQueue envelope but is invalid, or whose header bq-schema-version is not 1: dead-letter (alias dead-letter-topic), fail (stop the task) or forward (send only the value and headers). For ordinary messages "
                   + "set message.format instead.");
 
   public static final Setting<List<String>> RETRY_TIERS =
@@ -126,8 +122,7 @@ public abstract class SinkConfig extends BridgeConfig {
           .medium(
               "Retry tiers",
               "The delays after which a delivery that the broker refused is retried, such as "
-                  + "5s,30s,5m,30m. The record waits in <topic>.retry.<n>, where 1 is the shortest, and "
-                  + "the re-injection connector, with the same list, returns the record to its topic. If empty, the message is resent "
+                  + "5s,30s,5m,30m. The record waits in <topic>.retry.<n>, where n=1 is the shortest delay. The re-injection connector, given the same list, returns the record to its topic. If empty, the message is resent "
                   + "at once, before anything else to its destination. Needs kafka.bootstrap.servers.");
 
   public static final Setting<Integer> MAX_ATTEMPTS =
@@ -154,7 +149,7 @@ public abstract class SinkConfig extends BridgeConfig {
                   SinkConfig::checkWorkTopics))
           .low(
               "Work topics",
-              "The topics that a record may name as its origin in the header bq-original-topic. The record's retry and dead-letter topics are then named after that origin, and otherwise after the consumed topic.");
+              "The topics that a record may name as its origin in the header bq-original-topic. Retry and dead-letter topics are named after that origin if it is listed, and otherwise after the consumed topic.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
@@ -166,7 +161,7 @@ public abstract class SinkConfig extends BridgeConfig {
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       excludedHeadersSetting(
           "Record headers not to copy, as names in which * stands for any text. Overrides "
-              + "headers.include. Excluding mq_* drops the headers that carry properties and types for which the broker has no field; native fields are still set.");
+              + "headers.include. Excluding mq_* drops properties and type information that the broker can carry only as headers; native fields are still set.");
 
   /** The template variable for the envelope's logical queue. */
   public static final String VARIABLE_QUEUE = TemplateVariables.QUEUE;

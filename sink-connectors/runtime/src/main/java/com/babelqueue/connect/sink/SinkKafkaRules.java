@@ -80,7 +80,7 @@ final class SinkKafkaRules {
     for (String setting : needing) {
       problems.add(
           converter,
-          ("%1$s has the sink write records to Kafka byte for byte, but %2$s decodes the records. Keep dead"
+          ("%1$s needs the records' original bytes for retries and dead letters, but %2$s decodes the records. Keep dead"
                   + " letters with errors.tolerance=all and errors.deadletterqueue.topic.name instead, or use"
                   + " ByteArrayConverter")
               .formatted(setting, converter));
@@ -91,7 +91,7 @@ final class SinkKafkaRules {
     return "also matches "
         + topic
         + ", to which the connector writes: the connector would read its own records. Exclude such topics, for example"
-        + " with (?!.*\\.(dlq|retry\\.\\d+)$) in front";
+        + " by starting the pattern with (?!.*\\.(dlq|retry\\.\\d+)$)";
   }
 
   private static void checkDeadLetterTopic(SinkConfig parsed, ConfigErrors problems) {

@@ -59,10 +59,7 @@ public class SinkPreview {
       return Preview.outcome(
           "failed",
           fatal.error().reason(),
-          fatal.error().detail()
-              + ". Another value of "
-              + fatal.setting()
-              + " lets the task go on");
+          fatal.error().detail() + ". Change " + fatal.setting() + " to let the task continue");
     } else if (mapped instanceof MessageMappingResult.OfOtherSink other) {
       return Preview.outcome(
           "skipped",

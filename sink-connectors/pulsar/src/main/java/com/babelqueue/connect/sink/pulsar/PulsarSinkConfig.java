@@ -61,7 +61,7 @@ public final class PulsarSinkConfig extends SinkConfig {
       Setting.flag("pulsar.schema.validation", false)
           .medium(
               "Write under the topic's schema",
-              "Whether each body is validated against its Pulsar schema, and a record without the header pulsar.schema is sent under the topic's latest schema. A schema in that header is always used. Bodies are sent unchanged. "
+              "Whether each body is validated against its Pulsar schema. If true, a record without the header pulsar.schema gets the topic's latest schema. A schema in that header always applies. Bodies are sent unchanged. "
                   + "Needed where the namespace enforces schema validation. A record that does not match is dead-lettered.");
 
   static final Setting<BatchingMode> BATCHING =
@@ -141,7 +141,7 @@ public final class PulsarSinkConfig extends SinkConfig {
     if (delivery() == Delivery.EXACTLY_ONCE && BATCHING.of(this) == BatchingMode.KEY) {
       problems.accept(
           BATCHING.key(),
-          "cannot be key with "
+          "key batching cannot be used with "
               + DELIVERY
               + "=exactly-once: batching by key reorders the sequence ids by which Pulsar detects duplicates; use topic or none");
     }

@@ -37,6 +37,6 @@ public final class PulsarSinkPreview extends SinkPreview {
 
   @Override
   protected String unknown() {
-    return "The preview assumes that the topic exists, and accepts the size and the schema of each message.";
+    return "The preview assumes that the topic exists, and that Pulsar accepts each message's size and schema.";
   }
 }

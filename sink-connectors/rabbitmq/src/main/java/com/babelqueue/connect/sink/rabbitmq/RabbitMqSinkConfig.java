@@ -216,7 +216,8 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     }
     if (destination.isFixed() && RabbitMqProjection.isTooLong(getString(destinationSetting()))) {
       problems.add(
-          destinationSetting(), "A name has at most 255 bytes; shorten the queue or exchange name");
+          destinationSetting(),
+          "is longer than RabbitMQ's limit of 255 bytes; shorten the queue or exchange name");
     }
     checkDelay(problems);
   }
@@ -248,7 +249,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     if (delayMode == DelayMode.EXCHANGE && DELAY_EXCHANGE.of(this) == null) {
       problems.add(
           DELAY_EXCHANGE.key(),
-          DELAY_EXCHANGE + " must name the delayed-message exchange for this value of " + DELAY);
+          DELAY_EXCHANGE + " must be set to a delayed-message exchange, as required by " + DELAY);
     }
     if (delayMode != DelayMode.EXCHANGE && DELAY_EXCHANGE.of(this) != null) {
       problems.add(
@@ -258,7 +259,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     if (delayMode.usesQueues() && propertySettings.has(PropertySettings.EXPIRATION)) {
       problems.add(
           PropertySettings.PREFIX + PropertySettings.EXPIRATION,
-          "would end a delay early, since a message waits in a delay queue with "
+          "would expire a delayed message before it is due; remove it, since messages wait in a delay queue with "
               + DELAY
               + "="
               + text(delayMode));

@@ -30,7 +30,7 @@ public final class RabbitMqSinkPreview extends SinkPreview {
     } catch (UnfitMessageException e) {
       send.rejected(e.reason(), String.valueOf(e.getMessage()));
     } catch (BrokerException e) {
-      throw new IllegalStateException("A route without a topology has asked the broker", e);
+      throw new IllegalStateException("The preview unexpectedly tried to contact the broker", e);
     }
   }
 

@@ -69,7 +69,7 @@ public final class RedisSinkConnector extends BridgeSinkConnector {
     if (config.nullValues() == SinkConfig.NullValues.SEND && !config.writesStreams() && !framed) {
       problems.add(
           SinkConfig.NULL_VALUES.key(),
-          "cannot be send, since a plain list element has no header for the key; write to a stream, or set "
+          "the value send needs a header for the record's key, which a plain list element cannot carry; write to a stream, or set "
               + RedisSinkConfig.FRAME_ENABLED
               + "=true on a list that is not Laravel's");
     }

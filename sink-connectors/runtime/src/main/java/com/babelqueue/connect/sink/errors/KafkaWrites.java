@@ -222,7 +222,11 @@ public final class KafkaWrites {
 
   private static ConnectException refused(Write write, BrokerException failure) {
     return ConnectErrors.fatal(
-        "Kafka refuses the record, see " + write.setting() + ": " + failure.getMessage(), failure);
+        "Kafka refuses the record in the topic named by "
+            + write.setting()
+            + ": "
+            + failure.getMessage(),
+        failure);
   }
 
   /** Stops tracking a write, and returns whether it was tracked. */

@@ -50,7 +50,7 @@ final class RetryTopics implements ErrantRecordHandler {
     int next = ErrantRecord.attemptsAfter(before);
     if (next >= maxAttempts) {
       LOG.warn(
-          "Task {} gives up the record at {} after attempt {}: {}",
+          "Task {} dead-letters the record at {} after attempt {}: {}",
           task,
           errant.origin(),
           next,

@@ -62,7 +62,7 @@ final class TopicWrites {
     inFlight--;
     if (!held && backoff.failures() > 0) {
       LOG.info(
-          "Task {} writes to topic {} again after {} failures", task, name, backoff.failures());
+          "Task {} can write to topic {} again after {} failures", task, name, backoff.failures());
       backoff.reset();
       outage.end();
     }
@@ -86,7 +86,7 @@ final class TopicWrites {
     }
     if (outage.failed(failure, now)) {
       LOG.warn(
-          "Task {} keeps its offsets and tries again to write to Kafka: {}",
+          "Task {} could not write a retry or dead letter to Kafka and will try again; the record's offset stays uncommitted: {}",
           task,
           failure.getMessage());
     }

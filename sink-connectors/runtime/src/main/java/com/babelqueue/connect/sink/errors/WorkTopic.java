@@ -69,9 +69,9 @@ public record WorkTopic(String name, String consumed) {
             + origin
             + " cannot be moved to a retry or dead-letter topic: "
             + target
-            + ", which "
+            + ", derived from "
             + setting
-            + " gives, is "
+            + ", is "
             + error);
   }
 }

@@ -145,7 +145,10 @@ final class BatchSend {
       // The message is larger than any batch.
       return Fit.TOO_LARGE;
     } catch (RuntimeException e) {
-      LOG.warn("Record {} cannot be encoded", outgoing.send().message().location(), e);
+      LOG.warn(
+          "The record at {} is rejected, since the Service Bus SDK cannot encode it",
+          outgoing.send().message().location(),
+          e);
       return Fit.NEVER;
     }
   }

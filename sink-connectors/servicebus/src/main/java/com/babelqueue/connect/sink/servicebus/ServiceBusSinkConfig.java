@@ -54,9 +54,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       Setting.text("servicebus.partition.key", null, new NameTemplate.Validator(VARIABLES))
           .low(
               "Partition key",
-              "The partition key of each message. A partitioned entity keeps the order within a"
-                  + " key only, and with duplicate detection the entity needs a key to accept batches. A"
-                  + " session id is a partition key too, so where both are set they must be equal.");
+              "The partition key of each message. A partitioned entity keeps the order only within a key. With duplicate detection, it accepts batches only if they have a key. If a session id is set too, both must be equal.");
 
   static final Setting<String> TIME_TO_LIVE =
       Setting.text("servicebus.time.to.live.ms", null, new NameTemplate.Validator(VARIABLES))
@@ -208,7 +206,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                 BrokerException.misconfigured(
                     SESSION_ID.key(),
                     entity
-                        + " has sessions, so each message needs a session id; set this to ${key}, for example",
+                        + " has sessions, so each message needs a session id; set servicebus.session.id, for example to ${key}",
                     null));
   }
 

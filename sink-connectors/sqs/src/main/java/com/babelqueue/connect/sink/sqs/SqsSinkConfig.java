@@ -45,7 +45,7 @@ public final class SqsSinkConfig extends SinkConfig {
               "Message group",
               "A template for the message group. A FIFO queue keeps the order within a group, so ${key} keeps the order of "
                   + "each key. If the template has no value, the message keeps its own group (message.group), or else gets the FIFO queue's name as its group. "
-                  + "On a standard queue, groups only keep one tenant from delaying the others (fair queues). A group that SQS "
+                  + "On a standard queue, groups only keep one tenant from delaying the others (fair queues). A group id that SQS "
                   + "refuses, such as one with a space, is replaced by its SHA-256 digest.");
 
   static final Setting<String> DEDUPLICATION_ID =
@@ -72,7 +72,7 @@ public final class SqsSinkConfig extends SinkConfig {
           .low(
               "Pack what does not fit",
               "Whether to encode data that SQS would refuse: more than ten attributes, empty values, illegal names and characters, and "
-                  + "binary bodies, which are sent as Base64. The attribute bq-packed describes the packed data, which this project's SQS source restores; other consumers do not. With false, such headers are dropped and such bodies become "
+                  + "binary bodies, which are sent as Base64. The attribute bq-packed describes the packed data, which only this project's SQS source restores. If false, refused headers are dropped and refused bodies become "
                   + "dead letters. Leaving it out is not the same as false: ordinary messages"
                   + " (message.format raw or auto) are then packed where needed, and envelopes are not.");
 

@@ -59,7 +59,7 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
           SqsSinkConfig.CONTENT_DEDUPLICATION.key(),
           "cannot be combined with "
               + SinkConfig.DELIVERY
-              + ": of two records with the same body one would be dropped");
+              + ": SQS would drop a different record that has the same body; set it to false");
     }
     config.settings().checkConnections(config.sendThreads(), problems::add);
     if (config.settings().requestTimeout().compareTo(SinkConfig.SEND_TIMEOUT.of(config)) >= 0) {
