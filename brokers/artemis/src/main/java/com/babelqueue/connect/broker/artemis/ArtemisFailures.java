@@ -64,12 +64,15 @@ public final class ArtemisFailures {
       // The cause is omitted because it quotes the options.
       return BrokerException.misconfigured(
           ArtemisSettings.URI.key(),
-          "the client refuses an option in this URI or under " + ArtemisSettings.CLIENT_PREFIX,
+          "Qpid JMS rejected an unknown or invalid option; check the options in this URI and under "
+              + ArtemisSettings.CLIENT_PREFIX,
           null);
     }
     if (find(failure, JMSSecurityException.class).isPresent() && !isTemporary(failure)) {
       return BrokerException.misconfigured(
-          settings.passwordKey(), "the broker refuses user or password", failure);
+          settings.passwordKey(),
+          "authentication failed; check the user name and password",
+          failure);
     }
     Optional<BrokerException> tls = unproven ? settings.tls().judge(failure) : Optional.empty();
     if (tls.isPresent()) {
@@ -77,7 +80,7 @@ public final class ArtemisFailures {
     }
     if (find(failure, InvalidClientIDException.class).isPresent()) {
       return outage(
-          "the broker has not heard yet that the last connection ended, so the client id is still in use",
+          "the client id is still in use, because the broker has not heard yet that the last connection ended",
           failure);
     }
     if (find(failure, UnknownHostException.class).isPresent()) {

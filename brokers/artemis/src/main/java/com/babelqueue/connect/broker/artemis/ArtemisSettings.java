@@ -112,7 +112,7 @@ public final class ArtemisSettings {
           TLS.enabled.key(),
           "only some addresses in "
               + URI
-              + " ask for TLS; set "
+              + " have a TLS scheme; set "
               + TLS.enabled
               + "=true to use TLS for all addresses");
     }

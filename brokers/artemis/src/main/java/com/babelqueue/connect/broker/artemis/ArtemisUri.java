@@ -230,7 +230,8 @@ final class ArtemisUri {
   private static void checkIntended(String name, Password value) {
     ArtemisUri uri = parse(name, value);
     if (value.value().contains("#")) {
-      throw new ConfigException(name + " is cut short by a #; write the # as %23");
+      throw new ConfigException(
+          name + " contains a #, after which the URI would be ignored; write the # as %23");
     }
     if (uri.nodes.stream()
         .anyMatch(node -> !node.scheme.contains("ws") && node.path.length() > 1)) {

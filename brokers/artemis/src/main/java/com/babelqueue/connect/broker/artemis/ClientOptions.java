@@ -50,15 +50,16 @@ final class ClientOptions {
     }
     if (lower.startsWith("jms.username") || lower.startsWith("jms.password")) {
       return Optional.of(
-          "is set by " + ArtemisSettings.USERNAME + " and " + ArtemisSettings.PASSWORD);
+          "is not allowed; use " + ArtemisSettings.USERNAME + " and " + ArtemisSettings.PASSWORD);
     }
     if (lower.startsWith("transport.keystore")
         || lower.startsWith("transport.truststore")
         || lower.contains("password")) {
-      return Optional.of("is set by the settings under " + ArtemisSettings.PREFIX + "ssl.");
+      return Optional.of(
+          "is not allowed; use the settings under " + ArtemisSettings.PREFIX + "ssl.");
     }
     if (RESERVED.stream().anyMatch(lower::startsWith)) {
-      return Optional.of("is set by the connector");
+      return Optional.of("is managed by the connector and cannot be overridden; remove it");
     }
     return Optional.empty();
   }

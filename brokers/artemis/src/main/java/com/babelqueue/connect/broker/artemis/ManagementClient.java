@@ -215,7 +215,7 @@ public final class ManagementClient implements AutoCloseable {
   private JsonNode result() throws JMSException {
     Message response = consumer.receive(RESPONSE_MILLIS);
     if (response == null) {
-      throw new JMSException(ADDRESS + " does not answer");
+      throw new JMSException(ADDRESS + " did not respond in time");
     }
     if (!response.getBooleanProperty("_AMQ_OperationSucceeded")) {
       String reason = "the broker responded " + response.getBody(String.class);
@@ -232,7 +232,7 @@ public final class ManagementClient implements AutoCloseable {
     try {
       return JSON.readTree(json);
     } catch (JsonProcessingException e) {
-      throw new InvalidDestinationException(ADDRESS + " does not answer with JSON");
+      throw new InvalidDestinationException(ADDRESS + " sent a response that is not valid JSON");
     }
   }
 

@@ -44,7 +44,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
       files("pulsar.decryption.keys")
           .medium(
               "Private keys",
-              "The private keys that decrypt messages, by the producers' key names, such as orders=/etc/keys/orders.pem. A message that no key decrypts is handled"
+              "The private keys that decrypt messages, each under the key name that producers use: orders=/etc/keys/orders.pem. A message that no key decrypts is handled"
                   + " according to poison.policy, with the headers needed to decrypt it elsewhere.");
 
   /** The sink's encryption keys. */
@@ -52,7 +52,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
       files("pulsar.encryption.keys")
           .medium(
               "Public keys",
-              "The public keys that encrypt messages, by the consumers' key names, such as orders=/etc/keys/orders-public.pem. Any one matching private key decrypts. A replaced file takes effect within four hours, or after a restart.");
+              "The public keys that encrypt messages, each under the key name that consumers use: orders=/etc/keys/orders-public.pem. Any one matching private key decrypts. A replaced file takes effect within four hours, or after a restart.");
 
   private static final byte[] NONE = {};
 
@@ -108,7 +108,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
             setting,
             "the file of key "
                 + name
-                + " holds no such key (private to decrypt, public to encrypt), or cannot be read; check the path and that the file is PEM",
+                + " cannot be read or has no usable key; check the path, and that the file is a PEM private key (to decrypt) or public key (to encrypt)",
             null);
       }
     }

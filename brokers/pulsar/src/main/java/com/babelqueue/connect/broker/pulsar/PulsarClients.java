@@ -161,7 +161,7 @@ public final class PulsarClients {
     } catch (ExecutionException e) {
       throw failures.judge(doing, e.getCause());
     } catch (TimeoutException e) {
-      throw BrokerException.outage(doing + ": no answer in time", e);
+      throw BrokerException.outage(doing + ": Pulsar did not respond in time", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw BrokerException.outage(doing + ": interrupted", e);

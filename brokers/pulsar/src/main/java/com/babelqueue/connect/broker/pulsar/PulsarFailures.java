@@ -93,7 +93,9 @@ public final class PulsarFailures {
     }
     if (cause instanceof PulsarClientException.AuthorizationException) {
       return blame(
-          settings.credentialKey(), doing + ": these credentials lack the permission", failure);
+          settings.credentialKey(),
+          doing + ": these credentials lack the permission for this operation",
+          failure);
     }
     if (SendRefusal.isOfTopic(cause)) {
       return blame(topicsKey, doing + ": " + topicFault(cause), failure);
@@ -106,7 +108,7 @@ public final class PulsarFailures {
       return blame(
           topicsKey,
           doing
-              + ": the cluster's policies forbid it; check the topic's and the namespace's policies",
+              + ": the cluster's policies forbid this operation; check the topic's and the namespace's policies",
           failure);
     }
     if (subscriptionTypeKey != null && isRefusedSubscription(cause)) {
@@ -117,7 +119,7 @@ public final class PulsarFailures {
           : blame(
               subscriptionTypeKey,
               doing
-                  + ": the subscription is in use in a way that this subscription type does not allow; check the subscription's other consumers and their type",
+                  + ": the subscription is in use and does not allow another consumer of this type; check the subscription's other consumers and their subscription type",
               failure);
     }
     return Optional.empty();
@@ -163,7 +165,7 @@ public final class PulsarFailures {
       return "the topic was terminated";
     }
     return cause instanceof PulsarClientException.IncompatibleSchemaException
-        ? "the topic has a schema that does not take plain bytes; a sink needs pulsar.schema.validation=true"
+        ? "the topic's schema does not accept messages without a schema; a sink needs pulsar.schema.validation=true"
         : "there is no such topic";
   }
 

@@ -312,7 +312,7 @@ public final class PulsarSettings {
       String cause = Causes.last(e).getClass().getSimpleName();
       throw new ConfigException(
           AUTH_PLUGIN
-              + ": the class or its parameters are refused by Pulsar's client ("
+              + ": Pulsar's client cannot create the authentication plugin; check the class name and pulsar.auth.params ("
               + cause
               + ")");
     }

@@ -50,7 +50,7 @@ public record PulsarTopic(String name) {
           setting
               + ": topic "
               + text
-              + " is not persistent, so the cluster does not store its messages");
+              + " is not persistent, so the cluster does not store its messages; use a persistent topic");
     }
     String[] parts = path.split("/", -1);
     boolean shortName = parts.length == 1 && path.equals(text);

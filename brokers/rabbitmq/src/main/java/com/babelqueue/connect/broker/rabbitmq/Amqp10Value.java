@@ -106,7 +106,7 @@ public record Amqp10Value(@Nullable Object value, BodyKind kind) {
       List<@Nullable Object> joined = new ArrayList<>();
       while (section == SEQUENCE) {
         if (!(value(code(), 0) instanceof List<?> items)) {
-          throw new IllegalArgumentException("a sequence is a list");
+          throw new IllegalArgumentException("an AMQP sequence section does not hold a list");
         }
         joined.addAll(items);
         section = in.hasRemaining() ? descriptor() : FOOTER;
@@ -155,7 +155,7 @@ public record Amqp10Value(@Nullable Object value, BodyKind kind) {
         case 0x45 -> List.of();
         case 0xc0, 0xd0, 0xe0, 0xf0 -> items(code, depth);
         case 0xc1, 0xd1 -> map(items(code, depth));
-        default -> throw new IllegalArgumentException("no JSON for this type");
+        default -> throw new IllegalArgumentException("this AMQP type cannot be converted to JSON");
       };
     }
 
@@ -214,7 +214,7 @@ public record Amqp10Value(@Nullable Object value, BodyKind kind) {
 
     private static void require(boolean condition) {
       if (!condition) {
-        throw new IllegalArgumentException("cannot be decoded");
+        throw new IllegalArgumentException("the AMQP 1.0 body cannot be decoded");
       }
     }
   }

@@ -101,7 +101,7 @@ final class AmqpUri {
           setting
               + " must be an address of the form "
               + FORM
-              + "; write : in the password as %3A and / in the virtual host as %2F, and give parameters whole numbers");
+              + "; write : in the password as %3A and / in the virtual host as %2F, and use whole numbers as parameter values");
     }
   }
 

@@ -140,7 +140,7 @@ public final class ManagementApi {
       call.setRequestProperty("Authorization", settings.authorization(factory));
       return read(call);
     } catch (IOException e) {
-      String detail = " does not answer (" + e.getClass().getSimpleName() + ")";
+      String detail = " does not respond (" + e.getClass().getSimpleName() + ")";
       throw ProtocolCheck.ofUrl(setting, url)
           .explain(BrokerException.outage("the address in " + setting + detail, e));
     }
@@ -159,12 +159,16 @@ public final class ManagementApi {
       }
       case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
           throw BrokerException.misconfigured(
-              settings.usernameKey(), "the user may not use the address in " + setting, null);
+              settings.usernameKey(),
+              "the management API denied access; check the password and the user's management tag for the URL in "
+                  + setting,
+              null);
       case HttpURLConnection.HTTP_NOT_FOUND ->
           throw BrokerException.misconfigured(
               setting, "the management plugin or the virtual host was not found (HTTP 404)", null);
       default ->
-          throw BrokerException.outage("the address in " + setting + " answers " + status, null);
+          throw BrokerException.outage(
+              "the address in " + setting + " responded with HTTP status " + status, null);
     }
   }
 

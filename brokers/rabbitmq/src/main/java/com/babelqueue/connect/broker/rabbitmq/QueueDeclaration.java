@@ -157,7 +157,7 @@ public final class QueueDeclaration {
     }
     if (arguments.containsKey(TYPE_ARGUMENT)) {
       String key = ARGUMENTS_PREFIX + TYPE_ARGUMENT;
-      problems.accept(key, key + " is set by " + TYPE);
+      problems.accept(key, key + " is not allowed; use " + TYPE);
     }
     if ((type == QueueType.QUORUM || type == QueueType.STREAM) && !durable) {
       problems.accept(

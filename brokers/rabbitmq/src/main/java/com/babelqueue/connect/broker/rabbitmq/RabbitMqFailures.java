@@ -54,7 +54,9 @@ public final class RabbitMqFailures {
     if (Causes.find(failure, AuthenticationFailureException.class).isPresent()
         || Refusal.in(failure, AMQP.ACCESS_REFUSED).isPresent()) {
       return BrokerException.misconfigured(
-          settings.passwordKey(), "the broker refuses user, password or token", failure);
+          settings.passwordKey(),
+          "authentication failed; check the user name and the password or token",
+          failure);
     }
     if (refusal.filter(r -> r.code() == AMQP.NOT_ALLOWED && !r.says("limit")).isPresent()) {
       return BrokerException.misconfigured(
@@ -72,7 +74,7 @@ public final class RabbitMqFailures {
     }
     if (Causes.find(failure, PossibleAuthenticationFailureException.class).isPresent()) {
       return outage(
-          "the broker ended the connection during login; the user or password in "
+          "the broker closed the connection during authentication; the user or password in "
               + settings.passwordKey()
               + " may be wrong",
           failure);

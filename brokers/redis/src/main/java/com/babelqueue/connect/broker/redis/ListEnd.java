@@ -18,7 +18,7 @@ public enum ListEnd {
           .medium(
               "Push end",
               "The end of a list that new messages are pushed to; consumers pop from the opposite end."
-                  + " right is RPUSH with LPOP (BabelQueue, Laravel), left is LPUSH with RPOP"
+                  + " Use right for RPUSH/LPOP (BabelQueue, Laravel) and left for LPUSH/RPOP"
                   + " (Celery, Sidekiq). With the wrong end, a backlog is consumed newest first.");
 
   public ListEnd opposite() {

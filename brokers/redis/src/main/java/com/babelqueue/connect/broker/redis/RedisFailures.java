@@ -167,7 +167,9 @@ public final class RedisFailures {
           settings.mode() == RedisMode.CLUSTER
               ? BrokerException.outage(doing + ": the hash slot has moved", refusal)
               : BrokerException.misconfigured(
-                  settings.keys().mode.key(), "the server is a node of a cluster", refusal);
+                  settings.keys().mode.key(),
+                  "the server is a node of a Redis Cluster; set the mode to cluster",
+                  refusal);
       case "ERR" -> error(what, detail.toLowerCase(Locale.ROOT), passwordKey, refusal);
       // LOADING, READONLY, CLUSTERDOWN, MASTERDOWN, TRYAGAIN, BUSY, OOM, MISCONF, NOREPLICAS and
       // unknown codes count as temporary.
@@ -186,7 +188,9 @@ public final class RedisFailures {
     }
     if (detail.contains("cluster support disabled")) {
       return BrokerException.misconfigured(
-          settings.keys().mode.key(), "the server is not part of a cluster", refusal);
+          settings.keys().mode.key(),
+          "the server is not part of a cluster; set the mode to standalone or sentinel",
+          refusal);
     }
     if (detail.contains("unknown command") || detail.contains("unknown subcommand")) {
       return BrokerException.misconfigured(

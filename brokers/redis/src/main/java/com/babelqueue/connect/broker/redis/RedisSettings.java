@@ -113,7 +113,9 @@ public final class RedisSettings {
     }
     tokens.check(problems);
     if (tokens.areInUse() && password() != null) {
-      problems.accept(keys.login.key(), "must be password if a password is set");
+      problems.accept(
+          keys.login.key(),
+          "selects token authentication, but a password is set too; remove the password, or choose the login method password");
     }
     if (user() != null && password() == null && !tokens.areInUse()) {
       problems.accept(
@@ -339,7 +341,7 @@ public final class RedisSettings {
           Setting.oneOf(prefix + "redis.mode", RedisMode.STANDALONE)
               .medium(
                   "Mode",
-                  "The deployment: standalone, sentinel (Redis Sentinel locates the master) or cluster "
+                  "The Redis topology: standalone, sentinel (Redis Sentinel locates the master) or cluster "
                       + "(keys are found by hash slot).");
       username =
           Setting.optionalText(prefix + "redis.username")

@@ -97,7 +97,9 @@ final class Sentinels {
     }
     if (responded) {
       throw BrokerException.misconfigured(
-          settings.keys().sentinelMaster.key(), "no sentinel knows a master of this name", null);
+          settings.keys().sentinelMaster.key(),
+          "no sentinel knows a master of this name; use the name from the sentinels' configuration",
+          null);
     }
     throw failure == null ? new AllPaused() : failure;
   }

@@ -132,7 +132,7 @@ final class ConnectionString {
     } else if (!signature.toLowerCase(Locale.ROOT).startsWith(SIGNATURE + " ")) {
       throw malformed(
           setting,
-          "the token must be whole, including its prefix: SharedAccessSignature=SharedAccessSignature sr=...");
+          "the SAS token lacks its prefix; write SharedAccessSignature=SharedAccessSignature sr=...");
     }
   }
 

@@ -71,7 +71,7 @@ public final class ServiceBusSettings {
       Setting.integer("servicebus.operation.timeout.ms", 5_000, Range.between(1_000, 120_000))
           .low(
               "Operation timeout",
-              "Timeout in ms for connecting, settling a message and renewing a lock. Settling and renewing wait longer while messages keep arriving: up to 36 s by default. Sends use send.timeout.ms, and Service Bus itself limits the wait for a session.");
+              "Timeout in ms for connecting, settling a message and renewing a lock. Settling and renewing wait longer while messages keep arriving: up to 36 s by default. It does not limit sends (see send.timeout.ms) or the wait for a session.");
 
   private final AbstractConfig config;
   private final @Nullable ConnectionString connectionString;
@@ -143,7 +143,7 @@ public final class ServiceBusSettings {
           entitySetting,
           "the connection string has EntityPath="
               + only
-              + "; name that entity, or use a connection string of the namespace, without EntityPath");
+              + ", so it gives access only to that entity; configure that entity, or use a namespace-level connection string without EntityPath");
     }
   }
 

@@ -105,7 +105,7 @@ class ServiceBusSettingsTest {
     "%s;CANARY=, part 4",
     "%s;UseDevelopmentEmulator=yes, true or false",
     "%s;SharedAccessSignature=SharedAccessSignature sr=x, remove one",
-    "Endpoint=sb://h/;SharedAccessSignature=sr=CANARY, must be whole",
+    "Endpoint=sb://h/;SharedAccessSignature=sr=CANARY, lacks its prefix",
     "Endpoint=amqps://h/;SharedAccessKeyName=n;SharedAccessKey=k, Endpoint=sb://HOST/",
     "\"%s\", quotation marks"
   })

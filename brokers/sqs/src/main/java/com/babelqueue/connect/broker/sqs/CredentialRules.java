@@ -58,8 +58,7 @@ final class CredentialRules {
   private static void checkRole(String arn, BiConsumer<String, String> problems) {
     if (!arn.startsWith("arn:") || !arn.contains(":role/")) {
       problems.accept(
-          SqsSettings.ROLE_ARN.key(),
-          "the ARN of a role looks like arn:aws:iam::ACCOUNT:role/NAME");
+          SqsSettings.ROLE_ARN.key(), "not a valid role ARN; write arn:aws:iam::ACCOUNT:role/NAME");
     }
   }
 

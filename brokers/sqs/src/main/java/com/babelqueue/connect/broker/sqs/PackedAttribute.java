@@ -160,7 +160,7 @@ public final class PackedAttribute {
 
   private static byte[] decode(@Nullable String text) {
     if (text == null) {
-      throw new IllegalArgumentException("no text where Base64 should be");
+      throw new IllegalArgumentException("a packed value is missing its Base64 text");
     }
     return Base64.getDecoder().decode(text);
   }

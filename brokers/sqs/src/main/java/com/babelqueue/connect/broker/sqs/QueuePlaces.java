@@ -34,7 +34,7 @@ final class QueuePlaces {
       if (found != null && !settings.region().orElse(found).equals(found)) {
         problems.accept(
             SqsSettings.REGION.key(),
-            "the queues are in region " + found + "; set that, or remove this setting");
+            "the queues are in region " + found + "; use that region here, or remove this setting");
       }
     }
     String ofEndpoint =
@@ -46,7 +46,7 @@ final class QueuePlaces {
           SqsSettings.ENDPOINT
               + " is in region "
               + ofEndpoint
-              + "; set that, or remove this setting");
+              + "; use that region here, or remove this setting");
     }
   }
 

@@ -395,7 +395,7 @@ public final class SqsClients implements AutoCloseable {
       throw BrokerException.outage(
           "no credentials: "
               + SqsSettings.ACCESS_KEY_ID
-              + " is not set, and the AWS SDK's default chain finds no credentials now",
+              + " is not set, and the AWS SDK's default credentials chain found none",
           e);
     }
   }

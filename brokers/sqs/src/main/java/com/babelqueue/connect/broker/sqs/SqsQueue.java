@@ -61,7 +61,7 @@ public record SqsQueue(
       String[] parts = reference.split(":", -1);
       if (parts.length != 6 || !parts[2].equals("sqs") || !isName(parts[5])) {
         throw new ConfigException(
-            setting + ": an ARN of a queue looks like arn:aws:sqs:REGION:ACCOUNT:NAME");
+            setting + ": not a valid queue ARN; write arn:aws:sqs:REGION:ACCOUNT:NAME");
       }
       return new SqsQueue(parts[5], null, blankToNull(parts[3]), blankToNull(parts[4]));
     }
@@ -71,7 +71,7 @@ public record SqsQueue(
     if (!isName(reference)) {
       throw new ConfigException(
           setting
-              + ": a queue name has at most 80 letters, digits, hyphens and underscores, and may"
+              + ": invalid queue name; a name has at most 80 letters, digits, hyphens and underscores, and may"
               + " end with .fifo; a queue can also be given by URL or ARN");
     }
     return new SqsQueue(reference, null, null, null);

@@ -107,7 +107,8 @@ public final class ExactTables {
           .readTable()
           .get("");
     } catch (IOException e) {
-      throw new UncheckedIOException("the client has read the same value before", e);
+      throw new UncheckedIOException(
+          "cannot decode a header value that the RabbitMQ client decoded earlier", e);
     }
   }
 
