@@ -135,7 +135,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
    * Asks the broker how many consumers would share each queue's messages with this source, for the
    * default {@link #describeQueues}. Any thread.
    *
-   * @return by queue, without those whose count is unknown; empty by default
+   * @return by queue, omitting unknown counts; empty by default
    */
   protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
     return Map.of();
@@ -155,8 +155,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Reports {@link PluginFindings} that need more requests than a validation makes. Called like
-   * {@link #describeQueues}; does nothing by default.
+   * Runs the queue checks that are too costly for validation, and reports {@link PluginFindings}.
+   * Called like {@link #describeQueues}; does nothing by default.
    */
   protected void surveyQueues(SourceConfig parsed) throws BrokerException {}
 
@@ -183,8 +183,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
     settings = Map.copyOf(props);
     config = configure(QueuePatterns.of(props, listing()).withExamples(props));
-    // Checked again at the start, since configurations older than this rule were not validated
-    // against it.
+    // Check the topic settings again, since a stored configuration may predate these validation
+    // rules.
     SourceTopicRules.settings(config, SettingsValidation.failing());
   }
 
@@ -225,8 +225,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Lets an operator reset offsets, or store ones that a task could have written. A reset
-   * duplicates the messages that are in Kafka and not settled.
+   * Lets an operator reset offsets or store valid offsets. A reset duplicates the messages that are
+   * in Kafka and not settled.
    *
    * @throws ConnectException naming what is wrong with an offset
    */

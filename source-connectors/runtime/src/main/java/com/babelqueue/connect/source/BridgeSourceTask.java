@@ -210,8 +210,8 @@ public abstract class BridgeSourceTask extends SourceTask {
               + " exactly.once.source.support=enabled");
     }
     try {
-      // Check the watch first, because pollBegins lets the engine settle the records dropped
-      // earlier.
+      // Throw any failure first, because pollBegins lets the engine settle the messages of dropped
+      // records.
       watch.check();
       current.wake(handoff.pollBegins());
       List<SourceRecord> records =
@@ -231,8 +231,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   public final void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
     EngineThread current = engine;
     if (exactlyOnce && metadata != null && Thread.currentThread() != poller) {
-      // With transactions, the polling thread would make this call. A standalone worker ignores
-      // exactly.once.support.
+      // A transactional worker calls commitRecord on the polling thread, so this worker has no
+      // transactions. Standalone workers ignore exactly.once.support.
       withoutTransactions = true;
       return;
     }

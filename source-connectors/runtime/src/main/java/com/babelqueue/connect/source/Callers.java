@@ -5,7 +5,7 @@ import org.apache.kafka.connect.transforms.predicates.Predicate;
 
 /**
  * Inspects the call stack to find out whether a transform or Connect itself is reading a record.
- * Connect gives a task no other sign of that (CONNECT-28). Stateless.
+ * Connect has no API that tells the task (CONNECT-28). Stateless.
  */
 public final class Callers {
   private static final StackWalker STACK =

@@ -169,7 +169,8 @@ public final class Delivery {
   }
 
   /**
-   * The name of the batch that the broker removes only as a whole; empty if the message is in none.
+   * The name of the message's producer batch, which the broker removes only as a whole; empty if
+   * unbatched.
    */
   public String batch() {
     return batch;
@@ -220,12 +221,18 @@ public final class Delivery {
     return groupLocked;
   }
 
-  /** The native value that the schema version gate checks; null when absent (GATE-2). */
+  /**
+   * The envelope's schema version, from the message's native header or field; null when absent
+   * (GATE-2).
+   */
   public @Nullable Object versionField() {
     return versionField;
   }
 
-  /** The native value that {@code attempts} is reconciled with; null when absent. */
+  /**
+   * The broker's value that can raise the envelope's {@code attempts}, such as a delivery count;
+   * null when absent.
+   */
   public @Nullable Object attemptsField() {
     return attemptsField;
   }

@@ -123,7 +123,10 @@ public final class DeliveryBuilder {
     return this;
   }
 
-  /** Names the batch that the broker removes only as a whole; empty if the message is in none. */
+  /**
+   * Names the message's producer batch, which the broker removes only as a whole; empty if
+   * unbatched.
+   */
   public DeliveryBuilder batch(String name) {
     this.batch = name;
     return this;
@@ -142,7 +145,7 @@ public final class DeliveryBuilder {
   }
 
   /**
-   * Sets the headers in their exact types, if {@link #headers} loses some, such as an unsigned
+   * Sets the headers in their exact types, where {@link #headers} loses a type such as an unsigned
    * integer or SQS's {@code Number}. They are used for dead letters and with {@code message.format}
    * raw or auto. The default is {@link #headers}.
    */
@@ -179,9 +182,9 @@ public final class DeliveryBuilder {
   }
 
   /**
-   * Sets a FIFO group or session: an {@link #orderedGroup} whose later messages always wait. The
-   * broker must deliver no more of the group meanwhile, by itself or after {@link
-   * Receiver#pauseGroup}, and give each message an {@link #identity}.
+   * Sets a FIFO group or session: an {@link #orderedGroup} whose later messages always wait. While
+   * a message is held, the broker must stop delivering its group, by itself or after {@link
+   * Receiver#pauseGroup}. Each message needs an {@link #identity}.
    */
   public DeliveryBuilder lockedGroup(@Nullable String name) {
     this.groupLocked = name != null;
@@ -194,14 +197,18 @@ public final class DeliveryBuilder {
     return this;
   }
 
-  /** Sets the native value that the schema version gate checks; null when absent. */
+  /**
+   * Sets the envelope's schema version, from the message's native header or field; null when
+   * absent.
+   */
   public DeliveryBuilder versionField(@Nullable Object value) {
     this.versionField = value;
     return this;
   }
 
   /**
-   * Sets the native value, of any type, that {@code attempts} is reconciled with; null when absent.
+   * Sets the broker's value, of any type, that can raise the envelope's {@code attempts}; null when
+   * absent.
    */
   public DeliveryBuilder attemptsField(@Nullable Object value) {
     this.attemptsField = value;
@@ -224,8 +231,8 @@ public final class DeliveryBuilder {
   }
 
   /**
-   * Whether the broker is known to dead-letter a message at its {@link #deliveryLimit}, not drop
-   * it.
+   * Sets whether the broker is known to dead-letter, rather than drop, a message at its {@link
+   * #deliveryLimit}.
    */
   public DeliveryBuilder keptAtLimit(boolean kept) {
     this.keptAtLimit = kept;

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * added while pulls return full batches and credit is left.
  *
  * <p>If the broker can report which of many queues have messages, {@link #pullThreads} may be fewer
- * than the queues. The threads then take turns on queues with messages, and one more polls all
- * others together, so an idle queue costs neither a thread nor a connection. With a {@link
+ * than the queues. The threads then take turns on queues with messages, and one more thread polls
+ * all idle queues together, so an idle queue costs neither a thread nor a connection. With a {@link
  * #longPoll}, an idle queue needs no thread either.
  *
  * <p>Each pull needs credit, which {@link #receive} grants from the engine's free capacity, so the
@@ -35,7 +35,10 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   private final String threadName;
   private final ByteBudget budget;
 
-  /** The credit of the latest connection; replaced by the engine's thread, read by any. */
+  /**
+   * Limits how many messages the latest connection may pull. Replaced by the engine's thread, read
+   * by any.
+   */
   private volatile PullCredit credit;
 
   /** The pull threads; null while closed. Owned by the engine's thread. */

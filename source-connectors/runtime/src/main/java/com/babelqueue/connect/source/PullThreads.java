@@ -173,8 +173,8 @@ final class PullThreads {
       if (!adaptParallelism(pulls, slots, got.size())) {
         return;
       }
-      // A queue with messages keeps its thread unless other queues need the thread, since a switch
-      // costs a wakeup.
+      // Keep pulling a non-empty queue on this thread unless other queues need it, since switching
+      // threads costs a wakeup.
       if (takesTurns || got.isEmpty()) {
         beginNext(pulls, emptyPulls, got.size());
         return;
@@ -188,8 +188,8 @@ final class PullThreads {
     if (slots == PullCredit.CLOSED || parkIfPaused(pulls, slots)) {
       return;
     }
-    // Short timeouts only help the task to stop cleanly; with many queues they would cost too
-    // many requests.
+    // With many queues, use the longest timeout to save requests. Short timeouts only help the task
+    // to stop cleanly.
     Duration wait = pullWait(takesTurns ? MAX_WAIT_DOUBLINGS + 1 : emptyPulls);
     Future<?> unused =
         poll.begin(pulls.queue(), Math.max(1, slots), wait)
@@ -214,7 +214,8 @@ final class PullThreads {
    */
   private boolean adaptParallelism(QueuePulls pulls, int slots, int got) {
     if (got >= batch) {
-      // The queue has more messages, so with spare credit the number of calls is the bottleneck.
+      // A full batch means a backlog. If credit is left too, another parallel pull raises
+      // throughput.
       if (credit.hasSpareCredit()
           && extra.getAndUpdate(count -> Math.min(maxExtra, count + 1)) < maxExtra) {
         pulls.count().incrementAndGet();

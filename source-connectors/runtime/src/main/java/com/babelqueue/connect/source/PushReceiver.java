@@ -119,9 +119,9 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
     WakeupSignal signal();
 
     /**
-     * Whether a reconnect may now requeue the messages that overflowed. True by default, which is
-     * right if requeuing does not count as a delivery, since the messages that were kept are
-     * requeued too.
+     * Whether a reconnect may now requeue the messages that overflowed the prefetch buffer. A
+     * reconnect also requeues all other unsettled messages, so the default, true, suits brokers
+     * where a requeue does not raise the delivery count.
      */
     default boolean mayRequeueOverflow() {
       return true;

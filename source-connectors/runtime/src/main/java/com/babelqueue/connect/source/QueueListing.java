@@ -78,7 +78,10 @@ public interface QueueListing {
     return ordinary;
   }
 
-  /** Adds explanations of the wildcard matches to a survey, only for display; none by default. */
+  /**
+   * Adds notes on the wildcard matches to the queue report that {@code check} prints; none by
+   * default.
+   */
   default void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {}
 
   /**
@@ -97,9 +100,9 @@ public interface QueueListing {
   }
 
   /**
-   * Whether a queue missing from the list is dropped although {@link #showsEmptyQueues} is false.
-   * The task drops it only when it next reconnects for a new queue, so that other queues are not
-   * disturbed.
+   * Whether the task eventually stops reading a queue that is missing from the list, although
+   * {@link #showsEmptyQueues} is false. The task drops the queue only when it next reconnects for a
+   * new queue, so that other queues are not disturbed.
    */
   default boolean dropsMissingQueuesLater(SourceConfig config) {
     return false;

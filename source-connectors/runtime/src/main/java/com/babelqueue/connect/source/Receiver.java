@@ -70,8 +70,8 @@ public interface Receiver extends AutoCloseable {
    * {@link #receive}; must not call the broker.
    *
    * @param bytes {@link Long#MAX_VALUE} for all that the in-flight limits allow
-   * @return whether the engine should apply this limit too. False by default, which is right if
-   *     further messages would fill the prefetch buffer instead of staying with the broker
+   * @return whether the engine should apply this limit too. The default, false, suits clients that
+   *     would keep prefetching while the engine takes no messages
    */
   default boolean readAhead(long bytes) {
     return false;
@@ -89,9 +89,9 @@ public interface Receiver extends AutoCloseable {
   void suspend() throws BrokerException;
 
   /**
-   * Returns messages that a call in flight brought after the capacity was used up or {@link
-   * #suspend()} was called, so that the engine renews their locks too. Called periodically while
-   * the engine is not receiving.
+   * Returns messages that arrived late: after the capacity was used up, or after {@link
+   * #suspend()}. The engine needs them to renew their locks. Called periodically while the engine
+   * is not receiving.
    *
    * @return deliveries in the broker's order; empty by default
    * @throws BrokerException on an outage
@@ -141,8 +141,8 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * Acknowledges messages. With exactly-once it must return only after the broker has confirmed
-   * that, since the next offset no longer names them.
+   * Acknowledges messages. With exactly-once it must wait for the broker's confirmation, since the
+   * next source offset no longer lists these messages.
    *
    * @param deliveries of this epoch, in the order in which they were received
    * @return those that the broker refused to settle, with its reason; usually empty
@@ -321,8 +321,8 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * Announces that the engine will replace a connection that may still work: by its own choice
-   * (then before {@link #drain}), or after one queue's failure. Must not call the broker.
+   * Announces that the engine will replace a connection that may still work. Called before {@link
+   * #drain} in a planned reconnect, or after one queue's failure. Must not call the broker.
    *
    * @return whether the receiver needs this connection until the next one is open. The engine then
    *     skips {@link #close()} before {@link #open()}. False by default

@@ -5,7 +5,7 @@ import com.babelqueue.connect.broker.metrics.SkipReason;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 
-/** A listing that skips some of the matching queues, and reports why. */
+/** A queue listing that skips some of the matching queues, and reports why. */
 public interface SelectiveListing extends QueueListing {
 
   @Override

@@ -18,7 +18,7 @@ public final class SkippedQueues {
   /** How many vanished queues are remembered, since a Redis list vanishes whenever it is empty. */
   private static final int MAX_VANISHED = 10_000;
 
-  /** The reasons that are logged at INFO, since they seldom call for a change. */
+  /** The skip reasons that are logged at INFO, since the user seldom needs to act. */
   private static final Set<SkipReason> EXPECTED =
       Set.of(
           SkipReason.EXCLUDED, SkipReason.OWN_REJECTS, SkipReason.INTERNAL, SkipReason.TEMPORARY);

@@ -32,7 +32,7 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 
 /**
  * The settings that all source connectors share: where records go, how much may be in flight, and
- * what happens to a message that Kafka or the contract refuses.
+ * what happens to a message that Kafka refuses or that is an invalid envelope.
  *
  * <p>A broker's configuration extends it with the broker's keys. Immutable after construction; any
  * thread may read it.
@@ -272,7 +272,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + " header (only bq-attempts; the body is unchanged) or both (also the envelope's attempts field).");
 
   /**
-   * The setting values with which messages are rejected to the broker, for {@link
+   * The settings and values that make the source reject messages, for {@link
    * ConfigSection#addWith}.
    */
   protected static final Map<Setting<?>, String> REJECTING =
@@ -339,8 +339,8 @@ public abstract class SourceConfig extends BridgeConfig {
   }
 
   /**
-   * Adds the common keys with another in-flight limit, for a broker so fast that the usual limit
-   * would lower throughput across a network.
+   * Adds the common keys with a higher default in-flight limit, for fast brokers whose throughput
+   * the usual limit would cap over a network.
    *
    * @param inFlight the default of {@code max.in.flight.messages}
    */
@@ -484,7 +484,7 @@ public abstract class SourceConfig extends BridgeConfig {
   public abstract String queuesSetting();
 
   /**
-   * Returns which of a queue's readers this task is. With a connector's settings, the result is
+   * Returns this task's index among the tasks that read a queue. Outside a task, the result is
    * reader 0 of 1.
    */
   protected final QueueReader readerOf(String queue) {

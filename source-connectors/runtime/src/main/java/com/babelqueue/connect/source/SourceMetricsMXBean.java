@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * The JMX metrics of a source task, named {@code
  * babelqueue.connect:type=source-task,connector=NAME,task=NUMBER}. Counters start at zero with the
- * task; current values say "now".
+ * task. Gauges have "now" in their description.
  */
 public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Messages received from the broker. */
@@ -21,7 +21,10 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Settlements the broker refused or that failed; those messages are redelivered. */
   long getSettlementFailures();
 
-  /** Acknowledgements that came after their session had ended; those messages are redelivered. */
+  /**
+   * Settlements that were dropped because their broker connection had ended; those messages are
+   * redelivered.
+   */
   long getStaleSettlements();
 
   /** Messages that the task requeued. */
@@ -51,13 +54,13 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Messages written to a dead-letter topic. */
   long getDeadLettered();
 
-  /** Messages that the schema version gate refused. */
+  /** Messages refused because of an unsupported envelope schema version. */
   long getGateRefusals();
 
-  /** Locks extended. */
+  /** Successful renewals of message locks. */
   long getLocksRenewed();
 
-  /** Locks that could not be extended; those messages are redelivered. */
+  /** Message locks that could not be extended; those messages are redelivered. */
   long getLocksLost();
 
   /** How often the connection was lost. */

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The plugin's side of {@code preview}: turns a sample into a delivery and maps it as a task does,
  * without any I/O. The command line calls {@link #open} by reflection, so its signature must stay
- * (see {@link Preview}). It prefers a subclass that is named like the connector, with Preview in
- * place of Connector. This class is not part of the promised API. For one thread.
+ * (see {@link Preview}). For a connector named XConnector, the command line uses the subclass
+ * XPreview if there is one. This class is not part of the promised API. For one thread.
  */
 public class SourcePreview {
 

@@ -35,8 +35,9 @@ public record QueuePatterns(
   public static final String ANY = "*";
 
   /**
-   * The placeholder texts that replace {@code *} until queues are listed; two, since a wildcard may
-   * match many queues. They are valid at the start and end of any broker's queue names.
+   * The placeholder texts that replace {@code *} until queues are listed. There are two, so that a
+   * wildcard is validated as several queues. They are valid at the start and end of any broker's
+   * queue names.
    */
   private static final List<String> EXAMPLES = List.of("0_-0", "0_-1");
 
@@ -167,7 +168,7 @@ public record QueuePatterns(
   }
 
   /**
-   * The queues that are listed by name, as a listing spells them; they may be given by URL.
+   * Returns the queues that are configured by name or URL, spelled as in the broker's listing.
    *
    * @param config the connector's settings with examples
    */

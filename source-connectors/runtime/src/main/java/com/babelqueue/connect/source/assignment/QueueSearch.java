@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the queues that a task reads: the named ones, and the wildcard matches assigned to it
- * (SOURCE-11). {@link QueueSelection} skips the unreadable ones. It runs on its own thread, which a
- * broker may block indefinitely.
+ * (SOURCE-11). {@link QueueSelection} skips the unreadable ones. The search has its own thread,
+ * since a broker call may block indefinitely.
  *
  * <p>A change counts only once two consecutive listings show it, so that a queue that appears or
  * disappears for a moment is ignored. While the broker does not respond, nothing changes.
@@ -196,8 +196,8 @@ public final class QueueSearch implements AutoCloseable {
       while (!closed) {
         BrokerException unlisted = patterns.any() ? failureOf(this::refreshMatches) : null;
         BrokerException unprobed = failureOf(this::select);
-        // Without wildcards the engine always connects, and itself reports a failure that affects
-        // all queues.
+        // Report only with wildcards. Without them, the engine always connects and reports any
+        // broker-wide failure.
         if (patterns.any()) {
           report(unlisted == null ? unprobed : unlisted);
         }
@@ -309,8 +309,8 @@ public final class QueueSearch implements AutoCloseable {
   }
 
   /**
-   * Reports the skipped matches of which this task is the first reader, so that the tasks' counts
-   * add up.
+   * Reports the skipped wildcard matches. Only a queue's first task reports it, so no queue is
+   * counted twice.
    */
   private void reportSkipped(Map<String, SkipReason> reasons) {
     reasons

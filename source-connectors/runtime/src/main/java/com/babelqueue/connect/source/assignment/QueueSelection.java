@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueSelection {
   /**
-   * How many refresh intervals a queue is skipped after a failure that names the queue; half as
-   * many after an outage. A probe may not show such a failure, so each retry costs a reconnect.
+   * How many refresh intervals a queue is skipped after a broker error names it; half as many if
+   * the error is retriable. Retries are rare because a probe may miss the error, and each failed
+   * retry then costs a reconnect.
    */
   private static final int BLAMED_SKIP_ROUNDS = 6;
 
@@ -75,7 +76,8 @@ final class QueueSelection {
   }
 
   /**
-   * Probes the queues that are due, and after a failure also those that are read.
+   * Probes new queues and skipped queues whose retry is due. After a failure it also probes the
+   * queues being read.
    *
    * @param matches the queues that wildcards match now
    * @param failure why the task has lost its connection since the last call, if it has

@@ -29,8 +29,7 @@ public final class QueueShares {
     }
     int next = 0;
     for (String queue : queues) {
-      // A queue's readers go to consecutive tasks, so they are distinct if there are enough
-      // tasks.
+      // Assign the queue to consecutive tasks. With too few tasks, the same task comes up again.
       for (int i = 0; i < consumers; i++) {
         List<String> share = shares.get(next++ % tasks);
         if (!share.contains(queue)) {

@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Counts the heads (first waiting messages) that a {@link StoppedQueue} has blamed (judged to be
- * bad records), so that many bad records need few probes. A <em>run</em> is the heads blamed since
- * a record was last written in order.
+ * Counts the bad records of a {@link StoppedQueue}, to decide when another probe (a later message,
+ * sent to rule out an outage) is needed. A <em>head</em> is the first waiting message, and is
+ * <em>blamed</em> when judged bad. A <em>run</em> is the heads blamed since a record was last
+ * written in order.
  *
  * <p>Each probe that Kafka accepts may be a duplicate. But with only one probe for a run, an outage
  * that begins inside the run would dead-letter the whole backlog. So a probe is due for the 1st,
@@ -17,15 +18,18 @@ import java.util.Set;
  */
 final class BlamedHeads {
   /**
-   * The number of consecutively blamed messages, by topic, since a router may spread a stopped
-   * queue's messages over several topics.
+   * The number of consecutive bad records, by topic, since a router may spread a stopped queue's
+   * messages over several topics.
    */
   private final Map<String, Integer> runLengths = new HashMap<>();
 
-  /** The topics for which a head of this run has used up {@code max.deliveries}. */
+  /**
+   * The topics for which a message in the current run of bad records has used up {@code
+   * max.deliveries}.
+   */
   private final Set<String> exhaustedTopics = new HashSet<>();
 
-  /** The number of heads blamed in all runs. */
+  /** The total number of messages judged to be bad records. */
   private int total;
 
   void add(InFlightMessage head) {

@@ -154,8 +154,8 @@ final class Deduplication {
   }
 
   /**
-   * Ends a group's wait: the messages behind {@code first} are looked up again, ahead of newer
-   * ones.
+   * Unblocks an ordered group: the messages behind {@code first} are checked for duplicates again,
+   * before newer messages.
    */
   private void endWait(InFlightMessage first) {
     String group = first.delivery().orderedGroup();
@@ -239,9 +239,9 @@ final class Deduplication {
   }
 
   /**
-   * Stores the ids of written records, unless the store is in a backoff. Called before their
-   * acknowledgement, so that a crash in between leaves a redelivery that is skipped. A failure
-   * never causes a message's retry (IDM-4); the ids are stored later.
+   * Stores the ids of written records, unless the store is in a backoff. Called before the messages
+   * are acknowledged, so that a redelivery after a crash is skipped. If the store fails, the ids
+   * are stored later and no message is retried (IDM-4).
    */
   void remember() {
     if (unremembered && store.untilWrite().isZero()) {

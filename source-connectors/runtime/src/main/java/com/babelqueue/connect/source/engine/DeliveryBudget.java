@@ -12,7 +12,7 @@ import com.babelqueue.connect.source.Delivery;
 final class DeliveryBudget {
   private DeliveryBudget() {}
 
-  /** Whether the task may requeue the message, which it does only outside the reserve. */
+  /** Whether the task may requeue the message; false in the last quarter of its delivery limit. */
   static boolean allowsRequeue(Delivery delivery) {
     return !delivery.isNearDeliveryLimit();
   }
@@ -44,8 +44,8 @@ final class DeliveryBudget {
   }
 
   /**
-   * Whether a refused message may wait for Kafka. No deliveries are reserved if the broker
-   * dead-letters at its limit: with a reserve, a restart in a short outage would dead-letter all
+   * Whether a refused message may wait for Kafka. Always true if the broker dead-letters at its
+   * delivery limit; otherwise a restart during a short outage would make the task dead-letter all
    * messages in flight.
    */
   static boolean allowsWait(Delivery delivery) {
@@ -53,9 +53,10 @@ final class DeliveryBudget {
   }
 
   /**
-   * Whether the delivery limit lets the message be held for this reason. The task's last requeue
-   * brings a message into the reserved last quarter of the limit, so most holds allow one delivery
-   * more than {@code allowsWait}. They also allow a first delivery, however low the limit is.
+   * Whether the delivery limit lets the message be held for this reason. Most holds allow one
+   * delivery more than {@code allowsWait}, because the task's last requeue takes a message into the
+   * limit's reserved last quarter. These holds also allow a first delivery, however low the limit
+   * is.
    */
   static boolean allowsHold(Delivery delivery, Hold.Reason reason) {
     return switch (reason) {

@@ -258,7 +258,10 @@ final class DeliveryProcessor {
     handoff.add(again);
   }
 
-  /** Gives up on a message whose record was refused in a batch of its own. */
+  /**
+   * Stops retrying a message whose record was refused even when sent alone, and applies the
+   * configured policy.
+   */
   void blamed(InFlightMessage message) {
     leaveStop(message);
     if (awaitsKafka()) {
@@ -283,8 +286,8 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Dead-letters the messages too near their delivery limit to wait out a stopped queue's backoff,
-   * and logs the backoff.
+   * Logs that a stopped queue backs off. Messages too near their delivery limit to wait are
+   * dead-lettered.
    */
   void awaitKafka(List<InFlightMessage> messages, Duration delay) {
     for (InFlightMessage message : messages) {
@@ -316,7 +319,10 @@ final class DeliveryProcessor {
             + " minutes in turn; set max.deliveries to give up sooner";
   }
 
-  /** Whether the retries of a stopped queue's head have brought it past {@code max.deliveries}. */
+  /**
+   * Whether the retries of a stopped queue's first message have brought it past {@code
+   * max.deliveries}.
+   */
   boolean hasUsedUpRetries(InFlightMessage head) {
     return head.retries > 0
         && mapper.exceedsMaxDeliveries(head.delivery().deliveryCount() + head.retries);
@@ -364,7 +370,7 @@ final class DeliveryProcessor {
    * (CONNECT-5).
    */
   private void dropped(InFlightMessage message) {
-    // No cases for FAILED and POISON: RecordWatch has failed the task if offsets could skip the
+    // FAILED and POISON are handled elsewhere: RecordWatch fails the task if offsets could skip the
     // message, and blamed() applies poison.policy.
     Fate fate = Fate.of(message.isRefused() ? Cause.LETTER_REFUSED : Cause.FILTERED, drops, false);
     if (fate == Fate.ACKNOWLEDGED) {
@@ -464,8 +470,8 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Retries an ordered group's first message without a requeue if possible: the later messages
-   * would have to be requeued too, and all would reach the delivery limit together.
+   * Retries an ordered group's first message, if possible without a requeue. A requeue would have
+   * to include the later messages, and all would reach the delivery limit together.
    */
   private void retry(InFlightMessage message) {
 
@@ -514,8 +520,8 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Counts and logs a dead letter. The dead letter of a refused record is counted later, once Kafka
-   * has it.
+   * Counts and logs a dead letter, except that of a refused record, which is counted once Kafka has
+   * it.
    */
   private void countDeadLetter(InFlightMessage message, @Nullable Poison poison, String outcome) {
     message.poison = poison;
@@ -573,8 +579,8 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Whether a group's head with an incomplete body has had all its attempts. It is never requeued,
-   * so only a rejection makes the broker dead-letter it.
+   * Whether an ordered group's first message has an incomplete body and no attempts left. Such a
+   * message is never requeued, so only a rejection makes the broker dead-letter it.
    */
   private boolean hasUsedUpGroupAttempts(InFlightMessage message) {
     Delivery delivery = message.delivery();

@@ -18,8 +18,9 @@ import java.util.function.LongSupplier;
  * They wait unmapped and with their locks renewed, which does not raise their delivery count.
  *
  * <p>Held messages and followers together may take half of the in-flight limits (SOURCE-9). Beyond
- * that, followers of a locked group are requeued, unless a follower is near its delivery limit
- * (SOURCE-14), and in any other group the hold ends. Owned by the engine's thread.
+ * that, followers of a broker-locked group are requeued, unless one of them is near its delivery
+ * limit (SOURCE-14). In any other group, followers overtake the held message. Owned by the engine's
+ * thread.
  */
 final class GroupOrder {
   /**
@@ -138,8 +139,8 @@ final class GroupOrder {
       }
       resume(group);
       group.next();
-      // A follower that is not held was requeued by a stop or a reconnect, or lost with its
-      // connection.
+      // Skip a message that is no longer held: a stop or reconnect has requeued it, or its
+      // connection was lost.
       if (group.first.state() == State.HELD) {
         group.first.resumed();
         map.accept(group.first);
@@ -176,8 +177,8 @@ final class GroupOrder {
   /**
    * Requeues a held message together with its followers.
    *
-   * @return false if that could cost the order or a message's last deliveries; nothing is requeued
-   *     then, and a group that is not locked goes on without the message
+   * @return false, with nothing requeued, if a requeue could break the order or exhaust a delivery
+   *     limit; in an unlocked group the followers then overtake the message
    */
   boolean requeue(InFlightMessage first) {
     if (!first.delivery().isGroupLocked()) {
@@ -253,7 +254,7 @@ final class GroupOrder {
     }
   }
 
-  /** The message that blocks a group, and its followers. */
+  /** The message that blocks an ordered group, and the later messages that wait behind it. */
   private final class Group {
     private InFlightMessage first;
 
@@ -271,7 +272,10 @@ final class GroupOrder {
       this.first = first;
     }
 
-    /** Adds a follower. A redelivery replaces the delivery whose lock has expired. */
+    /**
+     * Adds a message to wait behind the first. A redelivery replaces the delivery whose lock has
+     * expired.
+     */
     void add(InFlightMessage follower) {
       follower.held();
       bytes += follower.delivery().size();

@@ -108,15 +108,15 @@ final class HeldMessages {
   }
 
   /**
-   * Whether the held messages, plus this many messages and bytes, take over half of an in-flight
-   * limit.
+   * Whether the held messages, plus this many messages and bytes, use more than half of an
+   * in-flight limit.
    */
   boolean isCrowdedWith(int messages, long size) {
     return inFlight.areMostlyTakenBy(held.size() + messages, bytes + size);
   }
 
   /**
-   * Whether held messages took over half of an in-flight limit when {@link #due()} last ended
+   * Whether held messages used more than half of an in-flight limit when {@link #due()} last ended
    * holds.
    */
   boolean endedCrowded() {

@@ -1,7 +1,8 @@
 package com.babelqueue.connect.source.engine;
 
 /**
- * Why a message waits unacknowledged, and until when. {@link DeliveryProcessor} acts at the end.
+ * Why a message waits unacknowledged, and until when. {@link DeliveryProcessor} acts when the hold
+ * ends.
  *
  * @param until the ticker value at which the hold ends
  * @param untilIfCrowded the end while other messages need the capacity

@@ -181,8 +181,8 @@ final class InFlightMessage extends WatchedMessage {
   }
 
   /**
-   * Begins an attempt with one record, or the parts of a dead letter. Connect must have reported
-   * all earlier records of this message.
+   * Starts a write attempt with the message's new records: one record, or the parts of a dead
+   * letter. Connect must have reported all earlier records of this message.
    *
    * @param key the idempotency key (IDM-1); blank for none
    */
@@ -211,7 +211,7 @@ final class InFlightMessage extends WatchedMessage {
     return all;
   }
 
-  /** Notes the position at which Connect took the last record. Task's thread. */
+  /** Notes the position of the message's last record among all polled records. Task's thread. */
   void taken(long count) {
     takenAs = count;
   }

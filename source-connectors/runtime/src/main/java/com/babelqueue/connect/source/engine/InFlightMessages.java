@@ -80,7 +80,9 @@ final class InFlightMessages {
     }
   }
 
-  /** Reopens a message that was {@link #settling}, as the newest. */
+  /**
+   * Makes a {@link #settling} message unsettled again, and puts it last in the order of arrival.
+   */
   void reopen(InFlightMessage message) {
     message.resumed();
     awaitingResponse--;
@@ -165,7 +167,7 @@ final class InFlightMessages {
   }
 
   private void publish() {
-    // Gauges may lag; a volatile write would cost more than the rest of this class.
+    // lazySet suffices, since gauges may lag; a volatile write would dominate this class's cost.
     metrics.inFlightMessages.lazySet(count());
     metrics.inFlightBytes.lazySet(bytes);
   }

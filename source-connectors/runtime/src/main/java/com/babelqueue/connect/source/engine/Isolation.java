@@ -12,19 +12,19 @@ import java.util.function.LongSupplier;
  * connection raises the delivery count of every prefetched message; in isolation it raises only
  * that of the message causing the loss.
  *
- * <p>Settlements are no sign of progress, since a dead channel swallows acknowledgements without an
- * error. Owned by the engine's thread.
+ * <p>Settlements do not count as progress, since a dead channel discards acknowledgements without
+ * an error. Owned by the engine's thread.
  */
 final class Isolation {
   /**
-   * Isolation starts after this many lost connections in a row without a new message. Fewer are
-   * usual while a broker restarts.
+   * The task receives one message at a time after this many consecutive lost connections without a
+   * new message. Fewer losses are normal while a broker restarts.
    */
   private static final int MAX_EMPTY_LOSSES = 3;
 
   /**
-   * Isolation starts after this many short-lived connections in a row even with new messages, since
-   * other queues may deliver while one is stuck.
+   * The task receives one message at a time after this many consecutive short-lived connections.
+   * New messages do not reset the count, since other queues may deliver while one is stuck.
    */
   private static final int MAX_LOSSES = 5;
 
@@ -42,7 +42,9 @@ final class Isolation {
   /** How many consecutive lost connections brought no first delivery. */
   private int emptyLosses;
 
-  /** How often isolation has ended since a connection last stayed up without isolation. */
+  /**
+   * How many periods of one-at-a-time receiving have ended since the connection was last stable.
+   */
   private int rounds;
 
   private boolean on;

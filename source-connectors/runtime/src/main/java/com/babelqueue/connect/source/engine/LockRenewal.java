@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  */
 final class LockRenewal {
   /**
-   * A lock is extended when half of it is over, so that one failed attempt leaves time for more.
+   * A lock is extended when half of it is over, so that a failed renewal can be retried in time.
    */
   private static final int RENEW_AT_FRACTION = 2;
 

@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Logs problems of Connect's producer, which Connect hides behind a RUNNING task: when it
- * acknowledges nothing (a missing topic, no permission, Kafka unavailable, batches above the
- * topic's limit), and once when its settings keep the task slow. Owned by the engine's thread.
+ * Logs problems of Connect's producer, during which the task still shows as RUNNING. It warns when
+ * no record is acknowledged (a missing topic, no permission, Kafka unavailable, batches above the
+ * topic's limit). It also warns once if the producer's settings limit throughput. Owned by the
+ * engine's thread.
  */
 final class ProducerWatch {
   /**
@@ -223,7 +224,7 @@ final class ProducerWatch {
     if (now - periodStart < SAMPLE.toNanos()) {
       return;
     }
-    // A stall is an outage, which other settings would not cure.
+    // A stall does not count as slowness: it is an outage, which tuning would not fix.
     metrics.limitedByProducer =
         busy && isLimited(now - periodStart) && now - since <= STALL.toNanos();
     if (!metrics.limitedByProducer) {
@@ -242,9 +243,9 @@ final class ProducerWatch {
   }
 
   /**
-   * Whether the producer limited the task in this period. Producer metrics distinguish that from a
-   * slow transform or converter. Without the metrics, true if Connect held the task back for 90% of
-   * the period.
+   * Whether the producer limited the task in this period. Producer metrics distinguish a slow
+   * producer from a slow transform or converter. Without the metrics, true if Connect held the task
+   * back for 90% of the period.
    */
   private boolean isLimited(long period) {
     double roundTrip = requestNanos();

@@ -58,9 +58,7 @@ final class ReadAhead {
 
   private long arrivedBefore;
 
-  /**
-   * The sum of bytes multiplied by the nanoseconds they waited for Kafka, in this measuring round.
-   */
+  /** The wait for Kafka in this measuring round, in byte-nanoseconds: each byte times its wait. */
   private double waited;
 
   /** The bytes that have been waiting for Kafka since the ticker value {@link #observedAt}. */
@@ -84,9 +82,9 @@ final class ReadAhead {
   }
 
   /**
-   * Returns how many records may wait for Connect or be requested: as many as Connect polls in one
-   * {@link #PERIOD}. A single batch would cap what each round trip brings; with all free capacity,
-   * a pause would keep that many messages from other consumers.
+   * Returns how many records to read ahead: as many as Connect polls in one {@link #PERIOD}.
+   * Reading only one batch ahead would limit throughput. Filling all free capacity would withhold
+   * those messages from other consumers during a pause.
    *
    * @param taken how many records Connect has taken since the start
    */

@@ -162,8 +162,8 @@ final class ReceiveThrottle {
   }
 
   /**
-   * Whether the receiver should stay active. True even at an in-flight limit: the limit already
-   * stops the broker, and suspending may raise each prefetched message's delivery count.
+   * Whether the receiver should stay active. It stays active at an in-flight limit, since the limit
+   * already stops deliveries, and suspending may raise each prefetched message's delivery count.
    */
   private boolean wantsMessages() {
     return !handoff.hasFailed()
@@ -175,9 +175,9 @@ final class ReceiveThrottle {
   }
 
   /**
-   * Whether Kafka has long acknowledged no record and no message is in flight, as after a lost
-   * connection. Receiving the same messages again would only use up one of their deliveries at each
-   * consumer timeout.
+   * Whether to stop receiving because Kafka is stalled and nothing is in flight, as after a lost
+   * connection. Receiving the messages again would only raise their delivery count at each consumer
+   * timeout.
    */
   private boolean awaitsKafka() {
     return watch.isSilent() && inFlight.isEmpty();

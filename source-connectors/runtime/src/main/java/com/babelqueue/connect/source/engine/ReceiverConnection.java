@@ -164,8 +164,8 @@ final class ReceiverConnection {
   }
 
   /**
-   * Makes the next {@link #open} due, and closes the receiver unless the connections overlap; see
-   * {@link Receiver#prepareReconnect}.
+   * Schedules an immediate {@link #open}. Closes the receiver first, unless it needs the old
+   * connection until the new one is open; see {@link Receiver#prepareReconnect}.
    */
   void closeToReconnect(boolean overlaps) {
     reconnector.closed();

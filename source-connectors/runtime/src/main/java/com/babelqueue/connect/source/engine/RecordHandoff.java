@@ -25,23 +25,24 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes records from the engine's thread to Connect's threads, and reports back; they meet nowhere
- * else. Records go out through {@link #add} and {@link #take}, followed by the engine's failure if
- * there is one. Connect's reports come back through {@link #report} and {@link #drainReports}.
+ * Passes records from the engine's thread to Connect's threads, and Connect's reports (written or
+ * dropped) back. The threads meet nowhere else. Records go out through {@link #add} and {@link
+ * #take}, followed by the engine's failure if there is one. Connect's reports come back through
+ * {@link #report} and {@link #drainReports}.
  *
  * <p>It has no limit of its own: {@link ReceiveThrottle} receives only as much as fits, and only
  * while Connect polls. The absence of polls is a task's only sign of a pause (CONNECT-8).
  */
 public final class RecordHandoff {
   /**
-   * How long after a poll the task counts as polled: enough to send a batch, and short enough for a
-   * pause to take effect.
+   * The time without a poll after which the task assumes that it is paused. It is long enough for
+   * Connect to send a batch.
    */
   static final Duration POLL_LEASE = Duration.ofSeconds(1);
 
   /**
-   * How long the task counts as polled after a transaction, which the next poll follows at once.
-   * This shorter time applies if a message prefetched during a pause could later be mistaken for a
+   * The shorter {@link #POLL_LEASE} after a transaction, when Connect polls again at once unless
+   * paused. It applies if a message prefetched during a pause could later be mistaken for a
    * redelivery.
    */
   static final Duration SHORT_LEASE = Duration.ofMillis(100);
@@ -78,14 +79,17 @@ public final class RecordHandoff {
    */
   private final Set<InFlightMessage> unreported = new LinkedHashSet<>();
 
-  /** The last value of {@link #finished} that the engine has acted on; owned by its thread. */
+  /**
+   * How many records of ended transactions ({@link #finished}) the engine has processed; owned by
+   * its thread.
+   */
   private long drained;
 
   // Whether a poll is running. This and the next five fields are written by the task's thread.
 
   private volatile boolean polling;
 
-  /** The ticker value until which the task counts as polled. */
+  /** The ticker value at which the task assumes a pause, unless Connect polls again. */
   private volatile long leaseEnds;
 
   /** How many records Connect has taken since the start. */
@@ -98,8 +102,8 @@ public final class RecordHandoff {
   private long inEndedTransactions;
 
   /**
-   * The value of {@link #inEndedTransactions}, once a further poll has shown that the task is not
-   * stopping.
+   * How many polled records belong to ended transactions. Updated only at the next poll, which
+   * shows that the task is not stopping.
    */
   private volatile long finished;
 
@@ -255,8 +259,8 @@ public final class RecordHandoff {
   /**
    * Waits for {@code max} records, for {@code wait} at most. Task's thread.
    *
-   * @param lull the time without a new record that also ends the wait, since more may come only
-   *     once these are settled
+   * @param lull the time without a new record that also ends the wait, since the broker may send no
+   *     more until earlier messages are settled
    * @return whether a lull ended the wait
    */
   boolean gather(int max, Duration wait, Duration lull) throws InterruptedException {
@@ -264,8 +268,8 @@ public final class RecordHandoff {
   }
 
   /**
-   * Like {@link #gather}, but the wait ends for a message identical to one listed in a stored
-   * offset: a crash before the commit could lose the new message. Task's thread.
+   * Waits for records like {@link #gather}, but stops when a new message equals one that a stored
+   * offset lists. A crash before the commit could lose that new message. Task's thread.
    */
   void linger(int max, Duration wait, Duration lull) throws InterruptedException {
     gatherUnless(() -> urgent, max, wait, lull);

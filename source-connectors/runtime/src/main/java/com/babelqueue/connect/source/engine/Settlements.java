@@ -41,7 +41,10 @@ final class Settlements {
    */
   static final Duration LINGER = Duration.ofMillis(20);
 
-  /** Up to this many incomplete batches skip the linger when no message can join them. */
+  /**
+   * If no further message can join them, up to this many partial batches are sent without
+   * lingering.
+   */
   private static final int MAX_EARLY_BATCHES = 4;
 
   /**
@@ -139,8 +142,9 @@ final class Settlements {
   }
 
   /**
-   * Updates {@link #steady}, which is false if batching would stall the queue: with a short linger,
-   * or a batch that would take most of the in-flight limits.
+   * Notes whether acknowledgements come fast enough to wait for fuller batches ({@link #steady}).
+   * Waiting is ruled out if the linger is short, or if a batch would use most of the in-flight
+   * limits and stall the queue.
    */
   private void notePace(Duration linger, Delivery delivery) {
     long now = ticker.getAsLong();
@@ -203,8 +207,8 @@ final class Settlements {
   }
 
   /**
-   * Whether lingering is pointless: all messages in flight await settlement, or such messages take
-   * over half of the capacity.
+   * Whether lingering is pointless: all messages in flight await settlement, or such messages use
+   * more than half of the capacity.
    */
   private boolean isNothingToWaitFor() {
     return decided > 0
@@ -213,8 +217,9 @@ final class Settlements {
   }
 
   /**
-   * Returns after how many more settlement decisions the engine should wake, at least 1: one if no
-   * batch waits, otherwise the number that fills the batch, limited to the undecided messages.
+   * Returns how many more record reports should wake the engine: enough to fill the waiting batch,
+   * but no more than the undecided messages. The result is at least 1, and exactly 1 if no batch
+   * waits.
    */
   int missing() {
     if (decided == 0) {
@@ -329,8 +334,8 @@ final class Settlements {
   }
 
   /**
-   * Abandons a call without a response. An unstarted call is repeated over the next connection: the
-   * receiver never saw the call, and might otherwise block the redelivery for ever.
+   * Abandons a call without a response. A call that never started is repeated on the next
+   * connection. Otherwise the receiver might keep its messages from being redelivered for ever.
    */
   private void giveUp(SettlementBatch batch, FutureTask<?> call) {
     if (batch.claim()) {

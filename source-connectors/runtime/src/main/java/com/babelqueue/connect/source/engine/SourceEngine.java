@@ -40,8 +40,8 @@ public final class SourceEngine {
   private static final Duration DRAIN_WAIT = Duration.ofMillis(1_500);
 
   /**
-   * How long the reconnect after one queue's failure waits for Kafka to acknowledge the records in
-   * flight.
+   * After one queue fails, the longest wait for Kafka to acknowledge the records in flight before
+   * reconnecting.
    */
   private static final Duration POSTPONEMENT = Duration.ofSeconds(10);
 
@@ -266,7 +266,8 @@ public final class SourceEngine {
       tracking.awaitNoRedeliveryFlag();
     }
     settleAll();
-    // Closing the connection flags messages as redelivered, which a requeue may not do.
+    // Do not requeue messages that need the redelivered flag: only closing the connection is sure
+    // to set it.
     List<InFlightMessage> open =
         inFlight.select(
             message ->

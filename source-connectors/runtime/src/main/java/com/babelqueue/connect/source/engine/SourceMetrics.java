@@ -51,7 +51,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   /** The highest delivery count so far. Written by the engine's thread. */
   private final AtomicLong highestDeliveryCount = new AtomicLong();
 
-  /** The count behind {@link #firstDeliveries()}. Owned by the engine's thread. */
+  /** How many received messages were not redeliveries. Owned by the engine's thread. */
   private long firstDeliveries;
 
   /** The latest depth of each queue. Written by the thread of {@link QueueDepths}. */
@@ -63,8 +63,8 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   /** Whether the depths include deferred messages. Written by the thread of {@link QueueDepths}. */
   volatile boolean includesDeferred;
 
-  // The lowest depth since the last receipt, and the received count at that lookup. Owned by the
-  // thread of QueueDepths.
+  // The lowest depth since a message was last received, and the received counter at that time.
+  // Owned by the thread of QueueDepths.
   private long lowestDepth = Long.MAX_VALUE;
   private long receivedAtLookup;
 
@@ -82,20 +82,27 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
    */
   volatile double latestMessageAge = -1;
 
-  /** The result of {@link HeldMessages#describe}. Written by the engine's thread. */
+  /**
+   * The status text about held messages, from {@link HeldMessages#describe}. Written by the
+   * engine's thread.
+   */
   volatile String holds = "";
 
-  /** The result of {@link StoppedQueues#describe}. Written by the engine's thread. */
+  /**
+   * The message that blocks a queue, from {@link StoppedQueues#describe}. Written by the engine's
+   * thread.
+   */
   volatile String stoppedAt = "";
 
   /**
-   * The result of {@link DeliveryProcessor#refusalAdvice}. Set before the engine's thread starts.
+   * The advice for a blocked queue, from {@link DeliveryProcessor#refusalAdvice}. Set before the
+   * engine's thread starts.
    */
   volatile String refusalAdvice = "";
 
   /**
-   * Supplies the number of messages in doubt. This and the next three suppliers are set before JMX
-   * registration.
+   * Supplies the number of messages that are in Kafka and may be redelivered. This and the next
+   * three suppliers are set before JMX registration.
    */
   volatile LongSupplier inDoubt = () -> 0;
 
@@ -320,7 +327,9 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     backlogNanos = since == null ? 0 : now() - since;
   }
 
-  /** Returns how long messages are known to have waited while none was received. */
+  /**
+   * Returns how long the task has received nothing although its queues are known to have messages.
+   */
   Duration starved() {
     return Duration.ofNanos(Math.min(backlogNanos, (long) (getSecondsSinceLastReceive() * 1e9)));
   }

@@ -67,12 +67,12 @@ final class StoppedQueue {
   private @Nullable InFlightMessage head;
 
   /**
-   * The last message that Kafka accepted in order. Later messages that Kafka accepted before this
-   * message must be written again.
+   * The last message that Kafka accepted in order. Any later message that overtook it must be
+   * written again.
    */
   private @Nullable InFlightMessage lastAcknowledged;
 
-  /** The ticker value at which the head became the first message. */
+  /** The ticker value since which {@link #head} has been the first message. */
   private long headSince;
 
   /** The ticker value at which this round began or, during a backoff, the next one begins. */
@@ -100,8 +100,8 @@ final class StoppedQueue {
   }
 
   /**
-   * Notes that Kafka has taken an ordinary record of any queue, which may show that the head's
-   * topic works.
+   * Notes that Kafka has taken an ordinary record of any queue, which may show that the refused
+   * message's topic works.
    */
   void written(InFlightMessage message) {
     if (head != null && phase != Phase.LAST_CHANCE && overtook(message, head)) {
@@ -181,8 +181,8 @@ final class StoppedQueue {
   }
 
   /**
-   * Returns the phase, which is {@code NEW_HEAD} if the head has left. That can happen in any
-   * phase: by a filter, a dead letter or a lost connection.
+   * Returns the phase, or {@code NEW_HEAD} if the first message has changed. A filter, a dead
+   * letter or a lost connection can remove that message in any phase.
    */
   private Phase currentPhase() {
     return phase == Phase.RESUMING || messages.first().equals(head) ? phase : Phase.NEW_HEAD;
@@ -190,8 +190,8 @@ final class StoppedQueue {
 
   /** Sends messages in batches again, up to the first message that needs a batch of its own. */
   private void resume(DeliveryProcessor processor, InFlightMessage first) {
-    // During a run of bad records, a batch would duplicate the probe again, and the next stop
-    // would restart the run's count.
+    // Send singly during a run of bad records. A batch would write the probe message again, and its
+    // refusal would reset the count of bad records.
     if (first.alone || isSentInOrder(first) || blamed.isInRun()) {
       phase = Phase.NEW_HEAD;
       return;
@@ -270,9 +270,9 @@ final class StoppedQueue {
   }
 
   /**
-   * Sends a later message of the head's topic as a probe. A probe overtakes the head if an outage
-   * ends just before the probe, so in a short outage each round after the first sends only one
-   * probe.
+   * Sends a later message as a probe, to test whether the first message's topic accepts records. A
+   * probe breaks the order if an outage has just ended. So in a short outage, each retry round
+   * after the first sends only one probe.
    */
   private void sendProbe(DeliveryProcessor processor, InFlightMessage first, long now) {
     boolean searches =

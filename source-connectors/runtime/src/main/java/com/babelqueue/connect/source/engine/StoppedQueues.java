@@ -17,14 +17,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gate before the {@link RecordHandoff}: after a record is refused, it holds back the later
- * messages of that queue and topic (SOURCE-18). Dead letters need no order and are never held back.
- * Owned by the engine's thread.
+ * Holds back the later messages of a queue and topic after a record is refused, to keep their order
+ * (SOURCE-18). All other messages go to the {@link RecordHandoff}. Dead letters need no order and
+ * are never held back. Owned by the engine's thread.
  */
 final class StoppedQueues {
   private final Map<Scope, StoppedQueue> stopped = new HashMap<>();
 
-  /** The queues that have delivered a message that {@linkplain #spansTopics spans topics}. */
+  /** The queues that a refusal stops for all their topics; see {@link #spansTopics}. */
   private final Set<String> queuesThatStopWhole = new HashSet<>();
 
   private final RecordHandoff handoff;
@@ -39,7 +39,8 @@ final class StoppedQueues {
 
   StoppedQueues(SourceConfig config, RecordHandoff handoff, LongSupplier ticker) {
     this.handoff = handoff;
-    // Stop by topic only without a router, which may merge two topics and so order their records.
+    // Stop topics separately only if no transform renames topics: a router may merge two topics,
+    // whose records must then stay in order.
     this.byTopic =
         config.messagesChooseTopics() && ConnectorSettings.of(config).transforms().keepsTopic();
     this.ticker = ticker;
@@ -52,9 +53,9 @@ final class StoppedQueues {
   }
 
   /**
-   * Whether a message ties its queue's topics together. The order of a FIFO group or session holds
-   * across topics. A producer's batch is redelivered as a whole, so one stopped message would bring
-   * back other topics' old values after newer ones.
+   * Whether a refusal must stop this message's queue for all topics. The order of a FIFO group or
+   * session holds across topics. A producer's batch is redelivered as a whole, so one stopped
+   * message would bring back other topics' old values after newer ones.
    */
   private static boolean spansTopics(Delivery delivery) {
     return delivery.orderedGroup() != null || !delivery.batch().isEmpty();
@@ -145,7 +146,7 @@ final class StoppedQueues {
           .filter(message -> (!message.isOpen() || message.lockLost) && !handoff.has(message))
           .toList()
           .forEach(processor::lost);
-      // One head at a time, since the next message may already be in Kafka and need only an
+      // Stop once a message leaves, since the next may already be in Kafka and need only an
       // acknowledgement.
       int size = queue.messages.size();
       while (queue.messages.size() == size && nanosToDue(queue) <= 0) {
@@ -161,8 +162,8 @@ final class StoppedQueues {
   }
 
   /**
-   * Nanoseconds until this queue's next step. None is due without polls: the task may be stopping,
-   * which makes Connect report refusals too (CONNECT-2).
+   * Nanoseconds until this queue's next step. No step is due while Connect is not polling, since a
+   * stopping task also gets records reported as refused (CONNECT-2).
    */
   private long nanosToDue(StoppedQueue queue) {
     boolean ready =
@@ -178,8 +179,8 @@ final class StoppedQueues {
   }
 
   /**
-   * Returns the queues that back off with several messages, once these messages take a quarter of
-   * the in-flight limits.
+   * Returns the queues to stop fetching from: those in backoff with several waiting messages. Empty
+   * until these messages use a quarter of the in-flight limits.
    */
   Set<String> queuesToPause(InFlightMessages inFlight) {
     Map<String, LongSummaryStatistics> sizes = new HashMap<>();

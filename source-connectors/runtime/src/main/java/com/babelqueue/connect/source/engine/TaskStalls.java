@@ -16,7 +16,7 @@ import org.apache.kafka.common.config.Config;
 
 /**
  * Finds out why a source's tasks on this worker stall, for the command line's {@code status}.
- * Unlike a sink, a source has no commit to carry that report. Stateless.
+ * Unlike a sink, a source cannot report stalls in its offset commits. Stateless.
  */
 public final class TaskStalls {
   /** The wait for Kafka that counts as a stall; long enough to elect another leader. */

@@ -28,7 +28,10 @@ public final class Transactions {
 
   private static final Duration LULL = Duration.ofMillis(15);
 
-  /** The time for a broker to widen a prefetch window; see {@link DeliveryTracking#needsSample}. */
+  /**
+   * How long to wait for another message, so that the broker can widen the prefetch window; see
+   * {@link DeliveryTracking#needsSample}.
+   */
   private static final Duration SAMPLE_LULL = Duration.ofMillis(250);
 
   private static final Duration SAMPLE_WAIT = SAMPLE_LULL.multipliedBy(3);
@@ -50,8 +53,8 @@ public final class Transactions {
   private final Linger linger;
 
   /**
-   * This task's last committed record, on which the records that correct offsets are modelled; null
-   * before the first commit.
+   * The last committed record, a template for the aborted records that only store corrected
+   * offsets; null before the first commit.
    */
   private @Nullable BridgeSourceRecord committed;
 
@@ -87,7 +90,8 @@ public final class Transactions {
     }
     sample(max);
     List<SourceRecord> records = handoff.take(max, Duration.ZERO);
-    // Sample again, since a queue's first record may have arrived after the first sample.
+    // Check for identical messages again, since a queue's first record may have arrived after the
+    // first check.
     sample(max);
     if (records != null) {
       linger.transactionBegins(records.size());
@@ -109,7 +113,10 @@ public final class Transactions {
     return linger.remaining();
   }
 
-  /** Remembers a committed record as the model for records that correct offsets. */
+  /**
+   * Remembers a committed record as the template for the aborted records that only store corrected
+   * offsets.
+   */
   public void committed(SourceRecord record) {
     if (record instanceof BridgeSourceRecord own) {
       committed = own;
@@ -118,8 +125,8 @@ public final class Transactions {
 
   /**
    * Returns the records that carry corrected offsets, since Connect stores an offset only for a
-   * record that it sends. With transforms or keys they copy the latest record: an empty record
-   * might be dropped, or refused by a compacted topic.
+   * record that it sends. With transforms or keys these records copy the latest record, since a
+   * transform might drop an empty record and a compacted topic would refuse it.
    */
   private List<SourceRecord> corrections() {
     boolean busy = handoff.size() > 0;

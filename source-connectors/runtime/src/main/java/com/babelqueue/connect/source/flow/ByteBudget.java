@@ -25,7 +25,7 @@ public final class ByteBudget {
   /** The usual byte limit, half of the default {@code max.in.flight.bytes}. */
   private static final long USUAL_LIMIT = 32L << 20;
 
-  /** Recovery ends after at least this many first deliveries in a row. */
+  /** The fewest consecutive first deliveries that end the recovery from an overflow. */
   private static final int RECOVERY_MARGIN = 200;
 
   private static final EscapingLogger LOG = EscapingLogger.of(ByteBudget.class);
@@ -95,7 +95,8 @@ public final class ByteBudget {
   }
 
   /**
-   * Counts bytes that cannot be refused individually, such as the rest of a producer's batch.
+   * Counts bytes against the budget without refusing them, for data that must be kept, such as the
+   * rest of a producer's batch.
    *
    * @param count how many messages these bytes count as
    */

@@ -95,8 +95,8 @@ public final class CreditAllocator<Q> {
 
   /**
    * Sets the queues whose window must not change once granted, because replacing their consumer has
-   * side effects. Their windows are so small that all their messages fit into the budget at once,
-   * whenever the engine stops taking messages. Only {@code Turns} changes such a window.
+   * side effects. These windows are kept small, so that all their messages fit into the byte budget
+   * even if the engine takes none. Only {@code Turns} changes such a window.
    *
    * @param largestMessage the size in bytes to plan for
    */
@@ -106,14 +106,17 @@ public final class CreditAllocator<Q> {
     pinnedWindow = (int) Math.max(1, Math.min(fitting, windows.maxMessages / windows.count()));
   }
 
-  /** The window of each queue that is {@link #pin pinned}, apart from recovery and isolation. */
+  /**
+   * The fixed prefetch window of a {@link #pin pinned} queue; overflow recovery and isolation may
+   * grant less.
+   */
   public int pinnedWindow() {
     return pinnedWindow;
   }
 
   /**
-   * Whether overflow recovery or isolation is over, and has left a pinned queue with less than
-   * {@code pinnedWindow}.
+   * Whether a {@link #pin pinned} queue still has a reduced window although overflow recovery or
+   * isolation has ended.
    */
   public boolean isPinnedTooSmall() {
     return pinnedWindow > 1
@@ -140,8 +143,7 @@ public final class CreditAllocator<Q> {
    * Sets the read-ahead. The windows are sized for this many bytes if that is less than the
    * capacity.
    *
-   * @return whether the messages that the engine has taken count in addition to the windows, and
-   *     not as part of them
+   * @return true if messages that the engine has taken no longer use their window's credit
    */
   public boolean readAhead(long bytes) {
     windows.readAhead = bytes;
@@ -273,8 +275,8 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * Whether a queue is pinned or paused. Where settlements refill a window, a new window would
-   * bring a paused queue more messages.
+   * Whether a queue's window must not change, because the queue is pinned or paused. With fixed
+   * windows, a change starts a new consumer, which would fetch from the paused queue.
    */
   private boolean mustKeepWindow(Q queue) {
     return pinned.contains(queue) || paused.contains(queue);
@@ -290,10 +292,7 @@ public final class CreditAllocator<Q> {
     return turns.areNeeded();
   }
 
-  /**
-   * Whether there are so many queues that each queue's first credit does not count against the
-   * capacity.
-   */
+  /** Whether the task has so many queues that one message per queue is exempt from the capacity. */
   public boolean isMany() {
     return windows.isMany();
   }

@@ -53,8 +53,8 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
   }
 
   /**
-   * Whether to grow straight to the full window. Growing early leaves few unsettled messages with
-   * the old consumer, which then need not be drained.
+   * Whether to grow straight to the full window. The old consumer then has few unsettled messages,
+   * so its successor need not wait for their settlement.
    */
   @Override
   boolean skipsToMax(long next, int max) {

@@ -10,8 +10,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The credit for brokers that send only on request, for one connection. They need no windows: each
- * pull takes its credit from the engine's free capacity, and returns what it has not used.
+ * Limits how many messages one connection's pulls may request, on brokers that send only on
+ * request. Such brokers need no prefetch windows: each pull takes its credit from the engine's free
+ * capacity, and returns what it has not used.
  *
  * <p>Pulls of empty queues hold little credit, however long the broker lets them wait. When there
  * are many queues, such pulls hold no credit and ask for one message, so a task may exceed its

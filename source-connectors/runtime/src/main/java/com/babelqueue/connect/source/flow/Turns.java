@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The policy for when even one message from each queue would exceed the safe credit, as after an
- * overflow or in isolation. The queues then take turns, with a window of one. Owned by the engine's
+ * Lets queues take turns, each with a prefetch window of one. It applies when the task may prefetch
+ * fewer messages than it has queues, as after an overflow or in isolation. Owned by the engine's
  * thread.
  */
 final class Turns<Q> {
@@ -55,7 +55,7 @@ final class Turns<Q> {
     if (!areNeeded()) {
       return false;
     }
-    // A small requeued message may be followed by more requeued messages, including large ones.
+    // Any redelivery ends the turn, since large requeued messages may follow a small one.
     if (window.size > 0 && (redelivered || !windows.budget.canHold(windows.count(), bytes))) {
       served.add(window);
     }

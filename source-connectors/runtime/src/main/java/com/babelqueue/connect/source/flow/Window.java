@@ -9,8 +9,8 @@ final class Window<Q> {
   private static final int MIN_BUSY_MESSAGES = 4;
 
   /**
-   * The read-ahead uses the mean size of this many messages, so that one large message does not
-   * change a window.
+   * The number of messages whose mean size converts the read-ahead to a window; large enough to
+   * smooth out one large message.
    */
   private static final int STEADY_MESSAGES = 512;
 

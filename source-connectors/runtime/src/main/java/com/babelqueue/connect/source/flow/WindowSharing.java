@@ -9,7 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The usual policy: all queues have credit at once, and the busy ones share the capacity.
+ * Sizes the prefetch windows in normal operation: all queues have credit at once, and the busy ones
+ * share the capacity.
  *
  * <ul>
  *   <li>Every queue has a window of one at least, so none starves. When there are many queues, that
@@ -108,7 +109,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     }
   }
 
-  /** Counts a message, also while queues take turns. */
+  /** Counts a received message for its queue, even while the {@link Turns} policy applies. */
   final void count(Window<Q> window, int bytes) {
     arrivals++;
     activeQueues += window.arrivals++ == 0 ? 1 : 0;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * decisions. Owned by the engine's thread.
  */
 final class Windows<Q> {
-  /** The smallest number of queues for which {@link #isMany} is true. */
+  /** From this many queues on, one message per queue is exempt from the capacity. */
   private static final int MANY = 10;
 
   final int maxMessages;

@@ -173,8 +173,8 @@ final class DeadLetters {
     Poison reason =
         new Poison(
             header(refused, DeadLetterHeaders.REASON), header(refused, DeadLetterHeaders.DETAIL));
-    // The transforms before the routing transform see all parts but the first, and may change their
-    // keys and headers.
+    // Every part except the first goes through the earlier transforms too, which may change its key
+    // and headers.
     List<SourceRecord> parts = new Parts(message, reason, topic, refused.topic(), true).all();
     return parts.isEmpty() ? List.of(whole) : parts;
   }
@@ -277,7 +277,7 @@ final class DeadLetters {
     List<SourceRecord> all() {
       byte[] content = message.delivery().body();
       if (capacity() < SMALLEST_PART) {
-        // The headers would fill each part, so pack them once, before the body.
+        // The headers are too large to repeat in each part, so put them once in front of the body.
         byte[] packed = headers.pack(message);
         content =
             ByteBuffer.allocate(packed.length + content.length).put(packed).put(content).array();

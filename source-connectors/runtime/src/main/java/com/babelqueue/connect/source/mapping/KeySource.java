@@ -22,7 +22,10 @@ public final class KeySource {
   /** The setting's value for records without a key. */
   public static final String NONE = Keys.NO_KEY;
 
-  /** The metadata headers that hold a broker-assigned id which no property has. */
+  /**
+   * The metadata headers with a broker-assigned message id that is not available as a message
+   * property.
+   */
   public static final List<String> ID_METADATA = List.of("pulsar.message.id", "redis.stream.id");
 
   private static final String HEADER_PREFIX = "header:";

@@ -64,8 +64,8 @@ final class RecordHeaders {
   private final String broker;
 
   /**
-   * The metadata names that every dead letter keeps. All but the user id are also message
-   * properties.
+   * The metadata headers that every dead letter keeps, such as the content type. All but the user
+   * id are also message properties.
    */
   private final Set<String> aboutBody;
 
@@ -128,9 +128,9 @@ final class RecordHeaders {
   }
 
   /**
-   * Returns all properties and headers of a message, unfiltered, for its dead letter. They are
-   * renamed here, since a redrive writes them to the topic unchanged. Metadata that chooses the
-   * topic or key follows under its own name, so that a sink knows to leave it out.
+   * Returns all properties and headers of a message, unfiltered, for its dead letter. Header
+   * renames are applied here, since a redrive copies the headers unchanged. Metadata that chooses
+   * the topic or key is appended without renaming, so that a sink can recognize and omit it.
    */
   List<NativeHeader> all(InboundMessage message) {
     return all(message, bytes);
@@ -145,7 +145,8 @@ final class RecordHeaders {
                       ? KafkaHeaders.write(message.head(), written, typed)
                       : message.delivery().headers()));
       for (NativeHeader header : message.delivery().metadata()) {
-        // The message's own header of that name has precedence in a template.
+        // Skip metadata if the message has a header of the same name, since templates use that
+        // header.
         if (routingNames.contains(header.name())
             && CarrierHeaders.last(all, header.name()) == null) {
           all.add(header);
@@ -202,8 +203,8 @@ final class RecordHeaders {
   }
 
   /**
-   * Completes the headers of a record that a transform has refused with what only the source knows:
-   * the origin, the headers that chose its topic or key, and the type for the header converter. Any
+   * Completes the headers of a record that a transform has dead-lettered. It adds the origin and
+   * the headers that chose the topic or key, and encodes the reason for the header converter. Any
    * thread.
    */
   ConnectHeaders ofRouted(InboundMessage message, Headers routed) {

@@ -31,7 +31,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps a delivery to a record, a dead letter or another outcome. It checks the version gate,
+ * Maps a delivery to a record, a dead letter or another outcome. It checks the schema version,
  * decodes and validates the envelope, and then checks what Kafka would refuse (GATE-1, CON-4,
  * POI-1), so that Connect gets only writable records.
  *
@@ -226,8 +226,7 @@ public final class RecordMapper implements RecordOrigin {
     if (oversizePolicy == OversizePolicy.REJECT || poisonPolicy == PoisonPolicy.REJECT) {
       return new RecordMappingResult.Reject(tooLarge);
     }
-    // A stream keeps the message, so a dead letter that gives only the message's offset loses
-    // nothing.
+    // A stream retains the message, so its dead letter need only give the message's offset.
     return delivery.position() == null
         ? new RecordMappingResult.Return(tooLarge)
         : deadLetter(

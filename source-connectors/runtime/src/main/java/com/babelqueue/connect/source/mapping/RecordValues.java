@@ -24,8 +24,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds record values that suit the value converter. StringConverter would write a byte array's
- * address, so it gets text. Immutable.
+ * Builds record values that suit the value converter. StringConverter gets text, since it would
+ * write a byte array's {@code toString()}. Immutable.
  */
 final class RecordValues {
 
@@ -104,8 +104,8 @@ final class RecordValues {
   }
 
   /**
-   * Returns the body, copied until the array's {@code toString()} and the body differ in length, so
-   * that {@link RecordProgress#mayBeGarbled} can distinguish them.
+   * Returns an array of the body whose {@code toString()} differs in length from the body, cloning
+   * it if needed. {@link RecordProgress#mayBeGarbled} tells the two apart by length.
    */
   private static byte[] distinctFromToString(byte[] body) {
     byte[] copy = body;

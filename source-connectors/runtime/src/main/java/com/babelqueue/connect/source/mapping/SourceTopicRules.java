@@ -38,7 +38,8 @@ public final class SourceTopicRules {
   private SourceTopicRules() {}
 
   /**
-   * Reports settings that would let a message choose any topic, or fail the task by choosing one.
+   * Reports unsafe dynamic routing: no list of allowed topics, or a policy that lets one message
+   * fail the task.
    */
   public static void settings(SourceConfig config, BiConsumer<String, String> problems) {
     config.messageFormat().checkTemplates(config, problems);
@@ -117,8 +118,8 @@ public final class SourceTopicRules {
   }
 
   /**
-   * Refuses a batch size that would stall the task once it has a backlog. Only warns if this worker
-   * copes with it, or if only some messages are affected.
+   * Refuses a batch size that would stall the task once it has a backlog. It only warns on Kafka
+   * 4.2 or later, or if only some messages are affected.
    *
    * @param worker the version of the worker's Kafka client
    */
@@ -140,8 +141,8 @@ public final class SourceTopicRules {
     }
     written.addAll(certain);
     if (settings.has("topic.creation.groups")) {
-      // Workers have always accepted any batch size for a topic that a topic creation group may
-      // create.
+      // For compatibility, do not refuse the batch size for a missing topic that a topic creation
+      // group may create.
       certain.retainAll(existing);
     }
     List<TopicLimits> limits;

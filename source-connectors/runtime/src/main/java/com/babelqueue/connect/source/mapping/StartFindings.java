@@ -60,7 +60,7 @@ public final class StartFindings {
     }
   }
 
-  /** Logs the findings about the topics, from Kafka's facts on each. */
+  /** Looks up the topics in Kafka and logs any problems. */
   public void ofTopics(TopicFacts.Lookup kafka) {
     try {
       TopicRules.ofSource(settings, queues).findings(kafka).forEach(this::warn);

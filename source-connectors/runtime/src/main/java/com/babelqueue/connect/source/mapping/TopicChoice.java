@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a message's topic, and checks beforehand whether its record may and can go there, since a
+ * Chooses a message's topic, and checks that the settings and Kafka allow its record there, since a
  * later refusal by Kafka fails the task. Any thread.
  */
 final class TopicChoice {

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracking for at-least-once delivery. The broker knows which messages are unacknowledged, so the
- * task never reads an offset. A record's offset only identifies its message to transforms.
+ * Provides the source offsets for at-least-once delivery. The broker knows which messages are
+ * unacknowledged, so the task never reads an offset. A record's offset only identifies its message
+ * to transforms.
  */
 class AtLeastOnceTracking implements DeliveryTracking {
   private static final String DELIVERY = "delivery";

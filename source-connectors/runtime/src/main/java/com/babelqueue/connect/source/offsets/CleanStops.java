@@ -4,9 +4,10 @@ import com.babelqueue.connect.broker.BoundedMap;
 import java.util.Map;
 
 /**
- * Remembers the stored offsets whose messages a task of this worker had all acknowledged when it
- * stopped. Connect does not let a stopping task store another offset, so only a task on the same
- * worker can know that these messages are gone. Any thread may call it; the map is the lock.
+ * Remembers a queue's last stored offset if a task on this worker stopped with all of that offset's
+ * messages acknowledged. Connect does not let a stopping task store another offset, so only a task
+ * on the same worker can know that these messages are gone. Any thread may call it; the map is the
+ * lock.
  */
 final class CleanStops {
   /** How many queues are remembered. The queue that was stopped longest ago is forgotten first. */

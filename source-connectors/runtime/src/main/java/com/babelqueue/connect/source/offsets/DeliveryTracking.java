@@ -53,8 +53,8 @@ public interface DeliveryTracking {
   }
 
   /**
-   * Whether the caller should wait for the queue's next delivery, and pass both to {@link
-   * #compare}, before it calls {@link #skips} for this one.
+   * Whether the queue's next delivery is needed to decide if this message is a duplicate. If so,
+   * pass both to {@link #compare} before calling {@link #skips}.
    */
   default boolean needsNextDelivery(TrackedDelivery message) {
     return false;

@@ -10,9 +10,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the unnumbered messages that one task or connection wrote to Kafka and may have left on
- * their queue, and decides whether a delivery is a redelivery of one of them. Guarded by the lock
- * of their {@link QueueOffset}.
+ * Recognizes redeliveries of messages without a unique broker id. It holds the messages <em>in
+ * doubt</em>: one task or connection wrote them to Kafka and may have left them on their queue.
+ * Guarded by the lock of their {@link QueueOffset}.
  *
  * <p>Equal content alone is no evidence, since another message may be equal. A delivery is
  * certainly a redelivery if the equal message is <b>owed</b>: its acknowledgement was never sent,
@@ -73,7 +73,7 @@ final class Doubt {
   }
 
   /**
-   * Creates an empty instance for the messages that an earlier start's offset names.
+   * Creates an empty instance for the messages that an earlier task run's offset lists.
    *
    * @param followed whether its {@link Evidence#followed} still holds
    */
@@ -87,7 +87,8 @@ final class Doubt {
   }
 
   /**
-   * Creates an empty instance for the messages that a closed connection of this start left.
+   * Creates an empty instance for the messages that a closed connection of this task run left on
+   * the queue.
    *
    * @param rolledBack whether the broker is known to have lost acknowledgements
    */
@@ -99,7 +100,7 @@ final class Doubt {
 
   /**
    * Adds a message; call it in the order of delivery. Several equal messages are kept only if they
-   * are owed.
+   * are unacknowledged.
    *
    * @param owed whether the message was never acknowledged, so that the broker must redeliver it
    */
@@ -136,9 +137,9 @@ final class Doubt {
         repeats.isUnique(message)
             && (delivery.isRedelivered() ? isInOrder(delivery, message) : isExpected(message));
     if (!certain && !assumed) {
-      // The delivery may be a new, equal message, so it is written. Forget the other messages that
-      // likewise have or lack an id and need not be redelivered, or the next task could find them
-      // in an offset and skip a new message after all.
+      // The delivery may be a new, equal message, so it is written. Also forget the possibly
+      // acknowledged messages of the same kind (with or without an id). Otherwise the next task
+      // could find them in an offset and skip a new message.
       keep(other -> other.owed || other.message.hasId != message.hasId);
       return null;
     }
@@ -158,8 +159,8 @@ final class Doubt {
 
   /**
    * Whether a delivery without the redelivery flag may still be this message, since Redis and
-   * Artemis forget in a crash what they have delivered. The message must have an id, and there must
-   * also be either a reason to expect its redelivery or a timestamp from its sender.
+   * Artemis forget in a crash what they have delivered. The message needs an id, plus either a
+   * sender's timestamp or a reason to expect a redelivery.
    */
   private boolean isExpected(RecordedMessage message) {
     return message.hasId
@@ -192,10 +193,10 @@ final class Doubt {
   }
 
   /**
-   * Whether a redelivery equals a message in doubt, but counts as that message only if the next
-   * delivery matches the next message in doubt. That check is needed for the first redelivery of a
-   * queue that may be full of equal messages. It is also needed after new messages have come,
-   * because a quorum queue puts a twice-requeued message behind new messages.
+   * Whether a matching redelivery needs confirmation: the next delivery must match the next stored
+   * message too. Confirmation is needed for the first redelivery of a queue that may be full of
+   * equal messages. It is also needed after new messages have come, because a quorum queue puts a
+   * twice-requeued message behind new messages.
    */
   boolean needsNextDelivery(Delivery delivery) {
     return (passed ? delivery.deliveryCount() > 2 : unconfirmed) && after(delivery) != null;

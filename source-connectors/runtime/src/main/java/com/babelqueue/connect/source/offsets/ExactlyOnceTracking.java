@@ -44,8 +44,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private static final Duration UPDATES_SAVED = BETWEEN_UPDATES.multipliedBy(9);
 
   /**
-   * Once a queue has stored no offset for this long, its offset is corrected regardless of the rate
-   * limit.
+   * The idle time after which a queue's outdated offset is rewritten, regardless of the rate limit.
    */
   private static final Duration IDLE = Duration.ofMillis(700);
 
@@ -59,7 +58,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private final Clock clock;
 
   /**
-   * One entry for each remembered settled message, giving its queue, oldest first; owned by the
+   * The queue of each settled message that is still remembered, oldest message first; owned by the
    * engine's thread.
    */
   private final Queue<QueueOffset> unsaved = new ArrayDeque<>();
@@ -76,8 +75,8 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private volatile int maxUnsaved;
 
   /**
-   * Whether the user has set {@code identical.messages}, or the engine's thread has already logged
-   * the warning that asks for it.
+   * Whether to suppress the warning about {@code identical.messages}: the user has set it, or the
+   * engine's thread has already warned.
    */
   private volatile boolean asked;
 

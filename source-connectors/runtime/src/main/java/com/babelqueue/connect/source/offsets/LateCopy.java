@@ -6,11 +6,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects a copy: a new message that arrives just after an offset was stored, and equals a message
- * that the offset names. If the named message were acknowledged and the task then ended, the next
- * task would mistake the copy for its redelivery and skip it. So the named message is not
- * acknowledged until the copy is in Kafka. If the task ends before that, the broker redelivers
- * both, and only one is skipped. Guarded by the lock of its {@link QueueOffset}.
+ * Keeps a new message (the copy) from being lost when it equals a message that the last stored
+ * offset lists (the original). If the original were acknowledged and the task then ended, the next
+ * task would mistake the copy for its redelivery and skip it. So the original is not acknowledged
+ * until the copy is in Kafka. If the task ends before that, the broker redelivers both, and only
+ * one is skipped. Guarded by the lock of its {@link QueueOffset}.
  */
 final class LateCopy {
   private Set<String> named = Set.of();
@@ -20,8 +20,8 @@ final class LateCopy {
   private @Nullable Runnable needsFlag;
 
   /**
-   * Notes the identities that a stored offset lists. The list is empty if another message follows
-   * the listed messages, since that message would be redelivered before any copy.
+   * Notes the identities that a stored offset lists. Pass an empty list if another message is
+   * queued behind them, since that message would be redelivered before any copy.
    */
   void offsetStored(List<String> identities) {
     named = new HashSet<>(identities);

@@ -11,14 +11,15 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the identity under which offsets name a message. That is the broker's unique id if there
- * is one. Otherwise it is a digest of the content, which several messages may share. Stateless.
+ * Computes the identity under which source offsets list a message. That is the broker's unique id
+ * if there is one. Otherwise it is a digest of the content, which several messages may share.
+ * Stateless.
  *
  * <p>A digest begins with {@code #} if it includes the delivery's identity, else with {@code ~}.
  * Then comes its version and a dot, from version 2 on. Version 1 left out headers and properties.
  */
 public final class MessageIdentity {
-  /** The longest identity. Identities must be short, since an offset can name thousands of them. */
+  /** The longest identity. Identities must be short, since an offset can list thousands of them. */
   static final int MAX_LENGTH = 64;
 
   private static final char CONTENT = '~';
@@ -64,7 +65,8 @@ public final class MessageIdentity {
   }
 
   /**
-   * Returns the identity under which offsets list a delivery with this {@link Delivery#identity}.
+   * Returns the form in which offsets list a {@link Delivery#identity}: unchanged if short and
+   * printable, otherwise a digest.
    */
   static String ofOwn(String own) {
     return isPlain(own) ? own : DIGESTED + digest(own.getBytes(UTF_8));

@@ -109,9 +109,9 @@ final class NumberedMessages {
   }
 
   /**
-   * Called when a session has ended, so that the broker will redeliver its unsettled messages.
+   * Called when a connection has ended, so that the broker will redeliver its unsettled messages.
    *
-   * @param max how many messages an offset may name
+   * @param max how many messages an offset may list
    * @return how many messages had to be forgotten to stay within that limit
    */
   int sessionOver(long now, int max) {
@@ -170,7 +170,7 @@ final class NumberedMessages {
   }
 
   /**
-   * Returns the number of the earliest task run that still has a message in doubt, or {@link
+   * Returns the number of the earliest task run whose messages may still be redelivered, or {@link
    * Long#MAX_VALUE} if there is none.
    */
   long since() {

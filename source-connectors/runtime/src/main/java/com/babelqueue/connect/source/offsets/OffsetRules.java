@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * The rules for each queue's offset, derived from the task's settings.
  *
- * @param maxNamed the most unsettled messages that an offset names
+ * @param maxNamed the most unsettled messages that an offset lists
  * @param minSettled the fewest settled messages that are remembered, since a redelivery can arrive
  *     after its message was settled
  * @param brokerForgets see {@link SourceConfig#mayLoseAcknowledgements}
@@ -26,8 +26,8 @@ record OffsetRules(
     boolean mayDrop,
     boolean corrects) {
   /**
-   * How many messages an offset names in addition to those in flight. A lost connection leaves
-   * messages whose acknowledgement was never confirmed.
+   * How many messages an offset may list beyond those in flight, to cover acknowledgements that a
+   * lost connection left unconfirmed.
    */
   private static final int MAX_IN_DOUBT = 2_000;
 

@@ -19,17 +19,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which messages of a queue are in Kafka and perhaps not settled, names them in the offset
- * that is stored with each transaction, and recognizes them when the broker delivers them again
- * (SOURCE-10). That is simple for {@link NumberedMessages}; {@link UnnumberedMessages} have rules
- * of their own.
+ * Tracks which messages of a queue are in Kafka and perhaps not settled (SOURCE-10). It lists them
+ * in the offset that is stored with each transaction, and so recognizes their redeliveries. That is
+ * simple for {@link NumberedMessages}; {@link UnnumberedMessages} have rules of their own.
  *
  * <p>Its invariants:
  *
  * <ul>
- *   <li><b>Complete.</b> A stored offset, with those of earlier starts that it refers to, names
+ *   <li><b>Complete.</b> A stored offset, with those of earlier task runs that it refers to, lists
  *       every recognizable message that is in Kafka and not certainly settled.
- *   <li><b>Committed only.</b> An offset names no message whose last record comes after that
+ *   <li><b>Committed only.</b> An offset lists no message whose last record comes after that
  *       offset's own record.
  * </ul>
  *
@@ -38,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueOffset {
   /**
-   * The most identities in an offset: this many of the greatest length fit into a record of 1 MiB.
+   * The most message identities in an offset. Even at their maximum length they fit into a 1 MiB
+   * record.
    */
   private static final int MAX_IDENTITIES = 15_000;
 
@@ -85,8 +85,8 @@ final class QueueOffset {
    * Restores a queue's state from its stored offsets.
    *
    * @param queue as {@link Delivery#queue} names it
-   * @param earlier the offsets that earlier starts wrote, oldest first
-   * @param isSettled whether all messages that an offset names are known to be acknowledged
+   * @param earlier the offsets that earlier task runs wrote, oldest first
+   * @param isSettled whether all messages that an offset lists are known to be acknowledged
    */
   QueueOffset(
       String queue,
@@ -266,7 +266,8 @@ final class QueueOffset {
    */
   synchronized void settled(RecordedMessage message, TrackedDelivery by, boolean forGood) {
     if (message.latest != by) {
-      // SQS confirms a delete with an earlier delivery's receipt handle, but keeps the message.
+      // Ignore an older delivery's acknowledgement: SQS confirms a delete with an outdated receipt
+      // handle, but keeps the message.
       return;
     }
     message.latest = null;
@@ -342,8 +343,8 @@ final class QueueOffset {
   }
 
   /**
-   * Called when a session has ended, before anything is received in the next one. The broker will
-   * redeliver the unsettled messages of that session.
+   * Called when a connection has ended, before anything is received on the next. The broker will
+   * redeliver the old connection's unsettled messages.
    *
    * @param rolledBack see {@link Receiver#hasRolledBack}
    */
@@ -413,7 +414,7 @@ final class QueueOffset {
    *
    * <p>A transform can read the offset too, since Connect passes it the same record, and Connect
    * does not tell the task when it stores an offset. So only the call stack shows who is reading. A
-   * transform gets an offset that names only the record's own message, which is cheap and changes
+   * transform gets an offset that lists only the record's own message, which is cheap and changes
    * no state.
    */
   private final class UpTo extends AbstractMap<String, Object> {

@@ -22,7 +22,7 @@ final class RecordedMessage {
   private @Nullable TrackedDelivery origin;
 
   /**
-   * The delivery through which the message is settled; null if that delivery's session has ended
+   * The delivery through which the message is settled; null if that delivery's connection has ended
    * and no redelivery has come yet.
    */
   @Nullable TrackedDelivery latest;
@@ -36,7 +36,7 @@ final class RecordedMessage {
   /** Whether the broker has confirmed the message's acknowledgement. */
   boolean settled;
 
-  /** When the message was settled, or since when it has been in doubt, in epoch ms. */
+  /** When the message was settled or, if unsettled, was left to be redelivered; in epoch ms. */
   long since;
 
   /** Whether a redelivery would be treated as a new message. */

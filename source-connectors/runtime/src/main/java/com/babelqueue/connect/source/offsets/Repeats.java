@@ -11,9 +11,8 @@ import java.util.Map;
  */
 final class Repeats {
   /**
-   * The number of messages without a repeat after which ids count as unique again. A producer that
-   * once resent a message, having missed its confirmation, must not cost the queue its guarantee
-   * for ever.
+   * The number of messages without a repeat after which ids count as unique again. Without this
+   * limit, a single producer retry would weaken the queue's exactly-once guarantee for ever.
    */
   static final int IDS_UNTIL_UNIQUE = 100_000;
 
@@ -129,7 +128,7 @@ final class Repeats {
             : !contentRepeats && !(backlog && sampled < SAMPLE));
   }
 
-  /** Returns the evidence that an offset stores with the messages that it names. */
+  /** Returns the facts about equal messages that an offset stores for the next task. */
   Evidence evidence(int withoutId, boolean followed) {
     return new Evidence(withoutId, followed, idsUntilUnique, contentRepeats);
   }

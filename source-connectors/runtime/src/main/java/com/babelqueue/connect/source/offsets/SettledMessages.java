@@ -25,9 +25,9 @@ final class SettledMessages {
   static final int MAX_NAMED = 5_000;
 
   /**
-   * The rate in messages per second from which offsets list settled messages. Below this rate a
-   * transaction holds only a few messages, and such offsets would be many times the size of their
-   * records.
+   * The lowest rate, in messages per second, at which offsets also list settled messages. Below
+   * this rate a transaction holds only a few messages, and such offsets would be many times the
+   * size of their records.
    */
   private static final int BUSY = 500;
 

@@ -11,14 +11,14 @@ import org.apache.kafka.connect.errors.ConnectException;
 
 /**
  * The offset that Connect stores for a queue, in the same transaction as the queue's records and in
- * a form that a person can read. Each start of a task writes its own offset, so that the offsets of
- * earlier starts stay as a crash left them.
+ * a form that a person can read. Each task run writes its own offset, so that the offsets of
+ * earlier runs stay as a crash left them.
  *
- * <p>Version 2 adds the {@link Evidence}. Offsets of queues whose broker numbers messages need none
- * and keep version 1, which every release reads.
+ * <p>Version 2 adds the {@link Evidence}. Queues with unique broker ids need no evidence, and keep
+ * version 1, which every release reads.
  *
- * @param start counts the starts that brought messages of the queue to Kafka, from 1
- * @param since the earliest start whose messages may still be redelivered
+ * @param start counts the task runs that brought messages of the queue to Kafka, from 1
+ * @param since the earliest task run whose messages may still be redelivered
  * @param written when the offset was written; for human readers, and to ignore offsets that are too
  *     old
  * @param messages the identities of the messages that are in Kafka and perhaps not settled;
@@ -46,12 +46,13 @@ public record StoredOffset(
   }
 
   /**
-   * The facts that help to tell the redelivery of an unnumbered message from a new, equal message.
+   * The facts that help to tell a redelivery from a new, equal message, where the broker assigns no
+   * unique ids.
    *
    * @param withoutId how many of the messages have no id; -1 where the offset does not say
    * @param followed whether a later message with an id is not in Kafka. That message stays on the
    *     queue until another offset is stored, so it is redelivered before any new message that
-   *     equals a named one
+   *     equals a listed one
    * @param idsUntilUnique how many more messages with an id have to come without a repeat until ids
    *     count as unique
    * @param contentRepeats whether the queue has ever had two equal messages without an id

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks one queue's messages that have no unique broker id, so that several may be equal, sender
- * ids included. Leaves a {@link Doubt} for the next connection or, in an offset, for the next task.
- * Guarded by the lock of their {@link QueueOffset}.
+ * Tracks one queue's messages that have no unique broker id. Several may be equal, even in their
+ * sender's ids. Those that may be redelivered pass to the next connection as a {@link Doubt}, and
+ * to the next task in an offset. Guarded by the lock of their {@link QueueOffset}.
  *
  * <p>A stopping task acknowledges all messages in Kafka, but cannot store another offset. So an
  * offset must still be right after all its listed messages have left the queue. It therefore omits
@@ -34,7 +34,10 @@ final class UnnumberedMessages {
    */
   private final Set<RecordedMessage> received = new LinkedHashSet<>();
 
-  /** The messages in doubt from earlier task runs and connections, earliest first. */
+  /**
+   * The messages that earlier task runs and connections wrote to Kafka and that may be redelivered,
+   * earliest first.
+   */
   private final List<Doubt> doubts = new ArrayList<>();
 
   /** The priority of the last message; -1 if it had none, null before the first message. */
@@ -153,11 +156,11 @@ final class UnnumberedMessages {
   }
 
   /**
-   * Called when a session has ended, so that the broker will redeliver its unsettled messages.
+   * Called when a connection has ended, so that the broker will redeliver its unsettled messages.
    *
    * @param unsaved settled messages whose acknowledgements the broker may have lost
    * @param rolledBack whether the broker is known to have lost acknowledgements
-   * @return how many messages had to be forgotten, since an offset cannot name them all
+   * @return how many messages had to be forgotten, since an offset cannot list them all
    */
   int sessionOver(long now, List<RecordedMessage> unsaved, boolean rolledBack) {
     List<RecordedMessage> closed = received.stream().filter(message -> !message.isOpen()).toList();
@@ -222,8 +225,7 @@ final class UnnumberedMessages {
   }
 
   /**
-   * Returns what an offset must say about unnumbered messages if it is stored with the records up
-   * to this position.
+   * Returns the messages without a unique broker id that the offset for this position must list.
    *
    * @param settled settled messages whose acknowledgements may not be on the broker's disk
    */
@@ -251,7 +253,7 @@ final class UnnumberedMessages {
     return new Named(all, repeats.evidence(withoutId.size(), following.reliably()));
   }
 
-  /** Returns the messages that this task's lost connections left in doubt. */
+  /** Returns the messages that may be redelivered because this task lost a connection. */
   private List<RecordedMessage> ofThisStart() {
     return doubts.stream()
         .filter(doubt -> doubt.start == start)
@@ -285,7 +287,7 @@ final class UnnumberedMessages {
   }
 
   /**
-   * Returns the number of the earliest task run that still has a message in doubt, or {@link
+   * Returns the number of the earliest task run whose messages may still be redelivered, or {@link
    * Long#MAX_VALUE} if there is none.
    */
   long since() {

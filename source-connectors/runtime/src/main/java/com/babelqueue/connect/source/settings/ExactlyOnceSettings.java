@@ -14,7 +14,7 @@ public final class ExactlyOnceSettings {
   public static final String SUPPORT = Keys.EXACTLY_ONCE;
 
   /**
-   * The highest {@code max.in.flight.messages} with exactly-once. An offset names all messages in
+   * The highest {@code max.in.flight.messages} with exactly-once. An offset lists all messages in
    * flight, and more after lost connections, in one record of at most 1 MiB.
    */
   public static final int MAX_IN_FLIGHT = 10_000;

@@ -15,8 +15,8 @@ public enum Fate {
   FAILED;
 
   /**
-   * Why Kafka has no record. {@code REFUSED} and {@code LETTER_REFUSED} mean that no dead letter
-   * has replaced the record.
+   * Why a message has no record in Kafka. {@code REFUSED} and {@code LETTER_REFUSED} mean that no
+   * dead letter has replaced the record.
    */
   public enum Cause {
     TOO_LARGE,

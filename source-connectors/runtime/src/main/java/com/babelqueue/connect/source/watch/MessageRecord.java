@@ -59,9 +59,9 @@ public final class MessageRecord extends SourceRecord {
   }
 
   /**
-   * Returns the record to send after this record failed: first its dead letter, then that dead
-   * letter with its value hidden, since nearly all transforms pass a null value. Null after that,
-   * or if no dead letter is wanted.
+   * Returns the record to send after this record failed: its dead letter. If that fails too,
+   * returns the dead letter with its value hidden from the transforms, nearly all of which accept
+   * null. Returns null after that, or if no dead letter is wanted.
    */
   public @Nullable MessageRecord replacement() {
     if (!deadLetter) {

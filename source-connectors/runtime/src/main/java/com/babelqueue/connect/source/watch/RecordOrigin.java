@@ -37,8 +37,8 @@ public interface RecordOrigin {
   @Nullable Object forConverter(@Nullable Object value, Delivery delivery);
 
   /**
-   * Returns the Struct schema in whose field {@code body} the converter needs a dead letter; null
-   * if it needs none.
+   * Returns the Struct schema that wraps a dead letter in its {@code body} field; null if the
+   * converter needs no wrapper.
    */
   @Nullable Schema wrapperOf(@Nullable Schema letter);
 }

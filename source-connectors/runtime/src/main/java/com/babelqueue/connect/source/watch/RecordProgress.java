@@ -25,8 +25,8 @@ public final class RecordProgress {
   }
 
   /**
-   * The shortest length of a byte array's {@code toString()}, such as {@code [B@7b4ceb}; only one
-   * array in 30,000 has a shorter text.
+   * The assumed minimum length of a byte array's {@code toString()}, such as {@code [B@7b4ceb}.
+   * Only one array in 30,000 has a shorter text.
    */
   private static final int SHORTEST_ADDRESS = 8;
 
@@ -91,8 +91,8 @@ public final class RecordProgress {
   }
 
   /**
-   * Whether a serialized value of this size, if not garbled, proves that the converter suits the
-   * transforms' output.
+   * Whether an intact serialized value of this size proves that the converter does not write {@code
+   * toString()} output.
    */
   public boolean provesChain(int size) {
     return structure != null || (bytes >= 0 && size > LONGEST_ADDRESS);

@@ -22,9 +22,10 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out why Connect drops a record, which Connect does not say (CONNECT-5), from the record's
- * progress and Connect's error counters. It acts before Connect takes the next record, whose offset
- * could pass the message. Owned by the task's thread, except for {@link #accepts}.
+ * Infers why Connect dropped a record from the record's progress and Connect's error counters,
+ * since Connect gives no reason (CONNECT-5). It acts before Connect takes the next record, whose
+ * offset could mark the dropped message as written. Owned by the task's thread, except for {@link
+ * #accepts}.
  */
 public final class RecordWatch {
   private static final String SKIPPED =
@@ -68,8 +69,8 @@ public final class RecordWatch {
   private @Nullable BridgeSourceRecord replacement;
 
   /**
-   * Whether the converter may write a value's {@code toString()}, until a record's size disproves
-   * it; written by the producer's thread.
+   * Whether the converter may write a value's {@code toString()}. Cleared once a record's size
+   * disproves that; written by the producer's thread.
    */
   private volatile boolean mayWriteToString;
 
@@ -106,7 +107,7 @@ public final class RecordWatch {
     return WorkerVersion.isBefore42(WorkerVersion.current()) && !ErrorCounter.workerHasJmx();
   }
 
-  /** Throws the failure, if any, after which continuing could lose a message. */
+  /** Throws if a failure was recorded, since continuing could then lose a message. */
   public void check() {
     if (failure != null) {
       throw failure;

@@ -10,8 +10,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a dead letter pass Kafka's field transforms, which fail on bytes and text. They are shown a
- * stand-in that they accept, and their copy is discarded. Stateless.
+ * Lets a dead letter pass Kafka's field transforms, which fail on bytes and text. Such a transform
+ * is shown a placeholder value that it accepts, and its output is discarded. Stateless.
  */
 public final class StandIns {
   private static final String STOCK = "org.apache.kafka.connect.transforms.";

@@ -48,9 +48,9 @@ public abstract class WatchedMessage extends TrackedDelivery {
   }
 
   /**
-   * Returns the topic that Connect waits for, after the transforms: the topic of the record being
-   * sent, which blocks while a topic is missing, or else of the first unreported record. Any
-   * thread.
+   * Returns the topic that Connect waits for, as named after the transforms. A send blocks while
+   * its topic is missing, so the record being sent takes precedence over the first unreported
+   * record. Any thread.
    */
   public static Optional<String> awaitedTopic(Collection<? extends WatchedMessage> unreported) {
     return Stream.<WatchedMessage>concat(
