@@ -371,7 +371,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
             patterns.setting(),
             "matches every queue while "
                 + SourceConfig.TOPIC
-                + " has ${queue}, so whoever creates a queue would choose the topic; narrow the pattern");
+                + " contains ${queue}, so anyone who can create a queue could choose the topic; narrow the pattern");
       }
       QueueListing listing = listing();
       if (listing != null) {

@@ -121,15 +121,13 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text("kafka.timestamp", "created_at", TIMESTAMPS)
           .low(
               "Record timestamp",
-              "A record's timestamp: created_at (an envelope's meta.created_at; the current time for other messages), received (the current time; for backlogs older than the topic's retention) or message (like created_at, but"
-                  + " other messages get the message's timestamp, or else the broker's, unless that timestamp is too far in the future).");
+              "A record's timestamp: created_at (an envelope's meta.created_at, otherwise the current time), received (the current time; suits backlogs older than the topic's retention) or message (an envelope's meta.created_at, otherwise the producer's or broker's timestamp, unless too far in the future).");
 
   public static final Setting<Boolean> TOPIC_SANITIZE =
       Setting.flag(Keys.TOPIC_SANITIZE, false)
           .medium(
               "Replace illegal characters",
-              "Whether characters that Kafka does not allow in a topic become underscores, so that the queue"
-                  + " Shop:Placed gives Shop_Placed. kafka.topic.allowed and kafka.topic.denied apply to the result.");
+              "Whether characters that Kafka does not allow in a topic become underscores, so queue Shop:Placed goes to topic Shop_Placed. kafka.topic.allowed and kafka.topic.denied apply to the result.");
 
   /**
    * The limit on future timestamps. By default a Kafka 4 topic refuses timestamps over an hour
@@ -162,7 +160,7 @@ public abstract class SourceConfig extends BridgeConfig {
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
-          "The most unacknowledged messages in one task. A crash duplicates these messages. While a refused record blocks a queue, the task may exceed this limit and max.in.flight.bytes by 10%. With many queues, one more message may arrive from each queue that was empty. The default is 4000 on Artemis, and "
+          "The most unacknowledged messages in one task. A crash can duplicate them. While a refused record blocks a queue, the task may exceed this limit and max.in.flight.bytes by 10%. With many queues, each idle queue may add one message beyond the limit. The default is 4000 on Artemis, and "
               + "10000 on Pulsar and Redis or with exactly.once.support=required.");
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
@@ -196,9 +194,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "that Kafka would never accept: dead-letter-topic or dead-letter (keeps body, "
                   + "properties and headers, and adds the reason), reject (the broker's own dead-letter"
                   + " mechanism), fail (stop the task) or forward (write body and headers to the "
-                  + "topic). The policy also applies to a refused record with errors.tolerance=all; forward "
-                  + "then writes a dead letter. Even fail writes a dead letter if a waiting message nears its "
-                  + "queue's delivery limit. For messages that are not envelopes, set message.format instead.");
+                  + "topic). With errors.tolerance=all, the policy also covers records that a transform, converter or Kafka refuses; forward then writes a dead letter. A retried message near its queue's delivery limit is dead-lettered even with fail. For messages that are not envelopes, set message.format instead.");
 
   public static final Setting<String> DEAD_LETTER_TOPIC =
       deadLetterTopicSetting(
@@ -214,8 +210,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.integer(Keys.MAX_DELIVERIES, 0, Range.atLeast(0))
           .low(
               "Delivery limit",
-              "The most deliveries, the task's own retries included, before a message is handled"
-                  + " according to poison.policy; 0 is off. RabbitMQ classic queues and"
+              "The delivery limit, including the task's retries, beyond which a message is handled according to poison.policy; 0 means unlimited. RabbitMQ classic queues and"
                   + " Redis lists keep no count, so only the task's retries count there.");
 
   public static final Setting<OversizePolicy> OVERSIZE_POLICY =
@@ -234,8 +229,7 @@ public abstract class SourceConfig extends BridgeConfig {
               "Dropped records",
               "What happens to a message whose record a transform filtered out: settle "
                   + "(acknowledge it), reject (the broker's own dead-letter mechanism) or release "
-                  + "(requeue it after 1 s, doubling up to 5 minutes). The values reject and release also apply to a "
-                  + "failure that errors.tolerance=all ignores. With settle, a message whose record failed is handled according to poison.policy; with exactly-once or streams the task may fail. Without the worker's JMX metrics, an explicit settle loses that message; see docs/delivery.md.");
+                  + "(requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also apply to failed records, while settle leaves them to poison.policy (with exactly-once or streams the task may fail). On a worker without JMX metrics, a failed transform looks like a filter, so setting settle explicitly loses the message; see docs/delivery.md.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(

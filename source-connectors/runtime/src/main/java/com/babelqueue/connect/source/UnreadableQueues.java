@@ -35,7 +35,7 @@ public final class UnreadableQueues {
       LOG.warn(
           "Queue {} cannot be read and is skipped until it can be read{}: {}",
           added.get(0),
-          added.size() == 1 ? "" : ", as are " + added.subList(1, added.size()),
+          added.size() == 1 ? "" : ", and so are the queues " + added.subList(1, added.size()),
           Objects.requireNonNull(failures.get(added.get(0))).getMessage());
     }
   }

@@ -250,7 +250,7 @@ public final class QueueSearch implements AutoCloseable {
   private void report(@Nullable BrokerException failure) {
     if (failure == null) {
       if (outage.end()) {
-        LOG.info("Queues for {} are listed again", patterns.setting());
+        LOG.info("Listing the queues for {} works again", patterns.setting());
       }
       return;
     }
@@ -359,7 +359,10 @@ public final class QueueSearch implements AutoCloseable {
     try {
       broker.connection().check(with(queues));
     } catch (ConfigException e) {
-      throw BrokerException.unusable(patterns.setting(), "does not allow the queue's name", e);
+      throw BrokerException.unusable(
+          patterns.setting(),
+          "matches a queue whose name the connector's settings do not allow",
+          e);
     } catch (RuntimeException e) {
       throw BrokerException.outage("the client failed unexpectedly: " + e, e);
     }

@@ -408,7 +408,9 @@ final class DeliveryProcessor {
       warn(
           message,
           Poison.OF_REFUSED,
-          "stays unacknowledged, since topic " + message.topic() + " did not get its dead letter");
+          "stays unacknowledged, since writing its dead letter to topic "
+              + message.topic()
+              + " failed");
     } else if (!DeliveryBudget.allowsRetry(message.delivery(), message.retries)) {
       // A transform may drop the dead letter too, so each attempt waits longer.
       metrics.droppedForNow(held.backOff(message, Reason.DELIVERY_LIMIT));
@@ -483,7 +485,7 @@ final class DeliveryProcessor {
     if (message.overtaken) {
       warnings.warn(
           "overtaken",
-          "Task {}: later messages of the same group no longer wait for {}, since other groups need the in-flight capacity; fix why the message is held, or raise max.in.flight.messages and max.in.flight.bytes",
+          "Task {}: {} is overtaken by later messages of its group, since other groups need the in-flight capacity. Fix the error that holds up the message, or raise max.in.flight.messages and max.in.flight.bytes",
           name,
           message);
     }

@@ -77,8 +77,7 @@ final class RedeliveryCheck {
       metrics.redeliveriesAssumed.increment();
       warnings.warn(
           "assumed",
-          "Task {} skips {} as a redelivery on its content alone: Kafka has a message with the same content, and"
-              + " this queue has never had two equal messages. If equal messages can occur, set"
+          "Task {} skips {} as a redelivery on its content alone: Kafka has a message with the same content, and no two equal messages have been seen on this queue. If equal messages can occur, set"
               + " identical.messages=may-duplicate",
           task,
           message);

@@ -381,8 +381,7 @@ final class Settlements {
    */
   void reportWaiting() {
     waiting.forEach(
-        batch ->
-            report(batch, unsettled(batch, "the task stopped first, before the request was sent")));
+        batch -> report(batch, unsettled(batch, "the task stopped before the request was sent")));
   }
 
   private static List<Unsettled> unsettled(SettlementBatch batch, String reason) {

@@ -92,7 +92,7 @@ public final class TaskStalls {
     if (task.dropping().compareTo(DROP_GRACE_PERIOD) >= 0) {
       return new Stall(
           Code.DROPPING,
-          "writes nothing, since Connect drops its records, and retries their messages; check the"
+          "writes nothing, since Connect drops its records. The task keeps retrying the messages; check the"
               + " schema registry and the transforms, and set errors.log.enable=true to log the cause"
               + (holds.isEmpty() ? "" : ". It holds messages " + holds));
     }

@@ -138,7 +138,7 @@ final class RecordValues {
       throw ConnectErrors.data(
           "StringConverter would garble the "
               + value.getClass().getSimpleName()
-              + " that the transforms make of "
+              + " that the transforms produced from "
               + delivery
               + "; use a JSON, Avro or Protobuf converter as value.converter");
     }

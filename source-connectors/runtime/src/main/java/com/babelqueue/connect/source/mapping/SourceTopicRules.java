@@ -49,16 +49,16 @@ public final class SourceTopicRules {
     if (config.getList(SourceConfig.TOPIC_ALLOWED).isEmpty()) {
       problems.accept(
           SourceConfig.TOPIC_ALLOWED,
-          "must name the topics that a message may choose, since "
+          "must list the allowed topics, since "
               + SourceConfig.TOPIC
-              + " takes part of the name from the message: names, or patterns such as orders.*");
+              + " takes part of the topic name from the message; give names or patterns such as orders.*");
     }
     if (config.poisonPolicy() == PoisonPolicy.FAIL) {
       problems.accept(
           SourceConfig.POISON_POLICY.key(),
           "must not be fail where "
               + SourceConfig.TOPIC
-              + " takes part of the name from the message: one message could stop the task");
+              + " takes part of the topic name from the message, since one message with a bad topic would stop the task; choose another policy");
     }
   }
 
@@ -79,7 +79,7 @@ public final class SourceTopicRules {
           SourceConfig.TOPIC.key(),
           "cannot be written with "
               + acks
-              + "=0: a message would leave its queue before Kafka has its record");
+              + "=0: a message would leave its queue before Kafka has its record; use acks=all");
     }
     String largest = ProducerSettings.PREFIX + "max.request.size";
     // Connect itself reports a value that is not a number.
@@ -181,7 +181,7 @@ public final class SourceTopicRules {
               setting.getKey(),
               "lets messages choose a topic that differs from the existing "
                   + blocking.get()
-                  + " in . and _ only, and Kafka refuses to create such a topic; allow only names that cannot collide with that topic",
+                  + " only in dots and underscores, and Kafka refuses to create such a topic; allow only names that cannot collide with that topic",
               null);
         }
       }

@@ -16,8 +16,7 @@ public final class WildcardSettings {
       Setting.flag("queues.include.dead.letters", false)
           .low(
               "Include dead-letter queues",
-              "Whether a wildcard also reads queues that look like dead-letter"
-                  + " queues, such as a work queue to which a retry queue returns messages. List the real dead-letter queues in queues.exclude. Not allowed if the source rejects messages.");
+              "Whether a wildcard also reads dead-letter targets, which it skips by default. Enable it if a retry queue dead-letters into a work queue, and list real dead-letter queues in queues.exclude. Not allowed if the source rejects messages.");
 
   private WildcardSettings() {}
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordWatch {
   private static final String SKIPPED =
-      "Connect skipped a record of its batch after a retriable error, such as a schema"
+      "Connect skipped a record of the same batch after a retriable error, such as a schema"
           + " registry's timeout. Restart the task, and raise errors.retry.timeout";
 
   private final DeliveryTracking tracking;
