@@ -32,7 +32,7 @@ public abstract class AddressList<A> implements ConfigDef.Validator {
    */
   protected abstract A read(String entry);
 
-  /** The setting that takes a URI in place of this list. */
+  /** Returns the key of the setting that takes a URI instead of this list. */
   protected abstract String uriSetting(String setting);
 
   /** Rejects a blank host, and a port that is zero or too high. A negative port means none. */
@@ -45,8 +45,8 @@ public abstract class AddressList<A> implements ConfigDef.Validator {
   /**
    * Parses a list.
    *
-   * @throws ConfigException naming the setting and, unless it may hold a password, the entry at
-   *     fault
+   * @throws ConfigException naming the setting, and the malformed entry unless that entry may hold
+   *     a password
    */
   public final List<A> parse(String setting, List<?> entries) {
     return entries.stream().map(entry -> parseOne(setting, String.valueOf(entry).strip())).toList();

@@ -6,13 +6,14 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker client's failure, classified by the broker's failure table: an outage, which a retry can
- * cure, or a misconfiguration, which a person must fix.
+ * A broker client's failure, classified as either an outage, which a retry can cure, or a
+ * misconfiguration, which a person must fix.
  *
- * <p>The runtimes know no broker, and need only this to choose between a backoff and a failed task.
- * Messages name settings, queues and message ids, never credentials or payloads, since they end up
- * in logs and in the worker's REST status. They are escaped as {@link PrintableText}. An {@link
- * EnvironmentFault} among the causes replaces the message, which would blame the broker.
+ * <p>The broker-independent source and sink code uses this classification to choose between a
+ * backoff and a failed task. Messages name settings, queues and message ids, never credentials or
+ * payloads, since they end up in logs and in the worker's REST status. They are escaped as {@link
+ * PrintableText}. If a cause is an {@link EnvironmentFault}, its description replaces the message,
+ * which would wrongly blame the broker.
  */
 public final class BrokerException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -72,7 +73,8 @@ public final class BrokerException extends Exception {
   }
 
   /**
-   * An outage of one queue, topic or exchange while others may work, as when its node is down.
+   * Returns an outage of one queue, topic or exchange while others may work, as when its node is
+   * down.
    *
    * @param cause the client's exception; null when there is none
    */
@@ -81,7 +83,8 @@ public final class BrokerException extends Exception {
   }
 
   /**
-   * A failure that no retry can cure: wrong credentials, a missing queue, a refused TLS handshake.
+   * Returns a failure that no retry can cure: wrong credentials, a missing queue, a refused TLS
+   * handshake.
    *
    * @param setting the key to change, without any value
    * @param message what the broker said, in words an operator can act on
@@ -95,7 +98,8 @@ public final class BrokerException extends Exception {
 
   /**
    * Returns a misconfiguration of one queue, topic or exchange that is missing or that the user may
-   * not use. The settings are not at fault if a message chose that destination.
+   * not use. With dynamic routing, the message that names the destination is at fault, not the
+   * settings.
    *
    * @param setting the key to change if the settings name the destination
    */
@@ -125,7 +129,10 @@ public final class BrokerException extends Exception {
     return setting;
   }
 
-  /** Returns a copy that blames one queue, for a refusal that only reading that queue reveals. */
+  /**
+   * Returns a copy that names the queue at fault. It is for errors that appear only when that queue
+   * is read.
+   */
   public BrokerException ofQueue(String name) {
     BrokerException copy = new BrokerException(retriable, true, setting, getMessage(), getCause());
     copy.queue = name;

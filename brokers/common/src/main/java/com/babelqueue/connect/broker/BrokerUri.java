@@ -67,7 +67,7 @@ public final class BrokerUri {
     return underscoreInHost(text).orElse("its host or port is missing or malformed");
   }
 
-  /** The cause and remedy if a URI's host has an underscore, as names of containers often do. */
+  /** The cause and remedy if a URI's host has an underscore, as container names often do. */
   public static Optional<String> underscoreInHost(String uri) {
     String hosts = uri.replaceFirst("^[^/]*://", "").split("[/?#]", -1)[0];
     return hosts.indexOf('_', hosts.lastIndexOf('@') + 1) < 0

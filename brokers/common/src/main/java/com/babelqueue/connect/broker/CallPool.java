@@ -35,8 +35,8 @@ public final class CallPool {
   }
 
   /**
-   * A pool for all connectors of a plugin, for work that never blocks. Nobody closes it: its
-   * threads end when they are idle. They have no connector's log context.
+   * Returns a pool that all connectors of a plugin share for non-blocking work. Nobody closes it:
+   * its threads end when they are idle. The threads have no log context.
    */
   public static ScheduledExecutorService shared(int threads, String name) {
     ScheduledThreadPoolExecutor pool =

@@ -11,9 +11,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks an exception, its causes and their suppressed exceptions, such as why each address of a
- * host failed. Each is visited once, since the suppressed exception of a failed close may have the
- * first failure as its cause. Stateless.
+ * Walks an exception, its causes and their suppressed exceptions, such as the connect failure for
+ * each address of a host. Each exception is visited only once, since the suppressed exception of a
+ * failed close may have the first failure as its cause. Stateless.
  */
 public final class Causes {
   private Causes() {}

@@ -10,17 +10,17 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * The hidden keys with which the command line asks a plugin for more than a validation. A
- * validation is the only request that a worker without extensions passes to a plugin. No key is a
- * setting, and a plugin ignores keys that are newer than itself. Released command lines and plugins
- * rely on each key and on the form of its response.
+ * The hidden keys that the command line adds to a validation request to ask a plugin for further
+ * information. Validation is the only REST request that a worker without extensions passes to a
+ * plugin. The keys are not user settings, and a plugin ignores the keys of later releases. Released
+ * command lines and plugins rely on each key and on the form of its response.
  */
 public enum CheckKey {
   /**
    * Asks validation to also refuse topics that would stall the connector later. Has no response.
    */
   TOPICS(false),
-  /** Asks for a source's warning that the worker has no JMX metrics. */
+  /** Asks a source for a warning if the worker has no JMX metrics. */
   JMX(true),
   /** Asks for a warning for each unknown key, in an entry whose name ends with that key. */
   UNKNOWN(false),
@@ -43,7 +43,10 @@ public enum CheckKey {
 
   /** Gives the id of the worker's Kafka cluster, which a plugin cannot see. Since 1.4.0. */
   CLUSTER(false),
-  /** Responds to {@link #CLUSTER} if {@code kafka.bootstrap.servers} names another cluster. */
+  /**
+   * The response to {@link #CLUSTER} if {@code kafka.bootstrap.servers} names a different cluster
+   * than the worker's.
+   */
   CLUSTER_MISMATCH(false),
   /** Asks for the {@code ConnectionCheck.Code} of a failed connection. Since 1.3.0. */
   CONNECTION(false),
@@ -54,8 +57,8 @@ public enum CheckKey {
    */
   TASKS(true),
   /**
-   * Gives a connector's name and asks, in place of a validation, for each {@code TaskReport}, and
-   * since 1.6.0 the {@code TaskDetails}.
+   * Asks for the {@code TaskReport} of each task of the named connector, and since 1.6.0 for its
+   * {@code TaskDetails}. Validation is skipped.
    */
   REPORTS(true);
 
@@ -110,7 +113,7 @@ public enum CheckKey {
     return answerIn(result).flatMap(lines -> lines.stream().findFirst());
   }
 
-  /** The texts of {@link #answerOn}, by subject. */
+  /** Reads the entries that {@link #answerOn} created from a validation result, by subject. */
   public Map<String, String> answersIn(List<ConfigValue> result) {
     Map<String, String> answers = new LinkedHashMap<>();
     result.stream()

@@ -20,12 +20,13 @@ public final class ConfigErrors {
   }
 
   /**
-   * Adds an error to a key, even one that the definition lacks.
+   * Adds an error to a key, even if the {@code ConfigDef} does not define that key.
    *
    * @param message what is wrong, without any secret value
    */
   public void add(String key, String message) {
-    // A client that posts a connector gets only the messages, without their keys.
+    // The message must name its key, since a REST client that creates a connector sees only the
+    // messages.
     String named = PrintableText.of(message.contains(key) ? message : key + ": " + message);
     for (ConfigValue value : config.configValues()) {
       if (value.name().equals(key)) {
@@ -44,7 +45,6 @@ public final class ConfigErrors {
     return !in(config).isEmpty();
   }
 
-  /** The entries that have an error. */
   public static List<ConfigValue> in(Config result) {
     return result.configValues().stream()
         .filter(value -> !value.errorMessages().isEmpty())

@@ -8,7 +8,6 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 
 /** The reconnect and connection validation settings that all connectors share. Stateless. */
 public final class ConnectionKeys {
-  /** The default of {@link #VALIDATE_TIMEOUT}. */
   public static final long DEFAULT_VALIDATE_TIMEOUT_MS = 5_000;
 
   public static final Setting<Duration> RECONNECT_BACKOFF =
@@ -49,12 +48,10 @@ public final class ConnectionKeys {
 
   private ConnectionKeys() {}
 
-  /** How long validation waits for the broker. */
   public static Duration validateTimeout(AbstractConfig config) {
     return VALIDATE_TIMEOUT.of(config);
   }
 
-  /** Adds the keys to a section. */
   public static ConfigSection addTo(ConfigSection section) {
     return section
         .add(RECONNECT_BACKOFF, RECONNECT_BACKOFF_MAX, FATAL_AFTER, VALIDATE_CONNECTION)
@@ -62,8 +59,8 @@ public final class ConnectionKeys {
   }
 
   /**
-   * Whether the {@code status} command is validating these settings, in which case the running
-   * tasks have already made their checks.
+   * Whether the {@code status} command requested this validation. The connector is then running, so
+   * its tasks have already made their startup checks.
    */
   public static boolean isStatusCheck(AbstractConfig config) {
     return CheckKey.TASKS.isAskedIn(config.originals());

@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The credentials that a task's config providers have replaced since it started.
+ * Holds the credentials that config providers have rotated since a task started.
  *
  * <p>No other change is applied, not even the address in a URI: unsettled messages, offsets and
  * deduplication keys belong to the broker and the queues that the task started with. Shared by all
@@ -28,7 +28,7 @@ final class CredentialRotation {
   /** The minimum time between reads: many writes fail together, and a provider may be remote. */
   private static final long MIN_READ_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** Matches the connector's authentication settings, besides those of type password. */
+  /** Matches the authentication settings whose type is not {@code PASSWORD}. */
   private static final Pattern AUTH_KEYS =
       Pattern.compile(
           ".*\\.(username|access\\.key\\.id|(oauth2|servicebus)\\.client\\.id"

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The meaning of a dead letter's reason code, for the reference and the command line. The texts are
- * in {@code dead-letter-reasons.txt} beside this class.
+ * The meaning of a dead letter's reason code, for the reference docs and the command line. The
+ * texts are in {@code dead-letter-reasons.txt} beside this class.
  *
  * @param code the value of the header {@code bq-error-reason}
  * @param origin what sets the code: sources, sinks or transforms

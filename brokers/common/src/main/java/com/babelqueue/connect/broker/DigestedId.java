@@ -5,8 +5,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Replaces an id that is too long for a broker, or has a character that it refuses, with a digest.
- * Equal ids stay equal, so ordering and deduplication work as with the id itself. Stateless.
+ * Computes a digest to send instead of an id that is too long for a broker or has illegal
+ * characters. Equal ids stay equal, so ordering and deduplication work as with the id itself.
+ * Stateless.
  */
 public final class DigestedId {
   private DigestedId() {}

@@ -15,7 +15,10 @@ public final class EnvironmentFault {
 
   private EnvironmentFault() {}
 
-  /** The root cause and its remedy; empty if the environment is not known to be at fault. */
+  /**
+   * Describes the JVM or machine fault behind a failure, with its remedy; empty if the environment
+   * is not known to be at fault.
+   */
   public static Optional<String> in(@Nullable Throwable failure) {
     return Causes.of(failure).stream().flatMap(cause -> describe(cause).stream()).findFirst();
   }

@@ -5,8 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 
 /**
- * Encodes text so that different texts never give the same bytes. A JSON escape can make half a
- * surrogate pair, which {@link String#getBytes} writes as a question mark. Stateless.
+ * Encodes text so that different texts never give the same bytes. {@link String#getBytes} does not
+ * guarantee that: it writes a question mark for an unpaired surrogate, which a JSON escape can
+ * produce. Stateless.
  */
 public final class ExactText {
   private ExactText() {}
@@ -21,7 +22,6 @@ public final class ExactText {
     return true;
   }
 
-  /** Whether a code point of a string is half a surrogate pair. */
   public static boolean isUnpaired(int codePoint) {
     return codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
   }

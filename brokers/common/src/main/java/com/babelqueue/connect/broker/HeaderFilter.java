@@ -17,7 +17,7 @@ public final class HeaderFilter {
   private final List<WildcardPattern> include;
   private final List<WildcardPattern> exclude;
 
-  /** Whether all headers are copied, as by default. Saves matching each header of each message. */
+  /** Whether all headers are copied, which is the default. Pattern matching is then skipped. */
   private final boolean carriesAll;
 
   /** Creates a filter from name patterns, of which {@code exclude} overrides {@code include}. */
@@ -27,7 +27,6 @@ public final class HeaderFilter {
     this.exclude = exclude.stream().map(WildcardPattern::new).toList();
   }
 
-  /** Whether a header of this name is copied. */
   public boolean carries(String name) {
     return carriesAll
         || ((name.equals(PULSAR_SCHEMA) || anyMatches(include, name))

@@ -11,30 +11,30 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces some methods of a client's object, by name. A plain proxy would silently stop
- * intercepting a method that an upgrade renames; this class throws instead. Stateless.
+ * Creates proxies that override some methods of a client library's object, selected by name. A
+ * plain proxy would silently stop intercepting a method that an upgrade renames; this class throws
+ * instead. Stateless.
  */
 public final class Interception {
   private static final Object[] NO_ARGUMENTS = {};
 
   private Interception() {}
 
-  /** The code that runs in place of a method. */
   @FunctionalInterface
   public interface Replacement {
     /**
-     * Gives the result of a call.
+     * Handles an intercepted call and returns its result.
      *
-     * @param arguments empty for a method without any
+     * @param arguments empty for a method without parameters
      */
     @Nullable Object call(Object[] arguments) throws Exception;
   }
 
   /**
-   * A proxy that passes all other calls to the target.
+   * Returns a proxy that runs the replacements and forwards all other calls to the target.
    *
-   * @param replacements by method name, each for all overloads
-   * @throws IllegalStateException when the interface has no method of such a name
+   * @param replacements by method name; a replacement covers all overloads of its method
+   * @throws IllegalStateException when the interface has no method with a replacement's name
    */
   public static <T> T of(Class<T> type, T target, Map<String, Replacement> replacements) {
     Set<String> missing = new TreeSet<>(replacements.keySet());

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Values are plain Java: {@code String}, {@code Boolean}, boxed numbers, {@code BigInteger},
  * {@code BigDecimal}, {@code byte[]}, {@code java.time.Instant}, {@code java.util.UUID}, and {@code
  * List} and {@code Map<String, ?>} of these. The broker's module converts its client's types, so
- * that no runtime sees them.
+ * that the shared source and sink code never sees those types.
  *
  * @param name the native name
  * @param value the typed value; null where the broker carries a header without a value
@@ -27,14 +27,14 @@ public record NativeHeader(String name, @Nullable Object value) {
   }
 
   /**
-   * Whether the value is null or blank, in which case an envelope's header counts as absent
+   * Whether the value is null or blank. The envelope contract treats such a header as absent
    * (HDR-2).
    */
   public boolean isBlank() {
     return value == null || (value instanceof String text && AsciiWhitespace.isBlank(text));
   }
 
-  /** The value of the first header of this name; null without one. */
+  /** Returns the value of the first header with this name; null if there is none. */
   public static @Nullable Object valueOf(List<NativeHeader> headers, String name) {
     for (NativeHeader header : headers) {
       if (header.name.equals(name)) {

@@ -17,7 +17,8 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Formats a native header value as text, the form in which the contract exposes headers (HDR-6).
+ * Formats a native header value as text, the form in which the envelope contract exposes headers
+ * (HDR-6).
  *
  * <p>Text is unchanged; numbers and booleans take their plain form; times are ISO 8601 instants;
  * bytes are their UTF-8 text, or Base64 if they are not UTF-8; lists and maps become compact JSON
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class NativeText {
   private NativeText() {}
 
-  /** The text of a value. */
   public static String of(Object value) {
     if (value instanceof String text) {
       return text;
@@ -94,7 +94,10 @@ public final class NativeText {
     }
   }
 
-  /** Appends a struct as in a body, except that NaN and infinities are allowed, as text. */
+  /**
+   * Appends a struct as JSON, as for a message body. Unlike in a body, NaN and infinities are
+   * allowed, and are written as strings.
+   */
   private static void appendStruct(StringBuilder json, Struct struct) {
     try {
       json.append(PayloadText.of(struct));

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Gets OAuth 2 tokens from an identity provider with the client credentials grant (RFC 6749,
  * section 4.4).
  *
- * <p>One token serves all connections, also during a provider's outage until it expires. The broker
- * clients' token providers are not used, since they cannot distinguish an outage from a refusal.
- * Thread-safe.
+ * <p>All connections share one token. If the provider is unavailable, that token is used until it
+ * expires. The broker clients' token providers are not used, since they cannot distinguish an
+ * outage from a refusal. Thread-safe.
  */
 public final class OAuth2Login {
   /** A token's lifetime in seconds if the provider states none. */
@@ -36,10 +36,9 @@ public final class OAuth2Login {
   /** The maximum token lifetime in seconds; longer or unlimited lifetimes are capped. */
   private static final long MAX_LIFETIME_SECONDS = 86_400;
 
-  /** The number of bytes read of an error response, which is a short JSON object. */
+  /** The maximum bytes to read from an error response, which is a short JSON object. */
   private static final int ERROR_BYTES = 1_000;
 
-  /** The response code for a response that is not HTTP. */
   private static final int NO_STATUS = -1;
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -49,7 +48,7 @@ public final class OAuth2Login {
   private final OAuth2Settings keys;
   private final int timeout;
 
-  // Guarded by this; times as of System.nanoTime.
+  // Guarded by this. Times are System.nanoTime values.
   private String token = "";
   private long receivedNanos;
   private long lifetimeNanos;
@@ -61,7 +60,7 @@ public final class OAuth2Login {
    * Creates a token source without contacting the provider.
    *
    * @param tls the TLS settings for an https endpoint
-   * @param timeout in ms, to connect and again for the response
+   * @param timeout the connect timeout and the read timeout, each in ms
    */
   public OAuth2Login(OAuth2Settings keys, AbstractConfig config, TlsClient tls, int timeout) {
     this.keys = keys;
@@ -89,7 +88,8 @@ public final class OAuth2Login {
   /**
    * Returns a valid token, which is renewed after four fifths of its lifetime.
    *
-   * @throws BrokerException an outage, or naming the setting that the provider refuses
+   * @throws BrokerException an outage, or a misconfiguration if the provider refuses the client or
+   *     the scope
    */
   public synchronized String token() throws BrokerException {
     long age = System.nanoTime() - receivedNanos;
@@ -105,7 +105,7 @@ public final class OAuth2Login {
     return token;
   }
 
-  /** How long to wait before the next call of {@link #token()}. */
+  /** How long to wait before calling {@link #token()} again to renew the token. */
   public synchronized Duration pause() {
     return Duration.ofNanos(
         Math.max(lifetimeNanos / 20, receivedNanos + lifetimeNanos / 5 * 4 - System.nanoTime()));
@@ -114,7 +114,7 @@ public final class OAuth2Login {
   /**
    * Requests a new token, trying both encodings of id and secret if needed. RFC 6749, section
    * 2.3.1, requires form-encoding, and Keycloak decodes it. Other providers compare the raw values,
-   * and none says which it does.
+   * and no provider says which form it expects.
    */
   private void renew() throws BrokerException {
     try {
@@ -220,7 +220,6 @@ public final class OAuth2Login {
     return value.isEmpty() ? "" : "&" + name + "=" + URLEncoder.encode(value, UTF_8);
   }
 
-  /** Returns the {@code Authorization} header value for HTTP Basic authentication. */
   public static String basic(String name, String password) {
     return "Basic " + Base64.getEncoder().encodeToString((name + ":" + password).getBytes(UTF_8));
   }

@@ -25,7 +25,7 @@ public final class ParallelCalls {
    * @param items at least one item
    * @param name the prefix of the thread names
    * @return the results, in the order of the items
-   * @throws BrokerException the failure of the first item that has one
+   * @throws BrokerException the failure of the first failed item in the list
    */
   public static <T, R> List<R> ask(List<T> items, String name, Question<T, R> question)
       throws BrokerException {
@@ -67,7 +67,6 @@ public final class ParallelCalls {
     }
   }
 
-  /** The broker call for one queue. */
   @FunctionalInterface
   public interface Question<T, R> {
     /**

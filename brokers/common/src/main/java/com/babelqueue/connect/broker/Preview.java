@@ -6,17 +6,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data that the command line's {@code preview} and a plugin exchange. They have separate class
- * loaders and may be of different releases, so they use only maps, and types of the JDK and of
- * Connect. An outcome is a map with the fields of docs/preview.md. Its values are text, numbers,
- * booleans, bytes, maps and lists; headers are lists of {@link Map.Entry}. A later release may add
- * fields. Stateless.
+ * The data that the command line's {@code preview} and a plugin exchange. The two sides have
+ * separate class loaders and may come from different releases, so they exchange only JDK and
+ * Connect types. An outcome, the result for one message, is a map with the fields listed in
+ * docs/preview.md. Its values are text, numbers, booleans, bytes, maps and lists; headers are lists
+ * of {@link Map.Entry}. A later release may add fields. Stateless.
  */
 public final class Preview {
-  /** Stands for the current time, so that a result can be compared with an earlier one. */
+  /** A fixed value that replaces the current time, so that repeated previews can be compared. */
   public static final Instant TIME = Instant.parse("2000-01-01T00:00:00Z");
 
-  /** Stands for an id that a broker or a connector would generate. */
+  /** A fixed value that replaces an id that a broker or a connector would generate. */
   public static final String ID = "00000000-0000-0000-0000-000000000000";
 
   public static final String OUTCOME = "outcome";
@@ -24,7 +24,7 @@ public final class Preview {
 
   private Preview() {}
 
-  /** Begins an outcome, to which the caller may add fields. */
+  /** Creates the map for one message's outcome, to which the caller may add fields. */
   public static Map<String, Object> outcome(
       String kind, @Nullable String reason, @Nullable String detail) {
     Map<String, Object> outcome = new LinkedHashMap<>(Map.of(OUTCOME, kind));

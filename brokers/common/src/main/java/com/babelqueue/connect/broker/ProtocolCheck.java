@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * timeout or a closed connection. Only a response in another protocol counts: a silent port may be
  * a busy broker. Immutable; a check usually takes up to two seconds for each address.
  *
- * @param setting the key that holds the addresses, which may be a secret and so are not shown
+ * @param setting the key that holds the addresses. Errors name only the key, since its value may be
+ *     a secret
  * @param expected the protocol that the client speaks first, which is {@code TLS} if it uses TLS
  */
 public record ProtocolCheck(
@@ -31,8 +32,9 @@ public record ProtocolCheck(
   private static final Duration HEAD_START = Duration.ofMillis(400);
 
   /**
-   * The limit for delays that socket timeouts do not cover, such as a name lookup. Each request has
-   * a separate timeout, so that a busy worker cannot use up that timeout before sending.
+   * The limit for delays that socket timeouts do not cover, such as a name lookup. This limit is
+   * longer than the response timeout, which starts only when a request is sent, so that a busy
+   * worker still gets its responses.
    */
   private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
@@ -50,11 +52,11 @@ public record ProtocolCheck(
   }
 
   /**
-   * Runs the check before connecting with a client that would keep retrying and log each attempt.
+   * Runs the check. Call it before starting a client that would keep retrying and log each attempt.
    *
    * @return whether the expected protocol was found, which makes further checks needless
-   * @throws BrokerException if another protocol was found; an outage, since a load balancer may
-   *     respond for a broker that is down
+   * @throws BrokerException if another protocol was found. That counts as an outage, since a load
+   *     balancer may respond for a broker that is down
    */
   public boolean run() throws BrokerException {
     WireProtocol found = found();
@@ -73,8 +75,8 @@ public record ProtocolCheck(
   }
 
   /**
-   * Probes the addresses in order, and stops at the expected protocol or an unknown protocol
-   * (null). So a wrong protocol is returned only if every address speaks a wrong protocol.
+   * Probes the addresses in order and returns the protocol found; null if it is unknown. Returns an
+   * unexpected protocol only if every address speaks an unexpected protocol.
    */
   private @Nullable WireProtocol found() {
     WireProtocol found = null;
@@ -103,7 +105,7 @@ public record ProtocolCheck(
         .formatted(setting, found.title(), expected.title(), remedy);
   }
 
-  /** Returns the protocol at an address; null if nothing responds in a known one. */
+  /** Returns the protocol at an address; null if nothing responds in a known protocol. */
   private @Nullable WireProtocol protocolAt(InetSocketAddress address) throws InterruptedException {
     BlockingQueue<Optional<WireProtocol>> responses = new LinkedBlockingQueue<>();
     ask(address, expected, responses);

@@ -17,7 +17,8 @@ public final class ProtocolProbe {
   /**
    * The beginning of a response.
    *
-   * @param head the bytes that were read, one per character; the socket has the rest
+   * @param head the bytes that were read, one per character; the rest can still be read from the
+   *     socket
    * @param protocol empty if the bytes match no known protocol
    */
   public record Response(String head, Optional<WireProtocol> protocol) {}
@@ -49,7 +50,8 @@ public final class ProtocolProbe {
   /**
    * Sends a protocol's request, and reads just enough of the response to identify it.
    *
-   * @throws IOException when the server is silent or disconnects, which rules out no protocol
+   * @throws IOException when the server is silent or disconnects, which says nothing about its
+   *     protocol
    */
   public static Response ask(Socket socket, InetSocketAddress address, WireProtocol protocol)
       throws IOException {

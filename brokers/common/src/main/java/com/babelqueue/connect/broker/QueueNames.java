@@ -21,7 +21,6 @@ public final class QueueNames implements ConfigDef.Validator {
     this(Integer.MAX_VALUE);
   }
 
-  /** The names of a checked list, without the white space around them. */
   public static List<String> of(List<String> setting) {
     return setting.stream().map(String::strip).toList();
   }

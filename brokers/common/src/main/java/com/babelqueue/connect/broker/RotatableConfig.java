@@ -8,14 +8,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Settings whose credentials may be replaced while a task runs. All other values stay as they were
- * parsed. A client that reads its credentials at each connect needs nothing more to use rotated
- * ones, and its receiver or sender reconnects as after any outage. For any thread.
+ * parsed. A client that reads its credentials at each connect picks up rotated credentials when its
+ * receiver or sender reconnects, as after any outage. Thread-safe.
  */
 public abstract class RotatableConfig extends AbstractConfig {
 
   private final ConfigDef definition;
 
-  /** Null outside a task. Set by the thread that made these settings, before it shares them. */
+  /**
+   * The rotated credentials; null outside a task. Set by the thread that created this config,
+   * before it shares the config.
+   */
   private volatile @Nullable CredentialRotation rotation;
 
   protected RotatableConfig(ConfigDef definition, Map<String, String> props, boolean log) {
@@ -27,7 +30,8 @@ public abstract class RotatableConfig extends AbstractConfig {
    * Turns on credential rotation for a task's settings.
    *
    * @param started the settings that the task was started with
-   * @param resolved supplies them with config providers resolved again: {@code context.configs()}
+   * @param resolved supplies the settings with freshly resolved config providers: {@code
+   *     context.configs()}
    */
   public final void rotateCredentialsFrom(
       Map<String, String> started, Supplier<Map<String, String>> resolved) {
@@ -43,14 +47,17 @@ public abstract class RotatableConfig extends AbstractConfig {
    * Reads the credentials again after a server has refused the settings. Waits for the config
    * providers.
    *
-   * @return as {@link #credentialsVersion}
+   * @return the new {@link #credentialsVersion}
    */
   public static int rereadCredentials(AbstractConfig config) {
     CredentialRotation rotation = rotationOf(config);
     return rotation == null ? 0 : rotation.reread();
   }
 
-  /** How often the credentials have been replaced; always 0 for settings of another class. */
+  /**
+   * How often the credentials have been replaced; always 0 for a config that is not a {@code
+   * RotatableConfig}.
+   */
   public static int credentialsVersion(AbstractConfig config) {
     CredentialRotation rotation = rotationOf(config);
     return rotation == null ? 0 : rotation.version();

@@ -29,7 +29,7 @@ public enum WireProtocol {
    * that a line-based server responds too.
    */
   KAFKA("Kafka", "\0\0\0\12\0\22\0\2\r\n\r\n\0\0", "\\x00[\\x00-\\x0f]..\r\n\r\n"),
-  /** Sends PING. A frame begins with its size and that of its command. */
+  /** Sends PING. A Pulsar frame begins with the frame's size and the command's size. */
   PULSAR("Pulsar", "\0\0\0\11\0\0\0\5\10\22\222\1\0", "\\x00\\x00\\x00.\\x00\\x00\\x00"),
   HTTP("HTTP", "OPTIONS / HTTP/1.0\r\n\r\n", "HTTP/");
 

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * encoding. The AMQP library exposes only their bits. Stateless.
  */
 final class AmqpDecimals {
-  /** The label of the widest decimal type. */
   static final String WIDEST = "decimal128";
 
   private static final Format DECIMAL32 = new Format("decimal32", 32, 8, 101, 7);
@@ -34,7 +33,7 @@ final class AmqpDecimals {
   private AmqpDecimals() {}
 
   /**
-   * The value of a decimal, labeled with its width.
+   * Decodes an AMQP decimal, and labels the value with its type, such as {@code decimal64}.
    *
    * @return a {@code BigDecimal}, or text for infinities and NaN; null for a value of another type
    */
@@ -51,8 +50,8 @@ final class AmqpDecimals {
   }
 
   /**
-   * The inverse of {@link #read}. It also accepts a decimal's bits as bytes, as in records of
-   * earlier releases.
+   * Encodes a labeled value as an AMQP decimal. It also accepts a decimal's raw bits as bytes,
+   * which earlier releases wrote to records.
    *
    * @return null if the label names no decimal type, or that type cannot hold the value exactly
    */
@@ -125,8 +124,8 @@ final class AmqpDecimals {
       if (number.scale() < bias - exponents) {
         return null;
       }
-      // Rounds, since a number's text spells out a positive exponent as zeros, which may not fit
-      // the coefficient.
+      // A number parsed from text has trailing zeros instead of a positive exponent. Rounding moves
+      // the zeros that do not fit the coefficient into the exponent.
       BigDecimal rounded = number.round(new MathContext(digits));
       long exponent = (long) bias - rounded.scale();
       if (rounded.compareTo(number) != 0 || exponent < 0 || exponent >= exponents) {

@@ -36,12 +36,13 @@ import org.apache.qpid.proton.codec.EncoderImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between AMQP 1.0's values, as Proton-J decodes them, and those of {@link NativeHeader}.
+ * Converts between AMQP 1.0's values, as Proton-J decodes them, and the plain Java values of {@link
+ * NativeHeader}.
  *
- * <p>Numbers stay numbers (ASB-1): unsigned integers become wider signed ones, so that the version
- * gate sees integral numbers (GATE-5), and decimals become {@code BigDecimal}. For ordinary
- * messages a {@link LabeledValue} keeps each type that Java lacks. Arrays become lists, and map
- * keys become text. Stateless.
+ * <p>Numbers stay numbers (ASB-1): unsigned integers become wider signed ones, so that the schema
+ * version check sees integers (GATE-5), and decimals become {@code BigDecimal}. For messages
+ * without an envelope, a {@link LabeledValue} records each AMQP type that Java lacks. Arrays become
+ * lists, and map keys become text. Stateless.
  */
 public enum AmqpValues {
   /**
@@ -52,7 +53,7 @@ public enum AmqpValues {
 
   /**
    * The types of Service Bus and its SDKs: .NET's described types and range of times, and {@code
-   * decimal128} as the ordinary decimal.
+   * decimal128} for every {@code BigDecimal}.
    */
   DOT_NET;
 
@@ -169,8 +170,8 @@ public enum AmqpValues {
   }
 
   /**
-   * Encodes a described type of the protocol, such as a section, which the library has decoded into
-   * one of its classes.
+   * Returns the AMQP encoding of a value that Proton-J has decoded into one of its own classes,
+   * such as a message section.
    */
   private static byte[] encoded(Object value) {
     DecoderImpl decoder = new DecoderImpl();
@@ -200,7 +201,10 @@ public enum AmqpValues {
         : items.stream().allMatch(this::keepsShape);
   }
 
-  /** The inverse of {@link #typed}; text for a number or a time that AMQP has no type for. */
+  /**
+   * Converts a Java value to an AMQP value, reversing {@link #typed}. A number or time that no AMQP
+   * type can hold becomes text.
+   */
   public @Nullable Object amqp(@Nullable Object value) {
     if (value instanceof byte[] bytes) {
       // Proton-J would write a plain byte array as an array of numbers.
@@ -315,7 +319,6 @@ public enum AmqpValues {
     return inRange ? Date.from(time) : null;
   }
 
-  /** Whether a text can be a symbol, which is ASCII. */
   public static boolean isSymbol(String text) {
     return text.chars().allMatch(unit -> unit < 0x80);
   }

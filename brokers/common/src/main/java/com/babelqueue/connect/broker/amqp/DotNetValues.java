@@ -27,7 +27,6 @@ final class DotNetValues {
 
   private DotNetValues() {}
 
-  /** Whether a time is within .NET's range. */
   static boolean isTime(Instant time) {
     return !time.isBefore(FIRST_TIME) && !time.isAfter(LAST_TIME);
   }

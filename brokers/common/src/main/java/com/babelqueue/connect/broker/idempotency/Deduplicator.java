@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the waiting messages
  */
 public final class Deduplicator<T> implements AutoCloseable {
-  /** The decision for one message. */
   public enum Verdict {
     /** Deliver the message; {@link #succeeded} or {@link #failed} must follow. */
     RUN,
@@ -37,8 +36,8 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * The number of unstored ids at which no new message is admitted. No id is dropped, so messages
-   * in flight may take the count above this limit.
+   * The limit of delivered ids that are not yet written to the store. At this limit, no new message
+   * is admitted. No id is dropped, so messages in flight may take the count above this limit.
    */
   static final int MAX_UNWRITTEN = 10_000;
 
@@ -49,7 +48,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   /** The ids that the last lookup found in the store, and those stored since. */
   private Set<String> known = new HashSet<>();
 
-  /** The ids that succeeded and are not stored yet, oldest first. */
+  /** The ids of delivered messages that are not yet written to the store, oldest first. */
   private final Set<String> unwritten = new LinkedHashSet<>();
 
   /** The messages that wait behind each id in flight, in arrival order. */
@@ -63,8 +62,8 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * Looks up the ids of the next messages in one request. Call {@link #admit} for them before the
-   * next lookup.
+   * Looks up the ids of the next messages in one request. Call {@link #admit} for those messages
+   * before the next lookup.
    *
    * @param ids may hold null and blank ids, which are skipped
    * @throws BrokerException when the store cannot be read, or does not accept the unstored ids: try
@@ -86,7 +85,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   /**
    * Decides whether a message runs, waits or is a duplicate.
    *
-   * @param id null or blank when it has none
+   * @param id null or blank if the message has no id
    * @param message kept when the verdict is {@link Verdict#WAIT}
    */
   public Verdict admit(@Nullable String id, T message) {
@@ -100,8 +99,8 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * Admits a replay, even if its id is remembered (HDR-10). A failure leaves the store unchanged,
-   * and a success is remembered as usual.
+   * Admits a deliberately replayed message, even if its id is remembered (HDR-10). A failure leaves
+   * the store unchanged, and a success is remembered as usual.
    *
    * @return {@link Verdict#RUN}, or {@link Verdict#WAIT} if the id is in flight
    */
@@ -123,8 +122,8 @@ public final class Deduplicator<T> implements AutoCloseable {
   /**
    * Records that a message was delivered.
    *
-   * @return the messages that waited behind it, in arrival order, to be admitted again: replays
-   *     run, and the others are now duplicates
+   * @return the waiting messages with the same id, in arrival order. Admit each again: replays are
+   *     delivered, and the others are now duplicates
    */
   public List<T> succeeded(@Nullable String id) {
     Deque<T> followers = isId(id) ? inFlight.remove(id) : null;
@@ -169,7 +168,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * Forgets an id, so that the next message with it runs (IDM-2).
+   * Forgets an id, so that the next message with that id is delivered (IDM-2).
    *
    * @param id ignored if null or blank
    * @throws BrokerException when the store fails; it may still remember the id
@@ -186,14 +185,16 @@ public final class Deduplicator<T> implements AutoCloseable {
    * Writes the unstored ids to the store.
    *
    * @throws BrokerException when the write fails. No message needs redelivery (IDM-4): the ids
-   *     still count as remembered here, and the next call writes them. Back off before that call
+   *     still count as remembered here, and the next call writes them. Back off before calling
+   *     again
    */
   public void flush() throws BrokerException {
     if (unwritten.isEmpty()) {
       return;
     }
     store.remember(List.copyOf(unwritten));
-    // Messages of the last lookup may still be admitted, and that lookup did not find these ids.
+    // The last lookup ran before this write, so add these ids for messages that are still to be
+    // admitted.
     known.addAll(unwritten);
     unwritten.clear();
   }

@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
  * different queues, never share a key. Redis keeps these keys, so they are a stored format.
  * Stateless.
  *
- * <p>An envelope's id without a space is its own key. Any other key is {@code #2}, the queue and
- * route if there are any, the id's type and its text, separated by spaces and with their own spaces
- * escaped: {@code #2 orders string order%00201}. In version 1 such a key was the plain text {@code
- * orders order 1}, which other queues and ids could give too; it is still read, and never written.
+ * <p>An envelope's id without a space is used as the key unchanged. Any other key has these
+ * space-separated parts: {@code #2}, the queue and routing key if any, the id's type, and the id's
+ * text. Spaces within a part are escaped: {@code #2 orders string order%00201}. Version 1 used the
+ * plain text {@code orders order 1}, which could collide with other queues and ids. Version 1 keys
+ * are still read, but never written.
  */
 public final class IdempotencyKeys {
   private static final String VERSION = "#2 ";
@@ -42,7 +43,7 @@ public final class IdempotencyKeys {
   /**
    * The key of an ordinary message, whose id need not be unique across queues.
    *
-   * @param route a routing key beside the queue; null for none
+   * @param route a routing key that further scopes the id; null for none
    * @param id text, bytes, a number or a UUID
    * @return null for a null or blank id
    */
@@ -60,8 +61,8 @@ public final class IdempotencyKeys {
   }
 
   /**
-   * The key for an id that is a record's position: {@code #t}, the record's timestamp and the usual
-   * key. A recreated topic repeats positions, but not their timestamps.
+   * Prefixes a key with {@code #t} and the record's timestamp, for an id made from the record's
+   * offset. A recreated topic repeats offsets, but not their timestamps.
    *
    * @param timestamp null leaves the key as it is
    */
@@ -82,7 +83,7 @@ public final class IdempotencyKeys {
   /**
    * The key under which version 1 stored the same message.
    *
-   * @return null if that is the same key, or could belong to another message
+   * @return null if the version 1 key is identical, or could belong to another message
    */
   public static @Nullable String inVersion1(String key) {
     if (!key.startsWith(VERSION)) {

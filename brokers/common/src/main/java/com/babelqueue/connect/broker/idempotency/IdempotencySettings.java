@@ -73,7 +73,7 @@ public final class IdempotencySettings {
    * Reads the settings.
    *
    * @param config parsed with a definition that {@link #define} added the keys to
-   * @param connectorName the default namespace, and part of the connections' name
+   * @param connectorName the default namespace, and part of the Redis client name
    * @throws ConfigException naming the setting at fault
    */
   public IdempotencySettings(AbstractConfig config, String connectorName) {
@@ -87,7 +87,10 @@ public final class IdempotencySettings {
     }
   }
 
-  /** Adds the keys to a definition, those of the Redis server included; returns it. */
+  /**
+   * Adds the deduplication settings, including the Redis connection settings, to a definition and
+   * returns the definition.
+   */
   public static ConfigDef define(ConfigDef def) {
     ConfigSection section = new ConfigSection(def, "Idempotency");
     section
@@ -108,7 +111,6 @@ public final class IdempotencySettings {
     return STORE.of(config);
   }
 
-  /** Whether deduplication is on. */
   public boolean enabled() {
     return store() != StoreKind.NONE;
   }
@@ -134,7 +136,7 @@ public final class IdempotencySettings {
    * Tests a Redis store by running each of its commands with an id that no message has. Does
    * nothing for other stores.
    *
-   * @throws BrokerException naming the setting at fault; {@link #STORE} for an outage too
+   * @throws BrokerException naming the setting at fault; an outage is reported under {@link #STORE}
    */
   public void tryConnection() throws BrokerException {
     if (store() != StoreKind.REDIS) {

@@ -12,16 +12,17 @@ import java.util.Set;
  */
 public interface IdempotencyStore extends AutoCloseable {
   /**
-   * Returns those of the ids that are stored, in one round trip.
+   * Returns the subset of the ids that is stored, using one round trip.
    *
-   * @throws BrokerException when the store cannot be read; nothing is known then (IDM-4)
+   * @throws BrokerException when the store cannot be read; the caller must not assume that the ids
+   *     are new (IDM-4)
    */
   Set<String> seen(Collection<String> ids) throws BrokerException;
 
   /**
-   * Remembers ids for the time to live, from now; in one round trip.
+   * Stores ids in one round trip. Their time to live starts now.
    *
-   * @throws BrokerException when the store may not have taken all of them
+   * @throws BrokerException when the store may not have saved all ids
    */
   void remember(Collection<String> ids) throws BrokerException;
 

@@ -6,12 +6,11 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * Creates idempotency stores that all tasks share on a server. It is loaded as a service, since the
- * module with the server's client depends on this one. The server's settings have a prefix that
- * ends with a dot. Stateless.
+ * Creates idempotency stores on a server, such as Redis, that all tasks share. The implementation
+ * is found with {@code ServiceLoader}, since its module depends on this module. Each {@code prefix}
+ * parameter ends with a dot. Stateless.
  */
 public interface SharedStores {
-  /** Adds the server's settings to a definition. */
   void define(ConfigDef def, String prefix);
 
   /**
@@ -24,7 +23,7 @@ public interface SharedStores {
   /**
    * Creates a store, which connects on first use.
    *
-   * @param client the connections' name at the server unless the settings give one
+   * @param client the client name that the server shows, unless the settings give another name
    * @param namespace stores with the same namespace share their ids
    * @param ttl how long an id is remembered, at least 1 ms
    */

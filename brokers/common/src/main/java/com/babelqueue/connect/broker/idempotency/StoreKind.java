@@ -2,7 +2,6 @@ package com.babelqueue.connect.broker.idempotency;
 
 /** The place where the ids of delivered messages are stored. */
 enum StoreKind {
-  /** Deduplication is off. */
   NONE,
   /** Each task keeps the ids in memory while it runs. */
   MEMORY,

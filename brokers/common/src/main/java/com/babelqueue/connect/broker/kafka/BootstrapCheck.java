@@ -27,9 +27,9 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the bootstrap addresses are Kafka's, before a Kafka client connects. Those clients
- * allocate as many bytes as the first four of a response say: 352 MB for a TLS alert, and 1.2 GB
- * for "HTTP". No setting limits that.
+ * Checks that the bootstrap addresses are Kafka's, before a Kafka client connects. A Kafka client
+ * reads the first four bytes of any response as a size, and allocates that much: 352 MB for a TLS
+ * alert, and 1.2 GB for "HTTP". No setting limits that allocation.
  *
  * <p>Only a response that cannot be Kafka's counts as another protocol. Silence and a closed
  * connection are outages. Used once, by one thread.
@@ -56,7 +56,7 @@ final class BootstrapCheck {
   /** The probe results, added by one thread for each address. */
   private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
 
-  /** The result of probing one address; {@code failure} is null if it is Kafka. */
+  /** The result of probing one address; {@code failure} is null if Kafka responded there. */
   private record Result(String address, @Nullable BrokerException failure) {}
 
   /**
@@ -196,7 +196,6 @@ final class BootstrapCheck {
     return InetSocketAddress.createUnresolved(host(address), port(address));
   }
 
-  /** Sends ApiVersions, and returns the body of the response. */
   private ByteBuffer versions(String address, Socket socket) throws IOException, BrokerException {
     ProtocolProbe.Response response =
         ProtocolProbe.ask(socket, socketAddress(address), WireProtocol.KAFKA);

@@ -16,10 +16,10 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumed record as bytes, to be written somewhere else without losing any (REI-4, KFK-2,
- * POI-2): null stays null, empty stays empty, and headers keep their order, repetition and bytes.
+ * A byte-exact copy of a consumed record, for writing to another topic (REI-4, KFK-2, POI-2): null
+ * stays null, empty stays empty, and headers keep their order, repetition and bytes.
  *
- * <p>For one thread.
+ * <p>Not thread-safe.
  */
 public final class CarriedRecord {
   private final byte @Nullable [] key;
@@ -55,7 +55,6 @@ public final class CarriedRecord {
         headers);
   }
 
-  /** Copies a record as Kafka's consumer returned it. */
   public static CarriedRecord of(
       byte @Nullable [] key, byte @Nullable [] value, Iterable<Header> headers) {
     List<Header> copy = new ArrayList<>();
@@ -116,14 +115,13 @@ public final class CarriedRecord {
     return new Carried(name, value);
   }
 
-  /** Replaces all headers of a name with one at the end. */
+  /** Removes all headers with this name, and appends a single new header. */
   public CarriedRecord set(String name, String text) {
     drop(name);
     headers.add(new Carried(name, text.getBytes(UTF_8)));
     return this;
   }
 
-  /** Removes all headers of a name. */
   public CarriedRecord drop(String name) {
     headers.removeIf(header -> header.key().equals(name));
     return this;

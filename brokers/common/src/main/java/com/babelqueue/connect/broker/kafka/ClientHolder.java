@@ -9,25 +9,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds one of Kafka's clients, and replaces it after a timeout or failed authentication. The new
- * one starts from the bootstrap addresses and the current credentials, so it finds brokers that
- * have moved. Kafka's own rebootstrap skips the {@link BootstrapCheck}, floods the log, and is
- * missing in 3.7. Not thread-safe.
+ * client starts from the bootstrap addresses and the current credentials, so it finds brokers that
+ * have moved. Kafka's own rebootstrap is not used, since it skips the {@link BootstrapCheck},
+ * floods the log, and is missing in 3.7. Not thread-safe.
  */
 final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable {
   /**
-   * The age at which a failing client is replaced, since its login module may hold credentials
-   * whose rotation is invisible here. Shorter than the default of {@code fatal.after.ms}.
+   * The age at which a failing client is replaced, since its JAAS login module may have credentials
+   * whose rotation this class cannot detect. Shorter than the default of {@code fatal.after.ms}.
    */
   static final Duration RENEWAL = Duration.ofMinutes(4);
 
-  /** A held client. It is not an interface, so that its methods stay out of the public API. */
+  /**
+   * A wrapper for a Kafka client. It is an abstract class instead of an interface, so that its
+   * methods stay out of the public API.
+   */
   abstract static class Client {
     /** Whether the client must be replaced for a reason that no request has reported. */
     boolean isStale() {
       return false;
     }
 
-    /** Whether this client logs less while authentication fails than a new one does at startup. */
+    /**
+     * Whether keeping this client after an authentication failure logs less than starting a new
+     * client would.
+     */
     boolean isQuietWhenRefused() {
       return false;
     }
@@ -53,8 +59,8 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
   private boolean authenticated;
 
   /**
-   * Whether the client has failed but was kept, because a new client would log more. {@link
-   * #RENEWAL} then applies.
+   * Whether the client has failed but was kept, because a new client would log more. The client is
+   * still replaced at the age of {@link #RENEWAL}.
    */
   private boolean failing;
 
@@ -83,8 +89,8 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
       try {
         client = factory.open();
       } catch (BrokerException e) {
-        // Rethrow for as long as the attempt took, so an unresponsive Kafka delays only one request
-        // of a batch.
+        // Cache the failure for as long as the attempt took, so that an unresponsive Kafka delays
+        // only one request of a batch.
         long now = ticker.getAsLong();
         retryAt = now + (now - start);
         unreachable = e;

@@ -14,9 +14,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 
 /**
- * Removes the sink-name header from a record that returns to a compacted topic (RTY-7). Compaction
- * replaces the original with the returned record, so a slower sink that skipped the returned record
- * would receive neither version. Not thread-safe.
+ * Removes the {@code bq-sink} header from a retried or redriven record for a compacted topic
+ * (RTY-7). That header makes all other sinks skip the record. Compaction deletes the original
+ * record, so a slower sink would otherwise receive neither version. Not thread-safe.
  */
 final class CompactedReturns {
   private static final EscapingLogger LOG = EscapingLogger.of(CompactedReturns.class);
@@ -35,7 +35,10 @@ final class CompactedReturns {
     this.ticker = ticker;
   }
 
-  /** Returns the record to write. A dead letter keeps the header until it is redriven. */
+  /**
+   * Returns the record to write. A dead letter keeps its {@code bq-sink} header until it is
+   * redriven.
+   */
   ProducerRecord<byte[], byte[]> prepare(ProducerRecord<byte[], byte[]> record) {
     Header name = record.headers().lastHeader(ContractHeaders.SINK);
     if (record.key() == null || name == null || name.value() == null) {

@@ -64,8 +64,8 @@ public final class KafkaAdmin implements AutoCloseable {
   private static final int MAX_POLL_RECORDS = 1_000;
 
   /**
-   * The fetch size, since the default of 50 MiB overflows a small heap. A larger record is still
-   * fetched.
+   * The fetch size limit, lowered since the default of 50 MiB overflows a small heap. A larger
+   * record is still fetched.
    */
   private static final int MAX_FETCH_BYTES = 4 * 1024 * 1024;
 
@@ -79,10 +79,15 @@ public final class KafkaAdmin implements AutoCloseable {
   private final Duration timeout;
   private final ClientHolder<Connection> clients;
 
-  /** The number of consumers created, which makes their ids unique for JMX. */
+  /**
+   * The number of consumers created. It is appended to each client id, since JMX needs unique ids.
+   */
   private int consumers;
 
-  /** The pending response to a request that has been sent, so that several can run in parallel. */
+  /**
+   * The pending response to a request. A caller can send several requests before waiting for any
+   * response.
+   */
   @FunctionalInterface
   public interface Response<T> {
     T get() throws BrokerException, InterruptedException;
@@ -100,7 +105,7 @@ public final class KafkaAdmin implements AutoCloseable {
     }
   }
 
-  /** Gives the result that a failure stands for, or throws it. */
+  /** Maps an expected failure to a result, and rethrows any other failure. */
   private interface Fallback<T> {
     T of(BrokerException failure) throws BrokerException;
   }
@@ -173,25 +178,26 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Creates an admin for a task to keep. It connects at the next request, also after {@link
-   * #close}, and leaves retries to the task. Otherwise each failed authentication would leave
-   * another metadata request behind, which logs its timeout.
+   * Creates a long-lived admin for a task. It connects on demand, even after {@link #close}. Its
+   * retry backoff is long, so that the task does the retrying: with the default backoff, each
+   * failed authentication would leave a pending metadata request that logs its timeout.
    */
   public static KafkaAdmin forTask(KafkaSettings settings, String clientId, LongSupplier ticker) {
     return new KafkaAdmin(settings, clientId, KafkaClients.LIMIT, true, ticker);
   }
 
-  /** How long Kafka may take to respond. */
   public Duration timeout() {
     return timeout;
   }
 
-  /** See {@link KafkaSettings#isEventHubs}. */
   public boolean isEventHubs() {
     return settings.isEventHubs();
   }
 
-  /** Returns the cluster's id, which needs no ACL; empty if a service has none, or withholds it. */
+  /**
+   * Returns the cluster's id, which needs no ACL; empty if a Kafka-compatible service has no id or
+   * hides it.
+   */
   public String clusterId() throws BrokerException, InterruptedException {
     return await(
         "describing the cluster",
@@ -231,8 +237,8 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns the settings of each existing topic. They are empty without the {@code DescribeConfigs}
-   * permission.
+   * Returns the settings of each existing topic. A topic's map is empty if this user lacks the
+   * {@code DescribeConfigs} permission.
    */
   public Map<String, Map<String, String>> topicSettings(Collection<String> topics)
       throws BrokerException, InterruptedException {
@@ -265,7 +271,6 @@ public final class KafkaAdmin implements AutoCloseable {
     return missing;
   }
 
-  /** Whether a request failed because there is no such topic. */
   public static boolean isMissing(BrokerException failure) {
     return failure.getCause() instanceof UnknownTopicOrPartitionException
         || failure.getCause() instanceof InvalidTopicException;
@@ -287,8 +292,8 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns a topic's facts from its settings, ignoring write permissions. The facts are unknown
-   * without the {@code DescribeConfigs} permission.
+   * Looks up a topic's existence, compaction and size limit, but not its write permissions. The
+   * facts are unknown without the {@code DescribeConfigs} permission.
    */
   public TopicFacts facts(String topic) throws BrokerException, InterruptedException {
     return only(facts(List.of(topic)));
@@ -317,9 +322,9 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns a topic's facts, including whether this user may write to it. A missing topic counts as
-   * {@code OPEN} if a record would create it, through Connect's {@code topic.creation} or the
-   * brokers.
+   * Looks up a topic's {@link TopicFacts}, including whether this user may write to it. A missing
+   * topic counts as {@code OPEN} if a record would create it, through Connect's {@code
+   * topic.creation} or the brokers.
    */
   public TopicFacts factsForWriter(String topic) throws BrokerException, InterruptedException {
     DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
@@ -370,7 +375,8 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns those of the given, existing topics that use the producers' timestamps (CreateTime).
+   * Returns the given topics that use the producers' timestamps (CreateTime). All given topics must
+   * exist.
    */
   public List<String> withCreateTime(Collection<String> topics)
       throws BrokerException, InterruptedException {
@@ -386,10 +392,11 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns how long after its producer's timestamp Kafka deletes a record of a topic. A missing
-   * topic counts as having the brokers' defaults.
+   * Returns the retention of a topic that expires records by their producer's timestamp
+   * (CreateTime). A missing topic counts as having the brokers' defaults.
    *
-   * @return empty if Kafka never deletes, uses its own clock, or hides the settings from this user
+   * @return empty if the topic never deletes records or uses LogAppendTime, or if this user cannot
+   *     read the settings
    */
   public Optional<Duration> retentionByCreateTime(String topic)
       throws BrokerException, InterruptedException {
@@ -479,7 +486,7 @@ public final class KafkaAdmin implements AutoCloseable {
         .toList();
   }
 
-  /** The members of each group; none for one that does not exist. */
+  /** Requests the members of each group. A group that does not exist has no members. */
   public Map<String, Response<List<MemberDescription>>> members(Collection<String> groups)
       throws BrokerException {
     Map<String, Response<List<MemberDescription>>> responses = new TreeMap<>();
@@ -570,7 +577,7 @@ public final class KafkaAdmin implements AutoCloseable {
     return clients.run(client -> KafkaFailures.await(attempted, sent, timeout));
   }
 
-  /** Waits for a response. A failure that the fallback handles does not cause a new client. */
+  /** Waits for a response. The client is kept if the fallback handles the failure. */
   private <T> T await(String attempted, KafkaFuture<T> sent, Fallback<T> fallback)
       throws BrokerException, InterruptedException {
     return clients.run(
@@ -584,7 +591,7 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Makes a consumer, which the caller assigns and closes. It creates no topic.
+   * Creates a consumer, which the caller assigns and closes. It creates no topic.
    *
    * @throws BrokerException when the client rejects its settings
    */
@@ -613,7 +620,9 @@ public final class KafkaAdmin implements AutoCloseable {
     return clients.failed(KafkaFailures.of(attempted, failure));
   }
 
-  /** The outage of a request without a response. */
+  /**
+   * Returns the outage for a request that timed out, and closes the client so that it is replaced.
+   */
   public BrokerException timedOut(String attempted) {
     return clients.failed(KafkaFailures.timedOut(attempted, timeout));
   }

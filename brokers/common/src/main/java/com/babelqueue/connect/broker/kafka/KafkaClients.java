@@ -19,7 +19,10 @@ import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.types.Password;
 
-/** Prepares and checks the settings of Kafka's clients, and explains a rejection. Stateless. */
+/**
+ * Prepares and checks the settings of Kafka's clients, and explains why a client rejects them.
+ * Stateless.
+ */
 final class KafkaClients {
   /** How long a task or a validation waits for Kafka's response. */
   static final Duration LIMIT = Duration.ofSeconds(4);
@@ -29,7 +32,8 @@ final class KafkaClients {
       Pattern.compile("(?s)Invalid value .* for configuration ([a-z0-9.]+)");
 
   /**
-   * Matches a JAAS entry that goes on after its module and flag, but has no equals sign or comment.
+   * Matches a malformed JAAS entry: text follows the module and flag, but has no equals sign or
+   * comment.
    */
   private static final Pattern OPTION_WITHOUT_VALUE =
       Pattern.compile("\\s*+[\\w.$]++\\s++\\w++\\s++\\w[^=/]*+");
@@ -37,7 +41,8 @@ final class KafkaClients {
   /**
    * Defaults that reduce logging. Kafka's clients log each failed connection and each request for a
    * missing topic, by default every second, and a rebootstrap more often still. Older clients
-   * ignore unknown settings. {@link ClientHolder} finds brokers that have moved.
+   * ignore unknown settings. Rebootstrap is off, since {@link ClientHolder} replaces the client to
+   * find brokers that have moved.
    */
   private static final Map<String, Object> QUIET =
       Map.of(
@@ -52,7 +57,7 @@ final class KafkaClients {
    * Returns a client's properties without the bootstrap addresses of non-Kafka servers, and with
    * backoffs that keep the client from flooding the log.
    *
-   * @throws BrokerException when Kafka is at none of the addresses
+   * @throws BrokerException if Kafka responds at none of the addresses
    */
   static Map<String, Object> probed(Map<String, Object> properties, Duration limit)
       throws BrokerException {
@@ -87,8 +92,8 @@ final class KafkaClients {
   }
 
   /**
-   * Creates the check. It validates the settings first, so a mistake shows even while Kafka is
-   * down.
+   * Validates the settings and creates the {@link BootstrapCheck}, without connecting. A wrong
+   * setting is thus reported even while Kafka is down.
    */
   private static BootstrapCheck probe(
       ConfigDef definition, Map<String, Object> properties, Duration limit) throws BrokerException {
@@ -130,8 +135,8 @@ final class KafkaClients {
   }
 
   /**
-   * Names the setting that a client rejects, without the client's message, which may quote a
-   * secret.
+   * Returns an error that names the setting that a client rejects. The client's own message is left
+   * out, since it may quote a secret.
    */
   static BrokerException rejected(RuntimeException failure) {
     String message =

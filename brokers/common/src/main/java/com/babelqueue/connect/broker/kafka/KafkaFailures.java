@@ -21,8 +21,8 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownServerException;
 
 /**
- * The failure table of Kafka's clients: which failures are transient, and which a person must fix.
- * Stateless.
+ * Classifies the failures of Kafka's clients as transient outages, or as misconfigurations that a
+ * person must fix. Stateless.
  */
 final class KafkaFailures {
   private KafkaFailures() {}
@@ -68,7 +68,6 @@ final class KafkaFailures {
         : BrokerException.misconfigured(KafkaSettings.BOOTSTRAP_SERVERS, message, failure);
   }
 
-  /** Waits for an admin client's response, and classifies its failure. */
   static <T> T await(String attempted, Future<T> response, Duration limit)
       throws BrokerException, InterruptedException {
     try {

@@ -53,27 +53,35 @@ public final class KafkaSettings {
    */
   public static final String GROWING_BUFFER = "-1";
 
-  /** Connect's key for creating a source's topics; without it only the brokers create them. */
+  /**
+   * The key that makes Connect create a source's missing topics. Without it, only the brokers'
+   * auto-creation applies.
+   */
   private static final String TOPIC_CREATION = "topic.creation.default.replication.factor";
 
   /**
-   * The time that a send may block. However many topics are missing, {@code put} must return long
-   * before the consumer or a stop times out. Metadata requested meanwhile serves the next attempt.
+   * The producer's {@code max.block.ms}. It is short, since {@code put} must return before the
+   * consumer's poll interval or the task's shutdown times out, however many topics are missing.
+   * Metadata that arrives later is used by the next attempt.
    */
   private static final int MAX_BLOCK_MS = 1_000;
 
   /**
-   * The producer's request limit, equal to its default buffer. The brokers decide, after
-   * compression, whether a record read from one topic is too large for another.
+   * The producer's {@code max.request.size}, equal to its default {@code buffer.memory}. It is this
+   * high so that only the brokers decide, after compression, whether a record is too large for its
+   * topic.
    */
   private static final int MAX_REQUEST_BYTES = 32 * 1024 * 1024;
 
-  /** The request limit for Event Hubs, which disconnects above 1,046,528 bytes, header included. */
+  /**
+   * The request limit for Event Hubs, which closes the connection if a request with its header
+   * exceeds 1,046,528 bytes.
+   */
   private static final int EVENT_HUBS_REQUEST_BYTES = 1_046_000;
 
   private static final String COMPRESSION = "lz4";
 
-  /** The domains of Azure's public, US government and Chinese clouds. */
+  /** Matches the Event Hubs domains of Azure's public, US government and Chinese clouds. */
   private static final Pattern EVENT_HUBS =
       Pattern.compile(
           "(?i)\\.servicebus\\.(windows\\.net|usgovcloudapi\\.net|chinacloudapi\\.cn):");
@@ -133,12 +141,10 @@ public final class KafkaSettings {
                     + "*."));
   }
 
-  /** Whether Connect's {@code topic.creation} creates a source's topics. */
   boolean hasConnectCreateTopics() {
     return config.originals().containsKey(TOPIC_CREATION);
   }
 
-  /** Whether the settings contain {@link #CHECK_TOPICS}. */
   public boolean checksTopics() {
     return config.originals().containsKey(CHECK_TOPICS);
   }
@@ -153,7 +159,10 @@ public final class KafkaSettings {
     return RotatableConfig.credentialsVersion(config);
   }
 
-  /** A value that changes with the credentials, and with the file of a trust store or key store. */
+  /**
+   * Returns a value that changes whenever the credentials, the trust store file or the key store
+   * file change.
+   */
   List<Long> credentialsAndStores() {
     return Stream.concat(
             Stream.of((long) credentialsVersion()),
@@ -168,7 +177,6 @@ public final class KafkaSettings {
     return EVENT_HUBS.matcher(config.getString(BOOTSTRAP_SERVERS)).find();
   }
 
-  /** Whether {@code kafka.bootstrap.servers} is set. */
   public boolean isPresent() {
     return !config.getString(BOOTSTRAP_SERVERS).isBlank();
   }
@@ -238,8 +246,8 @@ public final class KafkaSettings {
     // Event Hubs refuses lz4, and its Standard tier all compression.
     properties.putIfAbsent(
         ProducerConfig.COMPRESSION_TYPE_CONFIG, isEventHubs() ? "none" : COMPRESSION);
-    // With several requests in flight, a partition that refuses the first batch and accepts the
-    // second never accepts the first (KAFKA-15591).
+    // Only one request is in flight: a partition that refuses a producer's first batch but accepts
+    // the second never accepts the retried first batch (KAFKA-15591).
     properties.putIfAbsent(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
     properties.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
     properties.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts TLS on a socket as Kafka's clients do with the same settings. Immutable. */
 final class KafkaTls {
-  /** The documented default of ssl.engine.factory.class; only its interface is public. */
+  /**
+   * The documented default of ssl.engine.factory.class. It is loaded by name, since only its
+   * interface is public API.
+   */
   private static final String FACTORY =
       "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory";
 

@@ -27,8 +27,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 /**
  * Writes records to retry, dead-letter and work topics, and reports when all replicas have them.
  *
- * <p>The producer is created for the first write, and closed when Kafka refuses its user: it would
- * otherwise request its producer id in a tight loop, and log each refusal.
+ * <p>The producer is created for the first write, and closed when its authentication or
+ * authorization fails. It would otherwise request its producer id in a tight loop, and log each
+ * refusal.
  *
  * <p>Writes to one partition keep their order. One thread calls {@link #write} and {@link #close};
  * results arrive on the producer's thread.
@@ -44,7 +45,6 @@ public final class KafkaWriter implements AutoCloseable {
   private final RefusedTopics refusals;
   private final CompactedReturns returns;
 
-  /** How many producers have been created. */
   private int producers;
 
   private final ClientHolder<Connection> connections =
@@ -72,17 +72,18 @@ public final class KafkaWriter implements AutoCloseable {
     }
 
     /**
-     * Whether the producer once had responses, but none recently (within up to a minute). A
-     * producer that has lost its brokers finds no topic and never looks for new brokers. A producer
-     * without any response still has the bootstrap addresses.
+     * Whether the producer may have only outdated broker addresses: it received responses earlier,
+     * but none in its metrics window (up to a minute). Such a producer finds no topic and never
+     * looks for new brokers. A producer that never got a response still uses the bootstrap
+     * addresses.
      */
     boolean mayHaveLostBrokers() {
       return isPositive("response-total") && !isPositive("response-rate");
     }
 
     /**
-     * Counts a finished write, and closes a refused producer after its last write, so that no two
-     * producers write to one partition.
+     * Counts a finished write. If Kafka has denied this producer access, closes it only after its
+     * last write in flight, so that its replacement never writes to a partition at the same time.
      */
     void writeEnded() {
       if (inFlight.decrementAndGet() == 0 && refused) {
@@ -93,8 +94,8 @@ public final class KafkaWriter implements AutoCloseable {
 
     /**
      * Closes the producer if authentication fails on reconnect, as after a credential rotation.
-     * Left open, it would notify no callback, retry every second, and hold its writes until they
-     * expire. Closing fails those writes, and the next write reports the refusal.
+     * Left open, the producer would notify no callback, retry every second, and hold its writes
+     * until they expire. Closing fails those writes, and the next write reports the refusal.
      */
     void watchLogins() {
       try {
@@ -156,8 +157,8 @@ public final class KafkaWriter implements AutoCloseable {
   }
 
   /**
-   * Returns a usable producer. If the last producer failed to authenticate, discards it and throws:
-   * a producer refused while requesting its producer id never gets an id.
+   * Returns a usable producer. If the last producer failed to authenticate, discards it and throws.
+   * A producer does not recover from failed authentication during its request for a producer id.
    */
   private Connection connection() throws BrokerException {
     Connection last = connections.current();
@@ -189,9 +190,10 @@ public final class KafkaWriter implements AutoCloseable {
   /**
    * Writes one record without waiting for the result. Connecting may take a few seconds.
    *
-   * @param result receives null once all replicas have the record, or the failure; on the
-   *     producer's thread
-   * @throws BrokerException when the client does not accept the record; there is no result then
+   * @param result receives null once all replicas have the record, or else the failure. It runs on
+   *     the producer's thread
+   * @throws BrokerException when the client does not accept the record; {@code result} is not
+   *     called then
    */
   public void write(ProducerRecord<byte[], byte[]> record, Consumer<BrokerException> result)
       throws BrokerException {
@@ -244,7 +246,7 @@ public final class KafkaWriter implements AutoCloseable {
   }
 
   private BrokerException classify(Connection connection, String topic, Exception failure) {
-    // A producer that was refused its id throws an exception with the refusal as its cause.
+    // If Kafka denied the request for a producer id, that error is only a cause of the exception.
     Optional<Throwable> refusal =
         Causes.of(failure).stream()
             .filter(

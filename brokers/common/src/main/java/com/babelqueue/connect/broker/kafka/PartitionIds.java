@@ -14,8 +14,8 @@ import org.apache.kafka.common.Uuid;
  */
 public final class PartitionIds implements AutoCloseable {
   /**
-   * The prefix of a name that stands in for a topic id, which never has a colon. Brokers store it,
-   * so it must not change.
+   * The prefix of a topic name that is used instead of a topic id. It cannot collide with an id,
+   * which never has a colon. The prefix is stored on message brokers, so it must not change.
    */
   private static final String BY_NAME = "name:";
 
@@ -49,8 +49,9 @@ public final class PartitionIds implements AutoCloseable {
   }
 
   /**
-   * Names the partition that a record comes from. The topic's id is looked up for the first record
-   * of each partition, and again when offsets do not rise, since the topic may have been recreated.
+   * Returns the unique name of a record's partition. The topic's id is looked up for the first
+   * record of each partition, and again when offsets do not rise, since the topic may have been
+   * recreated.
    *
    * @param offset the record's offset
    * @throws BrokerException when the cluster refuses or does not respond

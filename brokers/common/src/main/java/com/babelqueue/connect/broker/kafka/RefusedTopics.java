@@ -9,13 +9,13 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics for which Kafka has refused a writer's authentication or permissions. Each new
- * producer logs over a hundred lines, so an admin client first checks whether access is restored.
+ * Remembers the topics to which a write failed with an authentication or authorization error. An
+ * admin client checks that access is restored before a new producer is created, since each new
+ * producer logs over a hundred lines.
  *
  * <p>Any thread may call {@link #add}; the other methods are for the writing thread.
  */
 final class RefusedTopics implements AutoCloseable {
-  /** The time after which a refusal is checked again. */
   private static final long RECHECK_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final KafkaSettings settings;
@@ -23,10 +23,12 @@ final class RefusedTopics implements AutoCloseable {
   private final LongSupplier ticker;
   private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
 
-  /** The version of the credentials that were refused. */
   private int credentials;
 
-  /** A refusal, with the ticker's values at the refused write and at its latest confirmation. */
+  /**
+   * An access error, with the monotonic times of the failed write and of the last check that
+   * confirmed the error.
+   */
   private record Refusal(BrokerException cause, long writtenAt, long confirmedAt) {}
 
   /** Creates an empty set. The ticker gives monotonic nanoseconds. */
@@ -48,7 +50,8 @@ final class RefusedTopics implements AutoCloseable {
       refusals.clear();
     }
     long now = ticker.getAsLong();
-    // Refusals expire, since only a write is conclusive: not every authorizer lists what it allows.
+    // Refusals expire so that a real write is tried again: not every authorizer reports the
+    // authorized operations to an admin client.
     refusals.values().removeIf(old -> now - old.writtenAt() >= ClientHolder.RENEWAL.toNanos());
     Refusal refusal = refusals.get(topic);
     if (refusal != null && now - refusal.confirmedAt() >= RECHECK_NANOS) {
@@ -66,7 +69,8 @@ final class RefusedTopics implements AutoCloseable {
   }
 
   /**
-   * Whether the refusal still applies. False for a different failure, which the next write reports.
+   * Whether the refusal still applies. Returns false if the check fails for another reason, so that
+   * the next write reports that reason.
    */
   private boolean stillApplies(String topic, BrokerException refusal) throws BrokerException {
     boolean authenticationFailed = refusal.getCause() instanceof AuthenticationException;

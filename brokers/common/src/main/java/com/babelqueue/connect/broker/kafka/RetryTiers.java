@@ -31,7 +31,7 @@ public final class RetryTiers {
     this.delays = delays;
   }
 
-  /** Returns an empty set of tiers, so no record can be delayed (TIER-4). */
+  /** Returns an empty set of tiers, with which no record can be delayed (TIER-4). */
   public static RetryTiers none() {
     return NONE;
   }
@@ -92,9 +92,10 @@ public final class RetryTiers {
   }
 
   /**
-   * The tier of a record that failed: the next one, or the last once all have been used (RTY-1).
+   * Returns the tier for a failed record: the next unused tier, or the last tier once all have been
+   * used (RTY-1).
    *
-   * @param attemptsBefore attempts made before the one that failed; less than 0 counts as 0
+   * @param attemptsBefore the number of attempts before the failed attempt; less than 0 counts as 0
    * @throws IllegalStateException when there are no tiers
    */
   public int afterFailure(int attemptsBefore) {
@@ -121,7 +122,6 @@ public final class RetryTiers {
         .toList();
   }
 
-  /** Validates a list of retry delays. */
   public static final class Validator implements StrictValidator {
     @Override
     public void ensureValid(String setting, Object value) {

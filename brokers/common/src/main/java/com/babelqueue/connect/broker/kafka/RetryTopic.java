@@ -3,10 +3,10 @@ package com.babelqueue.connect.broker.kafka;
 import java.util.Optional;
 
 /**
- * A topic that holds the failed records of a work topic for one tier, {@code <topic>.retry.<n>}
+ * A topic that holds failed records for one retry delay (tier), named {@code <topic>.retry.<n>}
  * (TIER-2).
  *
- * @param workTopic where its records come from and go back to
+ * @param workTopic the topic that the sink consumes, to which the records return
  * @param tier counted from 1
  */
 public record RetryTopic(String workTopic, int tier) {
@@ -15,7 +15,9 @@ public record RetryTopic(String workTopic, int tier) {
   /** The default suffix of a work topic's dead-letter topic (DLQ-1). */
   private static final String DEAD_LETTER_SUFFIX = ".dlq";
 
-  /** The most digits of a tier; a longer number belongs to another naming scheme (TIER-3). */
+  /**
+   * The maximum digits of a tier number; a longer number belongs to another naming scheme (TIER-3).
+   */
   private static final int MAX_DIGITS = 3;
 
   /** Rejects an empty work topic and a tier below 1. */
@@ -25,7 +27,6 @@ public record RetryTopic(String workTopic, int tier) {
     }
   }
 
-  /** The topic's name in Kafka. */
   public String name() {
     return workTopic + INFIX + tier;
   }
@@ -65,7 +66,6 @@ public record RetryTopic(String workTopic, int tier) {
         .orElseGet(() -> ReturnAddress.workTopicOf(topic));
   }
 
-  /** The default dead-letter topic of a work topic. */
   public static String deadLetterTopic(String workTopic) {
     return workTopic + DEAD_LETTER_SUFFIX;
   }

@@ -6,15 +6,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sink that a record belongs to, from the header {@code bq-sink} (RTY-7). The address applies
- * only to the topic that it names, since applications copy headers to other topics, whose sinks
- * must not skip the record.
+ * Identifies the sink that a retried or redriven record is meant for; other sinks skip the record.
+ * It is the value of the header {@code bq-sink} (RTY-7). The address applies only to the topic that
+ * it names, since applications may copy the header to other topics.
  *
  * @param topic where the sink reads the record again: the work topic, or the sink's return topic
  * @param group the sink's consumer group, which a renamed connector can keep
  */
 public record ReturnAddress(String topic, String group) {
-  /** A return topic is named {@code <work topic>.return-to.<any name>}. */
+  /**
+   * The infix of a return topic, which receives the retries of a single sink and is named {@code
+   * <work topic>.return-to.<any name>}.
+   */
   public static final String INFIX = ".return-to.";
 
   /** The setting that gives a sink another consumer group. */
@@ -47,12 +50,10 @@ public record ReturnAddress(String topic, String group) {
         group);
   }
 
-  /** Connect's default group for a sink. */
   public static String groupOf(String connector) {
     return GROUP_PREFIX + connector;
   }
 
-  /** Returns a sink's consumer group, from its settings. */
   public static String groupOf(Map<String, String> settings) {
     return settings.getOrDefault(GROUP, groupOf(settings.getOrDefault("name", "unnamed"))).strip();
   }
@@ -68,7 +69,6 @@ public record ReturnAddress(String topic, String group) {
     return group.startsWith(GROUP_PREFIX) ? group.substring(GROUP_PREFIX.length()) : null;
   }
 
-  /** Whether this address applies to a record in the given topic. */
   public boolean appliesTo(String other) {
     return workTopicOf(topic).equals(workTopicOf(other));
   }

@@ -12,19 +12,20 @@ import java.util.regex.Pattern;
 
 /**
  * The report that a stalled sink task adds to the metadata of its committed offset. On a worker
- * without extensions, nothing else of a running task can be read from outside.
+ * without extensions, offset metadata is the only state of a running task that can be read from
+ * outside.
  *
  * @param at when the task wrote the report
  * @param lasting how long the offset had not moved by then
- * @param cause why it stalls; untrusted input for the reader
+ * @param cause why the task stalls; readers must treat it as untrusted input
  */
 public record StallReport(Instant at, Duration lasting, String cause) {
   /** The time after which an unchanged offset is reported, and between renewals of the report. */
   public static final Duration INTERVAL = Duration.ofSeconds(20);
 
   /**
-   * The most characters of the encoded cause. Kafka's offset metadata, 4,096 by default, must also
-   * hold the Redis checkpoint.
+   * The maximum length of the encoded cause. Kafka's offset metadata, limited to 4,096 characters
+   * by default, must also hold the Redis checkpoint.
    */
   private static final int MAX_CAUSE_CHARACTERS = 600;
 

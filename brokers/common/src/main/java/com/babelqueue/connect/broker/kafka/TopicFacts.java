@@ -3,9 +3,9 @@ package com.babelqueue.connect.broker.kafka;
 import com.babelqueue.connect.broker.BrokerException;
 
 /**
- * The facts that Kafka has reported about a topic.
+ * A topic's writability, existence and record size limit, as Kafka reported them.
  *
- * @param exists false also if that is unknown
+ * @param exists whether the topic is known to exist
  * @param maxBytes its {@code max.message.bytes}; the largest int if that is unknown
  */
 public record TopicFacts(TopicState state, boolean exists, int maxBytes) {

@@ -9,18 +9,18 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Caches the {@link TopicFacts} of topics. A source learns of a refused record only when its task
- * has failed, so it checks here before it passes the record to Connect.
+ * Caches the {@link TopicFacts} of topics. A source checks a record's topic here before it passes
+ * the record to Connect, since a write that Kafka refuses fails the task.
  *
  * <p>Each topic is looked up once in 30 s. While Kafka is unavailable, topics count as unknown and
- * lookups pause for 30 s, so they never hold up messages for long. Shared by the engine's thread
- * and, for dead letters, the task's.
+ * lookups pause for 30 s, so they never hold up messages for long. Used by the source engine's
+ * thread and, for dead letters, by the task's thread.
  */
 public final class TopicStates implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(TopicStates.class);
   private static final long TTL_NANOS = Duration.ofSeconds(30).toNanos();
 
-  /** The size of the cache, since messages may name any number of topics. */
+  /** The cache's size limit, needed since dynamic routing may name any number of topics. */
   private static final int MAX_TOPICS = 1_000;
 
   private final TopicFacts.Lookup lookup;
@@ -33,7 +33,7 @@ public final class TopicStates implements AutoCloseable {
   private boolean unavailable;
   private boolean closed;
 
-  /** Ticker value of the next attempt; meaningless unless {@link #unavailable}. */
+  /** The monotonic time of the next lookup; valid only while {@link #unavailable} is true. */
   private long retryAt;
 
   /** Creates a cache that connects on first use. */

@@ -1,7 +1,7 @@
 /**
- * The Kafka clients that a connector uses beside the worker's: for retry topics, dead-letter topics
- * and the return from them ("Retry topics" in docs/reference/contract.md). Begin with {@link
- * com.babelqueue.connect.broker.kafka.RetryTiers}, which names the topics; {@link
+ * The Kafka clients that a connector uses beside the worker's: to write retries and dead letters,
+ * and to return them to their original topics ("Retry topics" in docs/reference/contract.md). Begin
+ * with {@link com.babelqueue.connect.broker.kafka.RetryTiers}, which names the topics; {@link
  * com.babelqueue.connect.broker.kafka.KafkaWriter} writes to them, {@link
  * com.babelqueue.connect.broker.kafka.KafkaAdmin} creates and describes them, {@link
  * com.babelqueue.connect.broker.kafka.CarriedRecord} holds a record byte for byte, and {@link

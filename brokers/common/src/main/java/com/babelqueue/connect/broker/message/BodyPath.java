@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BodyPath {
 
-  /** The prefix of a body path. */
   public static final String VARIABLE = "body.";
 
   private final String text;
@@ -33,7 +32,7 @@ public final class BodyPath {
   }
 
   /**
-   * Returns the string, number or boolean at this path; null without one, or if the body is not
+   * Returns the string, number or boolean at this path; null if there is none, or the body is not
    * JSON.
    */
   public @Nullable String textIn(byte[] body) {

@@ -9,8 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers in which the bridge carries properties and types, in Kafka and on a broker alike. A
- * producer's header with such a name is escaped with a prefix. Stateless.
+ * Handles the carrier headers: the {@code mq_} headers that hold message properties and the
+ * original types of other headers, in Kafka and on brokers. A producer's header with such a name is
+ * escaped with a prefix. Stateless.
  */
 public final class CarrierHeaders {
 
@@ -29,7 +30,7 @@ public final class CarrierHeaders {
     return name.equals(TYPES) || MessageProperty.withHeader(name) != null;
   }
 
-  /** Whether no setting may rename or set a header of this name, since the bridge relies on it. */
+  /** Whether the connectors rely on this header, so that no setting may rename or set it. */
   public static boolean isReserved(String name) {
     return name.equals(TYPES) || isInstruction(name) || ContractHeaders.PROJECTED.contains(name);
   }
@@ -80,12 +81,12 @@ public final class CarrierHeaders {
     }
   }
 
-  /** The types that the last {@link #TYPES} header names; null where there is none to read. */
+  /** Parses the last {@link #TYPES} header; null if it is absent or malformed. */
   static @Nullable Map<?, ?> typesIn(List<NativeHeader> headers) {
     return types(last(headers, TYPES));
   }
 
-  /** The value of the last header of a name; null without one. */
+  /** Returns the value of the last header with this name; null if there is none. */
   public static @Nullable Object last(List<NativeHeader> headers, String name) {
     for (int i = headers.size() - 1; i >= 0; i--) {
       if (headers.get(i).name().equals(name)) {
@@ -96,8 +97,8 @@ public final class CarrierHeaders {
   }
 
   /**
-   * Restores a header's value to its listed type; leaves it unchanged if it no longer has that
-   * type.
+   * Restores a header's value to its listed type; returns the value unchanged if it cannot be
+   * parsed as that type.
    */
   static @Nullable Object restored(NativeHeader header, @Nullable Map<?, ?> types) {
     Object type = types == null ? null : types.get(header.name());

@@ -15,8 +15,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the setting {@code headers.rename}. It works on headers in their Kafka form, so it can
- * also turn a property into a header and back. Immutable.
+ * Applies the setting {@code headers.rename}. Message properties are {@code mq_} headers at this
+ * stage, so a rename can also turn a property into a header and back. Immutable.
  */
 public final class HeaderRenames {
 
@@ -90,8 +90,8 @@ public final class HeaderRenames {
   }
 
   /**
-   * Renames headers and their type entries. A renamed header replaces any header that already has
-   * the new name.
+   * Renames headers and their entries in {@link CarrierHeaders#TYPES}. A renamed header replaces
+   * any header that already has the new name.
    */
   public List<NativeHeader> apply(List<NativeHeader> headers) {
     if (rules.isEmpty()) {
@@ -135,7 +135,10 @@ public final class HeaderRenames {
     return NativeText.of(renamed);
   }
 
-  /** One entry. With {@code prefixes}, both names ended with a star, which has been removed. */
+  /**
+   * One {@code old=new} entry. If {@code prefixes} is true, both names are prefixes whose trailing
+   * star has been removed.
+   */
   private record Rule(String from, String to, boolean prefixes) {
 
     static Rule parse(String key, String entry) {

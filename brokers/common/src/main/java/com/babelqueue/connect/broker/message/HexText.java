@@ -8,25 +8,24 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a name or property that is bytes on its broker and must be text in Kafka. Bytes that are
- * not UTF-8 become {@code mq_hex_} and their hexadecimal digits, which every broker accepts in a
- * name. Text that already looks like this encoding is encoded too. Stateless.
+ * Encodes a binary name or property of a broker as text for Kafka. Bytes that are not UTF-8 become
+ * {@code mq_hex_} and their hexadecimal digits, which every broker accepts in a name. Text that
+ * already looks like this encoding is encoded too. Stateless.
  */
 public final class HexText {
-  /** The prefix of every encoded text. */
   public static final String PREFIX = MessageProperty.HEADER_PREFIX + "hex_";
 
   private static final Pattern DIGITS = Pattern.compile("[0-9a-f]+");
 
   private HexText() {}
 
-  /** The text of any bytes; different bytes give different texts. */
+  /** Encodes bytes as text. Different bytes always give different texts. */
   public static String of(byte[] bytes) {
     String text = HeaderText.of(bytes);
     return text == null || isEncoded(text) ? PREFIX + HexFormat.of().formatHex(bytes) : text;
   }
 
-  /** The inverse of {@link #of}. */
+  /** Decodes a text that {@link #of} returned. */
   public static byte[] bytes(String text) {
     byte[] decoded = decoded(text);
     return decoded == null ? text.getBytes(UTF_8) : decoded;

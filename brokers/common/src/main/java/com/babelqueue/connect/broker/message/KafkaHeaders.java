@@ -10,20 +10,21 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts properties and typed headers to and from Kafka headers: one for each property, the
- * message's headers as readable text, and {@link CarrierHeaders#TYPES} for those that are not text.
- * Stateless.
+ * Converts properties and typed headers to and from Kafka headers. Each property and each header
+ * becomes a Kafka header with readable text. {@link CarrierHeaders#TYPES} records the types of the
+ * values that were not text. Stateless.
  */
 public final class KafkaHeaders {
 
   private KafkaHeaders() {}
 
   /**
-   * Lists the headers of a record. The caller writes each value as its {@link NativeText}.
+   * Returns the Kafka headers for a message's properties and headers. The caller writes each value
+   * as its {@link NativeText}.
    *
    * @param bytes how the caller writes values that are bytes
-   * @param escapesInstructions whether the message's own {@code bq-delay} and the like are renamed,
-   *     so that no sink acts on them
+   * @param escapesInstructions whether the message's own control headers, such as {@code bq-delay},
+   *     are renamed, so that no sink acts on them
    */
   public static List<NativeHeader> write(
       MessageHead head, Bytes bytes, boolean escapesInstructions) {
@@ -65,11 +66,11 @@ public final class KafkaHeaders {
   }
 
   /**
-   * The inverse of {@link #write}.
+   * Restores a message's properties and typed headers from Kafka headers, reversing {@link #write}.
    *
-   * @param headers of a record, no name twice, with text wherever the bytes are UTF-8
-   * @throws IllegalArgumentException when a property's header is no such property; the message
-   *     names it and never holds its value
+   * @param headers a record's headers, with unique names, and with UTF-8 values decoded to text
+   * @throws IllegalArgumentException if a property's header has an invalid value; the error names
+   *     the header, but never its value
    */
   public static MessageHead read(List<NativeHeader> headers) {
     Map<?, ?> types = CarrierHeaders.typesIn(headers);
@@ -99,13 +100,10 @@ public final class KafkaHeaders {
     return ValueTypes.of(value, Bytes.TEXT).toString();
   }
 
-  /** How a value that is bytes is written. */
   public enum Bytes {
-    /** The bytes are unchanged. */
     UNCHANGED,
     /** The bytes become text if they are UTF-8, otherwise Base64. */
     TEXT,
-    /** The bytes always become Base64. */
     BASE64
   }
 }

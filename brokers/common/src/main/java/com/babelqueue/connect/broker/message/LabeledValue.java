@@ -8,7 +8,7 @@ import java.util.Objects;
  *
  * @param label the native type: AMQP 1.0's {@code ubyte}, {@code ushort}, {@code uint}, {@code
  *     ulong}, {@code symbol} or {@code char}, or an SQS data type such as {@code Number} or {@code
- *     Binary.png}. A record may claim any label for any value, so a sink checks label and value
+ *     Binary.png}. A record may pair any label with any value, so a sink must check that they match
  * @param value the nearest plain value; for an SQS number, its text
  */
 public record LabeledValue(String label, Object value) {

@@ -18,7 +18,7 @@ public enum MessageFormat {
   BABELQUEUE,
   /** Opaque bytes. */
   RAW,
-  /** An envelope if it claims to be one, otherwise opaque bytes. */
+  /** An envelope if the body has a URN and a schema version, otherwise opaque bytes. */
   AUTO;
 
   public static final Setting<MessageFormat> SETTING =
@@ -42,7 +42,6 @@ public enum MessageFormat {
 
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*)}");
 
-  /** Returns the envelope scanner for a connector's settings. */
   public static EnvelopeScanner scanner(AbstractConfig config) {
     EnvelopeScanner scanner =
         new EnvelopeScanner(EnvelopeScanner.DEFAULT_MAX_DEPTH, EMPTY_LIST.of(config));
@@ -85,9 +84,7 @@ public enum MessageFormat {
         : null;
   }
 
-  /**
-   * Returns the scanned body if the rules for envelopes apply to it; null for an ordinary message.
-   */
+  /** Scans a body as an envelope; null if this format treats the body as an ordinary message. */
   public @Nullable Envelope envelopeOf(byte[] body, EnvelopeScanner scanner) {
     if (this == RAW || (this == AUTO && isObjectWithoutVersion(body))) {
       return null;
@@ -97,14 +94,15 @@ public enum MessageFormat {
   }
 
   /**
-   * Whether a body is a JSON object without {@code schema_version}. This saves the scan, which is
-   * most of a large body's cost. The scanner refuses other bodies at their first byte.
+   * Whether a body is a JSON object without {@code schema_version}. Such a body can skip the
+   * envelope scan, which dominates the cost of a large message. Other bodies need no shortcut,
+   * since the scanner refuses a non-object at its first byte.
    */
   private static boolean isObjectWithoutVersion(byte[] body) {
     return body.length > 0 && body[0] == '{' && !VersionSearch.mayOccurIn(body);
   }
 
-  /** Whether the rules for envelopes apply to a scanned body. */
+  /** Whether this format treats a scanned body as an envelope, which must then be valid. */
   public boolean takesForEnvelope(Envelope scanned) {
     return this == BABELQUEUE || (this == AUTO && claimsToBeEnvelope(scanned));
   }
@@ -125,8 +123,8 @@ public enum MessageFormat {
   }
 
   /**
-   * Whether a body has a URN and a version. Plain Laravel jobs have {@code job} and {@code data}
-   * too.
+   * Whether a body has a URN and a version. The version is required, since plain Laravel jobs have
+   * {@code job} and {@code data} too.
    */
   private static boolean claimsToBeEnvelope(Envelope scanned) {
     return scanned.urn() != null && scanned.schemaVersion() != 0;

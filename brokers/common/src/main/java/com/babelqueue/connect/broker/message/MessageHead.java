@@ -6,6 +6,7 @@ import java.util.List;
 /**
  * The properties and headers of a message.
  *
- * @param headers in plain types or as {@link LabeledValue}; not copied
+ * @param headers the headers, with plain Java values or {@link LabeledValue}s; the list is not
+ *     copied
  */
 public record MessageHead(MessageProperties properties, List<NativeHeader> headers) {}

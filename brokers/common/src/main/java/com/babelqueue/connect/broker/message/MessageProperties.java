@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The properties of one message. Priority is an {@code Integer}, the time to live a {@code Long},
  * the timestamp an {@code Instant}, persistence a {@code Boolean} and the body's kind a {@link
  * BodyKind}. Ids, group and partition key are text or any other single header value, such as bytes
- * or a UUID. The rest is text. Immutable; for any thread.
+ * or a UUID. The rest is text. Immutable.
  */
 public final class MessageProperties {
 
@@ -38,7 +38,7 @@ public final class MessageProperties {
     return values.get(property);
   }
 
-  /** Any property as text. */
+  /** Returns a property's value as text, whatever its type. */
   public @Nullable String text(MessageProperty property) {
     Object value = get(property);
     return value == null ? null : NativeText.of(value);
@@ -82,7 +82,6 @@ public final class MessageProperties {
     values.forEach(action);
   }
 
-  /** Returns a copy without the unwanted properties. */
   public MessageProperties without(Predicate<MessageProperty> unwanted) {
     Builder rest = builder();
     forEach((property, value) -> rest.set(property, unwanted.test(property) ? null : value));
@@ -102,7 +101,8 @@ public final class MessageProperties {
   }
 
   /**
-   * Collects the properties of one message. For one thread; not to be used after {@link #build}.
+   * Collects the properties of one message. Not thread-safe, and not to be used after {@link
+   * #build}.
    */
   public static final class Builder {
 
@@ -132,8 +132,8 @@ public final class MessageProperties {
     /**
      * Records the kind and the types of a body that was a map, a list or a single value.
      *
-     * @param value in plain types. The body is this value if it is bytes, otherwise the UTF-8 of
-     *     its {@link NativeText}
+     * @param value the body as a plain Java value. Unless the value is bytes, the message body is
+     *     its {@link NativeText} in UTF-8
      */
     public Builder bodyValue(BodyKind kind, Object value) {
       return set(MessageProperty.BODY_KIND, kind)

@@ -17,7 +17,7 @@ public enum MessageProperty {
   ID(Form.IDENTIFIER),
   CORRELATION_ID(Form.IDENTIFIER),
   REPLY_TO(Form.TEXT),
-  /** AMQP's type or subject, JMSType. */
+  /** The message type: AMQP's type or subject, or JMSType. */
   TYPE(Form.TEXT),
   /** The producer's timestamp, never the broker's time of arrival. */
   TIMESTAMP(Form.TIME),
@@ -45,7 +45,8 @@ public enum MessageProperty {
   public static final List<MessageProperty> ALL = List.of(values());
 
   /**
-   * The prefix of carrier headers. It is legal in SQS attributes, JMS properties and their filters.
+   * The prefix of the headers that carry properties and types. It is legal in SQS attributes, JMS
+   * properties and their filters.
    */
   static final String HEADER_PREFIX = "mq_";
 
@@ -88,12 +89,14 @@ public enum MessageProperty {
     return name.startsWith(HEADER_PREFIX) ? BY_HEADER.get(name) : null;
   }
 
-  /** Lists all keys, for error messages. */
   public static String keys() {
     return ALL.stream().map(MessageProperty::key).collect(Collectors.joining(", "));
   }
 
-  /** Whether an envelope determines this property, so that it is not carried separately. */
+  /**
+   * Whether this property is derived from the body of a BabelQueue envelope, and so is not copied
+   * separately.
+   */
   public boolean isOfEnvelope() {
     return switch (this) {
       case REPLY_TO, PRIORITY, TTL_MS, GROUP, REPLY_TO_GROUP, TO, PARTITION_KEY -> false;
@@ -101,7 +104,10 @@ public enum MessageProperty {
     };
   }
 
-  /** The id, type or correlation id that an envelope has; null for any other property. */
+  /**
+   * Returns this property's value from an envelope's body. Only the id, type and correlation id
+   * have one; other properties give null.
+   */
   public @Nullable String projectedFrom(Envelope envelope) {
     return switch (this) {
       case ID -> envelope.id();
@@ -111,12 +117,11 @@ public enum MessageProperty {
     };
   }
 
-  /** Whether its value may be bytes, a UUID or a number as well as text. */
+  /** Whether this property's value may be bytes, a UUID or a number as well as text. */
   boolean isIdentifier() {
     return form == Form.IDENTIFIER;
   }
 
-  /** Whether a value is valid for this property. */
   boolean takes(Object value) {
     return switch (form) {
       case TEXT -> value instanceof String;
@@ -129,7 +134,7 @@ public enum MessageProperty {
     };
   }
 
-  /** Describes the valid values, to follow "must be" in an error message. */
+  /** Describes the valid values. Error messages put this text after "must be". */
   public String expected() {
     return switch (form) {
       case TEXT, IDENTIFIER -> "text";

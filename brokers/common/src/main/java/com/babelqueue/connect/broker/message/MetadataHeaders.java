@@ -10,11 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The headers that sources add with {@code headers.metadata}, which a sink leaves out. A producer's
- * header with such a name has an entry in {@link CarrierHeaders#TYPES}; a metadata header never
- * does. Stateless.
+ * own header with the same name is recognized by its entry in {@link CarrierHeaders#TYPES}, which a
+ * metadata header never has. Stateless.
  */
 public final class MetadataHeaders {
-  /** The names of all metadata headers. */
   public static final Set<String> NAMES =
       Stream.of(
               named(
@@ -64,7 +63,8 @@ public final class MetadataHeaders {
   }
 
   /**
-   * Whether a header with a metadata name came from the producer, according to the record's types.
+   * Whether a header with a metadata name came from the producer, according to the record's {@link
+   * CarrierHeaders#TYPES} header.
    */
   public static boolean isOfSender(String name, @Nullable Object types) {
     Map<?, ?> noted = NAMES.contains(name) ? CarrierHeaders.types(types) : null;

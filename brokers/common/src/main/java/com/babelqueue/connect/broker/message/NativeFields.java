@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares which properties have a field in a broker's messages, and which types a header may have.
- * The sink runtime puts everything else into {@link CarrierHeaders}, and the source runtime
- * restores it, so a broker's code only reads and writes what it declares here. Immutable.
+ * Declares which message properties and header types a broker supports natively. Sinks put all
+ * other properties and types into {@link CarrierHeaders}, and sources restore them from there. A
+ * broker's code therefore handles only what it declares here. Immutable.
  */
 public final class NativeFields {
 
@@ -43,8 +43,8 @@ public final class NativeFields {
   /**
    * Converts a message's properties and headers to what the broker can hold.
    *
-   * @return properties that have a field, as the field holds them, and headers of types that the
-   *     broker holds, sorted by name
+   * @return the properties converted for their native fields, and the headers converted to
+   *     supported types and sorted by name
    */
   public MessageHead write(MessageHead head) {
     MessageProperties.Builder inFields = MessageProperties.builder();
@@ -135,7 +135,7 @@ public final class NativeFields {
     }
   }
 
-  /** The inverse of {@link #write}: restores the properties and headers that a sink converted. */
+  /** Restores the properties and headers that a sink converted with {@link #write}. */
   public MessageHead read(MessageHead head) {
     if (!hasCarriers(head.headers())) {
       return head;
@@ -165,8 +165,9 @@ public final class NativeFields {
   }
 
   /**
-   * Returns the property value that a header carries; null unless a sink would have written that
-   * header beside these fields. So no header overrides a field that contradicts it.
+   * Returns the property value that an {@code mq_} header carries. Returns null unless {@link
+   * #write} could have produced this header together with these native fields, so that a header
+   * never overrides a conflicting field.
    */
   private @Nullable Object carried(String name, @Nullable Object value, MessageProperties fields) {
     MessageProperty property = MessageProperty.withHeader(name);
@@ -193,7 +194,6 @@ public final class NativeFields {
     return field == null ? null : field.apply(value);
   }
 
-  /** Collects a broker's declaration. */
   public static final class Builder {
 
     private final Map<MessageProperty, Function<Object, @Nullable Object>> fields =
@@ -203,17 +203,17 @@ public final class NativeFields {
 
     private Builder() {}
 
-    /** Declares fields that hold every value of their property. */
+    /** Declares properties whose native field can hold any value exactly. */
     public Builder fields(MessageProperty... properties) {
       return fields(value -> value, properties);
     }
 
     /**
-     * Declares fields that hold some values only.
+     * Declares properties whose native field cannot hold every value exactly.
      *
-     * @param fit gives what the field holds for a value, which is also what the source then reads:
-     *     the value itself, the nearest one (a time in whole seconds, the digest of a long id), or
-     *     null to leave the field empty. In the last two cases a header carries the exact value
+     * @param fit maps a value to what the field stores and a source reads back: the value itself,
+     *     an approximation (a time in whole seconds, the digest of a long id), or null to leave the
+     *     field empty. In the last two cases a header carries the exact value
      */
     public Builder fields(Function<Object, @Nullable Object> fit, MessageProperty... properties) {
       for (MessageProperty property : properties) {
@@ -223,8 +223,8 @@ public final class NativeFields {
     }
 
     /**
-     * Declares the header values, null included, that the source reads back equal and in the same
-     * type. Text is always supported.
+     * Declares which header values, including null, survive a round trip through the broker with
+     * the same value and type. Text is always supported.
      */
     public Builder headers(Predicate<@Nullable Object> exact) {
       this.holds = value -> value instanceof String || exact.test(value);
@@ -233,7 +233,8 @@ public final class NativeFields {
 
     /**
      * Declares what to send for a value that {@link #headers} refuses, such as SQS's {@code Number}
-     * for an {@code Integer}; null for none. It is used only if it has the same text.
+     * for an {@code Integer}; the function returns null for no substitute. A substitute is used
+     * only if its text equals the original's.
      */
     public Builder substitutes(Function<Object, @Nullable Object> substitute) {
       this.nearest = substitute;

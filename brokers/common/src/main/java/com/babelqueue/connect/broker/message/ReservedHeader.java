@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A header that carries a field of one broker, such as Pulsar's schema. If a producer's header has
- * the same name, that broker's source adds a prefix, and its sink removes the prefix. Immutable.
+ * A header name that is reserved for a broker-specific field, such as Pulsar's schema. If a
+ * producer's header has the same name, that broker's source adds a prefix, and its sink removes the
+ * prefix. Immutable.
  */
 public record ReservedHeader(String name) {
   private static final String PREFIX = CarrierHeaders.escape("");

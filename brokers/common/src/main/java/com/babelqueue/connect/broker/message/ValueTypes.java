@@ -17,8 +17,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the type of a value, and restores the value from its {@link NativeText} and that name. The
- * type of a list is the list of its items' types, and that of a map the map of its values' types.
+ * Names the type of a value, and restores the value from its {@link NativeText} and that name. A
+ * list's type is the list of its items' types. A map's type maps each key to its value's type.
  * Stateless.
  */
 final class ValueTypes {
@@ -91,8 +91,10 @@ final class ValueTypes {
   /**
    * Restores a value to its type.
    *
-   * @param carried its text, the UTF-8 of that, its raw bytes, or another value with the same text
-   * @throws IllegalArgumentException when it is not of that type, or the type is unknown
+   * @param carried the value as received: text, UTF-8 text, raw bytes, or a substitute value with
+   *     the same text
+   * @throws IllegalArgumentException if the value cannot be parsed as that type, or the type is
+   *     unknown
    */
   static @Nullable Object restore(Object carried, @Nullable Object type) {
     Object plain = carried instanceof LabeledValue labeled ? labeled.value() : carried;

@@ -13,7 +13,9 @@ import java.util.Arrays;
 final class VersionSearch {
   private static final byte[] NAME_END = "_version".getBytes(StandardCharsets.US_ASCII);
 
-  /** The start of an escaped ASCII character, with which the name may also be written. */
+  /**
+   * The start of a JSON escape for an ASCII character. The name may be spelled with such escapes.
+   */
   private static final byte[] ASCII_ESCAPE = {'\\', 'u', '0', '0'};
 
   private static final VarHandle LONGS =
@@ -22,7 +24,7 @@ final class VersionSearch {
 
   private VersionSearch() {}
 
-  /** Whether the name may occur; false only if it is certainly absent. */
+  /** Whether {@code schema_version} may occur in the JSON; false only if it is certainly absent. */
   static boolean mayOccurIn(byte[] json) {
     int at = 0;
     for (; at <= json.length - Long.BYTES - ASCII_ESCAPE.length; at += Long.BYTES) {

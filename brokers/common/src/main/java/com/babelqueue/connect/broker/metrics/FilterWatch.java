@@ -12,23 +12,26 @@ import org.jspecify.annotations.Nullable;
 final class FilterWatch {
   private static final EscapingLogger LOG = EscapingLogger.of(FilterWatch.class);
 
-  /** The number of drops that causes the warning; low enough to be reached in a first trial. */
+  /**
+   * The number of dropped messages that triggers the warning. It is low, so that a user's first
+   * test reaches it.
+   */
   private static final int DROP_THRESHOLD = 20;
 
   /**
-   * The ticker's value when the drops reached {@link #DROP_THRESHOLD}. For the writing thread only.
+   * The monotonic time at which the drops reached {@link #DROP_THRESHOLD}. For the writing thread
+   * only.
    */
   private @Nullable Long thresholdReachedAt;
 
   private volatile String warning = "";
 
-  /** Whether the transforms have dropped a message, and passed none. */
   volatile boolean droppedAll;
 
   /**
    * Updates the warning.
    *
-   * @param oldest the ticker's value when the oldest message in flight arrived; null without one
+   * @param oldest the monotonic arrival time of the oldest message in flight; null if there is none
    */
   void update(long dropped, boolean passedAny, long now, @Nullable Long oldest) {
     droppedAll = !passedAny && dropped > 0;
@@ -37,7 +40,8 @@ final class FilterWatch {
       return;
     }
     thresholdReachedAt = Objects.requireNonNullElse(thresholdReachedAt, now);
-    // Connect reports a drop sooner than Kafka acknowledges an earlier record that has passed.
+    // Wait for older messages in flight: one may have passed the transforms, since Connect reports
+    // drops sooner than Kafka acknowledges writes.
     if (oldest == null || oldest - thresholdReachedAt > 0) {
       boolean first = warning.isEmpty();
       warning =
@@ -50,7 +54,7 @@ final class FilterWatch {
     }
   }
 
-  /** The warning, worded to follow the task's name; empty if there is none. */
+  /** Returns the warning, which callers append to the task's name; empty if there is none. */
   String warning() {
     return warning;
   }

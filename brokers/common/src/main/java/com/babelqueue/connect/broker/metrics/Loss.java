@@ -24,7 +24,7 @@ public enum Loss {
     this.remedy = remedy;
   }
 
-  /** Describes the loss, to follow "5 messages were". */
+  /** Describes the loss as the end of a sentence such as "5 messages were ...". */
   public String event() {
     return event;
   }

@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells a sink task whether its connector is paused, and makes Connect call it on resume.
  *
- * <p>After a resume Connect calls a task only with records, or at the next commit (CONNECT-32). So
- * while a paused task holds records, one of their partitions is rewound by one record, which
- * Connect delivers on resume. That delivery is discarded and the position restored, so nothing is
- * sent twice and a full task takes no more. Owned by the task's thread.
+ * <p>After a resume Connect calls a task only with records, or at the next commit (CONNECT-32). To
+ * force a call, a paused task with unfinished records rewinds one of their partitions by one
+ * record, which Connect delivers on resume. The task discards that delivery and restores the
+ * position. Thus nothing is sent twice, and a task at its in-flight limit takes no more records.
+ * Owned by the task's thread.
  */
 public final class SinkPause {
   private final SinkTaskContext context;
@@ -54,7 +55,8 @@ public final class SinkPause {
   }
 
   /**
-   * Undoes the rewind at the start of a {@code put} while the connector is not paused.
+   * Undoes the rewind of {@link #awaitResume}. Call it at the start of {@code put} if the connector
+   * is not paused.
    *
    * @param restored receives the partition that was rewound, which the task may want to pause again
    * @return the records without those of the rewound partition
@@ -76,7 +78,8 @@ public final class SinkPause {
   }
 
   /**
-   * Rewinds a partition at the end of a {@code put} while the connector is paused.
+   * Rewinds one partition by one record, so that Connect calls the task on resume. Call it at the
+   * end of {@code put} if the connector is paused.
    *
    * @param holds whether a partition has unfinished records. Only such a partition stays rewound,
    *     since a rewind keeps the last record from being committed
@@ -103,7 +106,10 @@ public final class SinkPause {
     rewound = null;
   }
 
-  /** Returns Connect's positions for a commit, capped so that none passes a discarded record. */
+  /**
+   * Returns Connect's positions for a commit, capped so that records discarded by {@link #resume}
+   * are not committed.
+   */
   public Map<TopicPartition, OffsetAndMetadata> limit(
       Map<TopicPartition, OffsetAndMetadata> current) {
     if (isPaused()) {
@@ -118,7 +124,6 @@ public final class SinkPause {
     return limited;
   }
 
-  /** Forgets revoked partitions. */
   public void forget(Collection<TopicPartition> partitions) {
     positions.keySet().removeAll(partitions);
     if (!positions.containsKey(rewound)) {

@@ -44,7 +44,7 @@ public enum SkipReason {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** The explanation for users, worded to follow the names of the queues. */
+  /** Returns the explanation for users, which is printed after the queue names. */
   public String explanation() {
     return explanation;
   }

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The queues that a wildcard matches and that are skipped for one reason. Its size is bounded.
+ * The queues that a wildcard matches but a source skips for the same reason: their count, and a
+ * limited list of names.
  *
  * @param names the first names in sorted order, escaped and shortened
  */
@@ -29,7 +30,6 @@ public record SkippedMatches(SkipReason reason, long count, List<String> names) 
         .toList();
   }
 
-  /** Adds up the skipped matches of several tasks. */
   public static List<SkippedMatches> sum(Collection<SkippedMatches> parts) {
     Map<SkipReason, SkippedMatches> sums = new EnumMap<>(SkipReason.class);
     parts.forEach(part -> sums.merge(part.reason, part, SkippedMatches::plus));

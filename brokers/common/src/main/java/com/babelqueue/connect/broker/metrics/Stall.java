@@ -4,10 +4,10 @@ import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import java.util.Locale;
 
 /**
- * Why a task's messages do not move. Its metric {@code Stall} and its {@link TaskReport} both show
- * this, so that alerts and {@code status} agree.
+ * The reason why a task delivers no messages. The metric {@code Stall} and the {@link TaskReport}
+ * both use this record, so that alerts and {@code status} agree.
  *
- * @param text the explanation for users, worded to follow the task's name
+ * @param text the explanation for users, which is printed after the task's name
  */
 public record Stall(Code code, String text) {
   public static final Stall NONE = new Stall(Code.OK, "");

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  * The losses and skipped queues that a task reports to {@code status} beside its {@link
  * TaskReport}, whether or not it stalls. Command lines before 1.6.0 ignore these lines.
  *
- * @param losses the numbers of messages since the task started; none is zero
+ * @param losses the messages lost since the task started, counted by kind; kinds without a loss are
+ *     omitted
  */
 public record TaskDetails(Map<Loss, Long> losses, List<SkippedMatches> skipped) {
   public static final TaskDetails NONE = new TaskDetails(Map.of(), List.of());

@@ -4,11 +4,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What has become of a task's messages since it started. {@code apply} waits for this, since a
- * running task may still deliver nothing. Its line does not parse as a {@link TaskReport}, so
- * command lines before 1.7.0 ignore it.
+ * Reports whether a task has delivered a message since it started, and if not, why. The {@code
+ * apply} command waits for this report, since a running task may still deliver nothing. The encoded
+ * line does not parse as a {@link TaskReport}, so command lines before 1.7.0 ignore it.
  *
- * @param text why nothing was delivered, or empty; it follows "its task" in a sentence
+ * @param text why nothing was delivered, or empty; it is printed after the words "its task"
  */
 public record TaskProgress(Stage stage, String text) {
 

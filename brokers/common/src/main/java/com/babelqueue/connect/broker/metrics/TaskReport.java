@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.Config;
  *
  * @param depth the messages that wait in a source task's queues; -1 if unknown
  * @param age the age of a source's latest message when it was received, in seconds; -1 if unknown
- * @param text the explanation for users, worded to follow the task's name
+ * @param text the explanation for users, which is printed after the task's name
  */
 public record TaskReport(int task, Code code, long depth, long age, String text) {
 
@@ -59,7 +59,8 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
     MetricsRegistration.shown(connector, type)
         .forEach(
             (task, state) -> {
-              // A failed task stays in the metrics, and may be running on another worker by now.
+              // Skip a failed task's report: its metrics stay here even if it now runs on another
+              // worker.
               if (!state.hasFailed()) {
                 reports.add(reporter.apply(task, state).line());
                 reports.add(state.progress().line());

@@ -24,10 +24,12 @@ public class TaskState implements TaskStateMXBean {
    */
   private static final Duration BROKER_GRACE_PERIOD = Duration.ofSeconds(2);
 
-  /** The number of consecutive undelivered messages that counts as a stall. */
+  /** The number of consecutive dead-lettered or skipped messages that counts as a stall. */
   private static final int UNDELIVERED_RUN = 10;
 
-  /** The time after the last undelivered message at which the task counts as idle again. */
+  /**
+   * How long after the last dead-lettered or skipped message the task stops counting as stalled.
+   */
   private static final Duration UNDELIVERED_EXPIRY = Duration.ofMinutes(15);
 
   // The counters that both a source and a sink show.
@@ -48,16 +50,15 @@ public class TaskState implements TaskStateMXBean {
   private volatile long maxMessages;
   private volatile long maxBytes;
 
-  /** The ticker's value when messages were last received. */
   private volatile long receivedAt;
 
-  /** The ticker's value when the oldest unsettled message arrived; null without one. */
+  /** The monotonic arrival time of the oldest unsettled message; null if there is none. */
   private volatile @Nullable Long oldestAt;
 
-  /** The ticker's value at the first failure since the broker last worked; null without one. */
+  /** The monotonic time at which the current outage began; null outside an outage. */
   private volatile @Nullable Long outageFrom;
 
-  /** The ticker's value at the last connect; null from a failure until the next connect. */
+  /** The monotonic time of the last connect; null from a failure until the next connect. */
   private volatile @Nullable Long openedAt;
 
   /** The total time that settled messages spent in flight. One thread writes it. */
@@ -69,12 +70,12 @@ public class TaskState implements TaskStateMXBean {
 
   private volatile long undeliveredInARow;
 
-  /** The ticker's value at the latest undelivered message. */
+  /** The monotonic time of the latest dead-lettered or skipped message. */
   private volatile long undeliveredAt;
 
   private volatile @Nullable LastDeadLetter lastDeadLetter;
 
-  /** The reason of the latest dead letter, and the ticker's value then. */
+  /** The reason and the monotonic time of the latest dead letter. */
   private record LastDeadLetter(String reason, long at) {}
 
   /** Creates the state of a starting task. The ticker gives monotonic nanoseconds. */
@@ -89,7 +90,7 @@ public class TaskState implements TaskStateMXBean {
     maxBytes = bytes;
   }
 
-  /** Notes whether the broker works. */
+  /** Records whether the task has a working broker connection. */
   public final void connected(boolean works) {
     connected = works;
     starting = false;
@@ -152,7 +153,6 @@ public class TaskState implements TaskStateMXBean {
     return inFlightBytes.get();
   }
 
-  /** How many open connections have failed. */
   public final long getConnectionsLost() {
     return connectionsLost.sum();
   }
@@ -164,7 +164,6 @@ public class TaskState implements TaskStateMXBean {
     }
   }
 
-  /** Whether messages are being received, and if not, why. */
   public final Intake intake() {
     if (connected || hasFailed()) {
       return intake;
@@ -184,7 +183,7 @@ public class TaskState implements TaskStateMXBean {
   /**
    * Records when the oldest unsettled message arrived.
    *
-   * @param since the ticker's value; null without such a message
+   * @param since the monotonic arrival time; null if all messages are settled
    */
   public final void oldest(@Nullable Long since) {
     oldestAt = since;
@@ -233,12 +232,15 @@ public class TaskState implements TaskStateMXBean {
     return stall.code() == Code.OK ? filter.warning() : stall.text();
   }
 
-  /** Returns the task's losses and skipped matches. Any thread may call it. */
+  /**
+   * Returns the task's lost messages, and the queues that its wildcards match but skip. Any thread
+   * may call it.
+   */
   public TaskDetails details() {
     return TaskDetails.NONE;
   }
 
-  /** Returns what has become of the task's messages since it started. Any thread. */
+  /** Returns whether the task has delivered a message yet, and if not, why. Thread-safe. */
   public TaskProgress progress() {
     long undelivered = undeliveredInARow;
     if (deliveredBefore > 0) {
@@ -252,7 +254,7 @@ public class TaskState implements TaskStateMXBean {
               + "; "
               + causeOfUndelivered());
     }
-    // A sink whose send blocks has not updated its oldest record yet.
+    // The in-flight count is checked too, since a sink whose send blocks has not set oldestAt yet.
     if (!filter.droppedAll && (starting || oldestAt != null || getInFlightMessages() > 0)) {
       return new TaskProgress(
           Stage.PENDING,
@@ -291,8 +293,8 @@ public class TaskState implements TaskStateMXBean {
   }
 
   /**
-   * Explains the undelivered messages. A task cannot see why a converter or transform drops a
-   * record.
+   * Explains why messages were dead-lettered or skipped. A task cannot see why a converter or
+   * transform drops a record.
    */
   private String causeOfUndelivered() {
     @Nullable LastDeadLetter last = lastDeadLetter;
@@ -301,7 +303,7 @@ public class TaskState implements TaskStateMXBean {
         : "the latest dead letter has the reason " + last.reason() + "; see dlq list or the log";
   }
 
-  /** Notes that the task has failed. Any thread. */
+  /** Records that the task has failed. Any thread may call it. */
   public void failed(Throwable cause) {
     connected = false;
     intake = Intake.FAILED;

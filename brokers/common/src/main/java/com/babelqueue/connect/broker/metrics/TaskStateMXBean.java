@@ -3,8 +3,8 @@ package com.babelqueue.connect.broker.metrics;
 /** The state that every source and sink task shows over JMX, beside its counters. */
 public interface TaskStateMXBean {
   /**
-   * 1 while the broker works, else 0. After an outage it is 1 again when a message has gone
-   * through, or the new connection has lasted for 10 s.
+   * 1 while the broker works, else 0. After an outage it is 1 again when a message has been
+   * delivered, or the new connection has lasted for 10 s.
    */
   int getConnected();
 
@@ -12,7 +12,7 @@ public interface TaskStateMXBean {
   String getIntake();
 
   /**
-   * Why messages do not move, as {@code status} reports it, or {@code none}. docs/monitoring.md
+   * Why the task is stalled, as {@code status} reports it, or {@code none}. docs/monitoring.md
    * lists the values.
    */
   String getStall();
@@ -20,11 +20,11 @@ public interface TaskStateMXBean {
   /** Seconds since the last message was received, or since the start. */
   double getSecondsSinceLastReceive();
 
-  /** Seconds since the oldest unsettled message was received; 0 without one. */
+  /** Seconds since the oldest unsettled message was received; 0 if none. */
   double getOldestInFlightSeconds();
 
   /**
-   * The total seconds that settled messages spent in flight. Divided by their number, it is the
+   * The total seconds that settled messages spent in flight. Divide by the message count for the
    * mean latency.
    */
   double getSettledAfterSeconds();

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts events per topic, in the form that JMX shows. Thread-safe. */
 public final class TopicCounters {
-  /** The limit of separate counters, since messages may name any number of topics. */
+  /** The maximum number of counters, needed since dynamic routing may name any number of topics. */
   private static final int MAX_TOPICS = 1_000;
 
   private static final String OTHERS = "(others)";

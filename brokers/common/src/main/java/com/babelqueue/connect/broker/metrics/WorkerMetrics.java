@@ -28,16 +28,16 @@ public final class WorkerMetrics {
   private WorkerMetrics() {}
 
   /**
-   * Adds a source task's MXBean attributes. Counters by topic become their sum.
+   * Registers a source task's MXBean attributes as plugin metrics. Per-topic counters are summed.
    *
-   * @return a callback for the measured depths by queue, which one thread calls
+   * @return a callback that publishes the measured depth of each queue; only one thread may call it
    */
   public static Consumer<Map<String, Long>> add(
       SourceTaskContext context, Class<?> type, Object metrics) {
     return add(() -> Registration.of(context), type, metrics);
   }
 
-  /** Adds a sink task's MXBean attributes. Counters by topic become their sum. */
+  /** Registers a sink task's MXBean attributes as plugin metrics. Per-topic counters are summed. */
   public static void add(SinkTaskContext context, Class<?> type, Object metrics) {
     add(() -> Registration.of(context), type, metrics);
   }
@@ -72,7 +72,7 @@ public final class WorkerMetrics {
   }
 
   /**
-   * Converts a getter's name to a metric's, as {@code getInFlightMessages} to {@code
+   * Converts a getter name to a metric name, for example {@code getInFlightMessages} to {@code
    * in-flight-messages}.
    */
   static String name(String getter) {

@@ -12,19 +12,20 @@ public final class AdaptiveTimeout {
   private final AtomicInteger factor = new AtomicInteger(1);
 
   /**
-   * Starts with the factor 1. The largest factor limits how long a dead connection goes unnoticed.
+   * Creates a timeout factor of 1 that can grow to {@code largest}. That maximum limits how long a
+   * dead connection goes unnoticed.
    */
   public AdaptiveTimeout(int largest) {
     this.largest = largest;
   }
 
-  /** The current multiplier of the configured timeout. */
   public int factor() {
     return factor.get();
   }
 
   /**
-   * Doubles the factor that a timed-out wait used. Waits that fail together double it only once.
+   * Raises the factor to twice the value that a timed-out request used. Concurrent timeouts thus
+   * double the factor only once.
    */
   public void timedOut(int used) {
     factor.accumulateAndGet(Math.min(largest, 2 * used), Math::max);

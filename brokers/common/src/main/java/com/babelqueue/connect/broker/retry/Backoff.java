@@ -14,16 +14,19 @@ import org.apache.kafka.common.config.AbstractConfig;
  *
  * <p>An outage is never a reason to stop. A misconfiguration is fatal only after the broker has
  * reported nothing else for {@link ConnectionKeys#FATAL_AFTER}: brokers also refuse a valid
- * password while their authentication backend is down, and miss a queue that is being recreated.
+ * password while their authentication backend is down, and report a queue as missing while it is
+ * being recreated.
  *
- * <p>Each refusal makes the task read its credentials again, so that the next attempt uses a
- * rotated secret.
+ * <p>Each refusal, meaning a reported misconfiguration, makes the task read its credentials again,
+ * so that the next attempt uses a rotated secret.
  *
  * <p>The delay of attempt n is drawn from the upper half of {@code initial * 2^n}, at most {@code
  * max}. Not thread-safe.
  */
 public final class Backoff {
-  /** The limit of the exponent, against overflow. The maximum delay is reached long before. */
+  /**
+   * The maximum exponent, which prevents an overflow. The delay reaches its maximum much earlier.
+   */
   private static final int MAX_DOUBLINGS = 30;
 
   private final long initialMillis;
@@ -130,7 +133,8 @@ public final class Backoff {
     }
     int version = credentials.getAsInt();
     boolean fatal = waitedMillis - refusedFrom >= fatalAfterMillis;
-    // New credentials get only one extra attempt, since dynamic secrets are new each time.
+    // New credentials get only one extra attempt, since a dynamic secret changes at each read and
+    // would otherwise keep the task retrying for ever.
     if (fatal && version != refusedVersion && !extended) {
       extended = true;
       fatal = false;

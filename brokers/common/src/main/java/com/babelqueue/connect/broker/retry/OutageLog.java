@@ -9,14 +9,17 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Logs a continuing outage: a line when its cause changes, and one every minute. The owner logs the
- * beginning and the end. Not thread-safe.
+ * Logs a continuing outage: a line when its cause changes, and one every minute. The caller logs
+ * the outage's beginning and end. Not thread-safe.
  *
- * <p>Each refusal is a separate cause, and so is each kind of TLS fault. All transient failures
- * count as one, since a server that is down causes many different errors.
+ * <p>Each distinct misconfiguration and each kind of TLS fault is a separate cause. All transient
+ * failures count as one cause, since a server that is down causes many different errors.
  */
 public final class OutageLog {
-  /** The limit of warnings per minute, for refusals that keep naming new queues. */
+  /**
+   * The maximum warnings per minute, needed since each error that names another queue counts as a
+   * new cause.
+   */
   private static final int MAX_CAUSES = 4;
 
   private final EscapingLogger log;
@@ -92,8 +95,8 @@ public final class OutageLog {
   }
 
   /**
-   * Returns the key that identifies a cause, looking also for a refusal that is wrapped in an
-   * outage. Words with digits are removed, since they may be request ids.
+   * Returns a key that is equal for failures with the same cause. A misconfiguration is found even
+   * if it is wrapped in an outage. Words with digits are removed, since they may be request ids.
    */
   private static String causeOf(BrokerException failure) {
     return Causes.of(failure).stream()

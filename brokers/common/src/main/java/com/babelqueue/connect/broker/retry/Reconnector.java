@@ -11,10 +11,10 @@ import java.util.function.LongSupplier;
  * Decides when a source or sink task may connect to its broker, and logs an outage: at its
  * beginning, when its cause changes, every minute and at its end.
  *
- * <p>An outage ends when the broker has {@link #works worked}, or the connection has lasted. Many
- * faults let a client connect and end the connection at its first request; counting that as a
- * success would reconnect several times a second for ever. Owned by the thread that owns the
- * client.
+ * <p>An outage ends when the broker has {@link #works confirmed an operation}, or the connection
+ * has stayed open for {@link #LASTING}. Connecting alone is not enough: with many faults the broker
+ * closes the connection at the first request, and the task would then reconnect several times a
+ * second for ever. Owned by the thread that owns the client.
  */
 public final class Reconnector {
   /** The age at which a connection counts as working, even without a message. */
@@ -31,7 +31,7 @@ public final class Reconnector {
 
   private boolean open;
 
-  /** The ticker's values at the last connect, and at the start of the outage. */
+  /** The monotonic times of the last connect and of the start of the outage. */
   private long openedAt;
 
   private long lostAt;
@@ -47,7 +47,7 @@ public final class Reconnector {
    */
   private boolean needsMessage;
 
-  /** Starts disconnected, with the first attempt due at once. */
+  /** Creates a disconnected instance whose first connection attempt is due at once. */
   public Reconnector(
       String task,
       Backoff backoff,
@@ -76,7 +76,6 @@ public final class Reconnector {
     return retries.untilDue();
   }
 
-  /** Records that the client has connected. */
   public void opened() {
     open = true;
     openedAt = ticker.getAsLong();
@@ -120,9 +119,10 @@ public final class Reconnector {
   }
 
   /**
-   * Records a failed connection or connect, and starts the backoff unless the failure is fatal.
+   * Records a lost connection or a failed connection attempt, and starts the backoff unless the
+   * failure is fatal.
    *
-   * @param consequence follows "tries again" in the warning; may be empty
+   * @param consequence text to append to "tries again" in the warning; may be empty
    * @return an outage, or a misconfiguration that fails the task
    */
   public BrokerException lost(BrokerException failure, String consequence) {

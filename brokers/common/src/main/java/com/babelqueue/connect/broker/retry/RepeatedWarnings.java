@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps repeated warnings from flooding the log. The first of a kind is logged at once, and the
- * rest as one line a minute, with their number and the latest text.
+ * Keeps repeated warnings from flooding the log. The first warning of each kind is logged at once.
+ * Repeats are summarized in one line a minute, with their count and the latest text.
  *
  * <p>Used by one thread at a time, which calls {@link #logSums()} regularly.
  */
@@ -24,7 +24,7 @@ public final class RepeatedWarnings {
   private final Map<String, Repeated> kinds = new HashMap<>();
 
   /**
-   * The ticker's value at which the next summary line may be due; meaningless while no warning is
+   * The monotonic time at which the next summary line may be due; meaningless while no warning is
    * tracked.
    */
   private long due;
@@ -36,7 +36,7 @@ public final class RepeatedWarnings {
   }
 
   /**
-   * Logs a line, or counts it.
+   * Logs a warning, or only counts it if a warning of the same kind was logged recently.
    *
    * @param kind groups the warnings; one of a few constants, never text from a message
    * @param format with {@code {}} for each argument
@@ -58,7 +58,6 @@ public final class RepeatedWarnings {
     return true;
   }
 
-  /** Logs the summary lines that are due. */
   public void logSums() {
     long now = ticker.getAsLong();
     if (kinds.isEmpty() || due - now > 0) {
@@ -91,9 +90,8 @@ public final class RepeatedWarnings {
     repeated.arguments = new Object[0];
   }
 
-  /** The count and latest line of one kind of warning. */
   private static final class Repeated {
-    /** The ticker's value when this kind was last logged. */
+    /** The monotonic time at which this kind of warning was last logged. */
     private long since;
 
     private long count;

@@ -9,9 +9,7 @@ public final class RetryTimer {
   private final Backoff backoff;
   private final LongSupplier ticker;
 
-  /**
-   * The ticker's value at which the next attempt is due; meaningless unless the last one failed.
-   */
+  /** The monotonic time of the next attempt; valid only if the last attempt failed. */
   private long dueAt;
 
   /** Creates a timer from an unused backoff and a ticker of monotonic nanoseconds. */

@@ -71,8 +71,9 @@ public final class StoreRetries {
   }
 
   /**
-   * Writes to the store at once; only a last attempt should ignore {@link #untilWrite}. A failure
-   * never fails the task, since the messages have been delivered.
+   * Writes to the store without checking the backoff. Callers should wait for {@link #untilWrite},
+   * except for a final attempt. A failure never fails the task, since the messages have been
+   * delivered.
    *
    * @return whether the write succeeded
    */
@@ -120,7 +121,6 @@ public final class StoreRetries {
     }
   }
 
-  /** One call to the store. */
   @FunctionalInterface
   public interface Call {
     void run() throws BrokerException;

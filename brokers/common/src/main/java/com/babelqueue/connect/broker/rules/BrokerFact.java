@@ -1,17 +1,17 @@
 package com.babelqueue.connect.broker.rules;
 
 /**
- * An optional column of {@link BrokerFacts}: a setting's key, a value or a command that only some
- * brokers have.
+ * An optional entry in a broker's {@link BrokerFacts}: a setting's key, a value or a command that
+ * only some brokers have.
  */
 public enum BrokerFact {
   /** The source's key for a regular expression that selects queues. */
   PATTERN_KEY,
   /** The source's key that makes it read streams. */
   STREAM_KEY,
-  /** The value that {@link #STREAM_KEY} needs; without this fact, any value counts. */
+  /** The value that {@link #STREAM_KEY} needs; if absent, any value selects streams. */
   STREAM_VALUE,
-  /** The source's key that deletes the stream entries that it has read. */
+  /** The key that makes a source delete the stream entries that it has read. */
   DELETE_KEY,
   SUBSCRIPTION_KEY,
   DEFAULT_SUBSCRIPTION,
@@ -28,14 +28,15 @@ public enum BrokerFact {
   BINDINGS_KEY,
   EXCHANGE_KEY,
   ROUTING_KEY,
-  /** The key for a virtual host or database. */
+  /** The key that selects a RabbitMQ virtual host or a Redis database. */
   NAMESPACE_KEY,
   /** The sink's key that lets the elements of a Redis list carry headers and properties. */
   FRAME_KEY,
-  /** The {@code delivery.guarantee} with which the sink skips records by their offset. */
+  /**
+   * The {@code delivery.guarantee} with which the sink deduplicates records by their Kafka offset.
+   */
   OFFSET_GUARANTEE,
   /** The command that removes a source's subscription, group or bound queue. */
   REMOVE_COMMAND,
-  /** The command that removes a binding. */
   UNBIND_COMMAND
 }

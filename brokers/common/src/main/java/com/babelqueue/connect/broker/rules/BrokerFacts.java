@@ -44,14 +44,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One row of the table of brokers: what rules and the command line know of a broker without its
- * plugin. {@code SettingsReferenceContract} checks each row against the real configuration. A key
- * that the broker lacks is empty. Immutable.
+ * Describes one broker's setting keys and capabilities, so that validation rules and the command
+ * line can work without its plugin. The test {@code SettingsReferenceContract} checks each
+ * description against the real configuration. A key that the broker lacks is empty. Immutable.
  *
  * @param name the broker's name as its connector classes spell it
  * @param fields the message properties that the broker has a field for, apart from those in {@code
  *     fieldKeys}
- * @param fieldKeys the properties with a field that a key of the sink overrides, and that key
+ * @param fieldKeys maps a property to the broker-specific sink setting that overrides its native
+ *     field
  */
 public record BrokerFacts(
     String name,
@@ -252,8 +253,8 @@ public record BrokerFacts(
       List.of(SQS, RABBITMQ, SERVICE_BUS, PULSAR, REDIS, ARTEMIS);
 
   /**
-   * Finds a connector's row by its class, or by its keys if no class is set. An unlisted broker
-   * gets conventional key names.
+   * Finds a connector's broker by the connector's class, or by its keys if no class is set. An
+   * unlisted broker gets conventional key names.
    */
   static BrokerFacts of(ConnectorSettings settings) {
     String name = settings.text(Keys.CLASS).replaceAll(".*\\.|(Source|Sink)(Connector)?$", "");
@@ -291,12 +292,15 @@ public record BrokerFacts(
     return name.toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the fact, or "" if this broker lacks it. */
+  /** Returns the key, value or command for this broker, or "" if the broker has none. */
   public String get(BrokerFact fact) {
     return facts.getOrDefault(fact, "");
   }
 
-  /** Returns a command's words with the arguments filled in. An argument never adds a word. */
+  /**
+   * Returns a shell command as a list of words, with the arguments filled in. An argument with
+   * spaces is not split.
+   */
   public List<String> command(BrokerFact command, Object... arguments) {
     return Stream.of(get(command).split(" ", -1)).map(word -> word.formatted(arguments)).toList();
   }
@@ -317,7 +321,7 @@ public record BrokerFacts(
         : source.has(get(STREAM_KEY));
   }
 
-  /** Returns the key that {@link #readsGroups} reads. */
+  /** Returns the key of the setting that shows whether a source reads message groups in order. */
   public String readsGroupsKey() {
     return get(READS_GROUPS_KEY);
   }
@@ -344,7 +348,7 @@ public record BrokerFacts(
     return fields.contains(property) ? "" : fieldKeys.get(property);
   }
 
-  /** Whether a queue's name alone shows that it has groups. */
+  /** Whether a queue's name marks it as a FIFO queue with message groups, as on SQS. */
   public boolean isFifo(String queue) {
     return readsGroupsKey().equals(queuesKey) && queue.matches(get(READS_GROUPS_VALUE));
   }
@@ -384,7 +388,7 @@ public record BrokerFacts(
     return sink.has(Keys.DELIVERY) && sink.is(Keys.DELIVERY, get(OFFSET_GUARANTEE));
   }
 
-  /** Compares by identity, as the released class did. */
+  /** Compares by identity, for compatibility with earlier releases. */
   @Override
   public boolean equals(@Nullable Object other) {
     return this == other;

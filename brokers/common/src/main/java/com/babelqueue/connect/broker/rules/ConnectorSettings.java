@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 
 /**
  * A connector's settings as they were posted, for code that cannot use the plugin's config class.
- * No accessor fails on a wrong value, which validation reports. Immutable.
+ * Accessors never throw for an invalid value, since validation reports it. Immutable.
  */
 public final class ConnectorSettings {
   /**
@@ -62,12 +62,10 @@ public final class ConnectorSettings {
     return values.getOrDefault(key, fallback).strip();
   }
 
-  /** Whether a setting is set and not blank. */
   public boolean has(String key) {
     return !text(key).isEmpty();
   }
 
-  /** Whether a setting is one of these words, ignoring case. */
   public boolean is(String key, String... words) {
     return Stream.of(words).anyMatch(text(key)::equalsIgnoreCase);
   }
@@ -85,8 +83,8 @@ public final class ConnectorSettings {
   }
 
   /**
-   * Parses a setting, or the fallback if it is not set; empty for a placeholder, a negative number
-   * or other text.
+   * Parses a numeric setting, using the fallback if it is not set. Returns empty for a placeholder,
+   * a negative number or other text.
    */
   public OptionalLong number(String key, long fallback) {
     String text = text(key, Long.toString(fallback));
@@ -94,7 +92,8 @@ public final class ConnectorSettings {
   }
 
   /**
-   * The config provider whose placeholder a setting holds. Only a worker can resolve such a value.
+   * Returns the name of the config provider if a setting holds a placeholder. Only a worker can
+   * resolve such a value.
    */
   public Optional<String> provider(String key) {
     return PLACEHOLDER.matcher(text(key)).results().findFirst().map(found -> found.group(1));
@@ -128,7 +127,10 @@ public final class ConnectorSettings {
     return text(Keys.CLASS).matches("(com\\.babelqueue\\..*)?ReinjectSink(Connector)?");
   }
 
-  /** Whether the connector is a source: by its class name, or else because it reads no topics. */
+  /**
+   * Whether the connector is a source. If its class name does not tell, a connector that reads no
+   * topics counts as a source.
+   */
   public boolean isSource() {
     String type = text(Keys.CLASS).replaceFirst("Connector$", "");
     return type.endsWith("Source")
@@ -149,7 +151,10 @@ public final class ConnectorSettings {
     return is(Keys.EXACTLY_ONCE, "required");
   }
 
-  /** The queues that a source's settings name, as {@code ${queue}} gives them. */
+  /**
+   * Returns a source's configured queues without any URL, ARN or namespace, as the {@code ${queue}}
+   * variable spells them.
+   */
   public List<String> queues() {
     BrokerFacts broker = broker();
     return list(broker.queuesKey()).stream()
@@ -157,7 +162,6 @@ public final class ConnectorSettings {
         .toList();
   }
 
-  /** Resolves the dead-letter topic template in a setting for one topic. */
   public String deadLetterTopic(String setting, String topic) {
     return text(setting, TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC).replace("${topic}", topic);
   }

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Recommends the settings of Connect's consumer that keep a sink fast with a distant Kafka. That
- * consumer receives one socket buffer, and at most one fetch, in each round trip. Immutable.
+ * Recommends the settings of Connect's consumer that keep a sink fast over a high-latency link to
+ * Kafka. That consumer receives one socket buffer, and at most one fetch, in each round trip.
+ * Immutable.
  *
  * <p>The consumer buffers up to two fetches of every partition, so the larger fetch size is divided
  * among a task's partitions.
@@ -20,7 +21,6 @@ public final class ConsumerSettings {
   private static final String RECEIVE_BUFFER = PREFIX + "receive.buffer.bytes";
   private static final String FETCH = PREFIX + "max.partition.fetch.bytes";
 
-  /** Kafka's default fetch size for each partition. */
   private static final int DEFAULT_FETCH = 1 << 20;
 
   /**
@@ -42,7 +42,7 @@ public final class ConsumerSettings {
     this.obstacle = obstacle;
   }
 
-  /** Looks up the topics of a sink. */
+  /** Looks up a sink's topics in Kafka, and returns the recommendation for them. */
   public static ConsumerSettings read(ConnectorSettings settings, KafkaAdmin kafka)
       throws BrokerException, InterruptedException {
     List<Integer> partitions = new ArrayList<>();
@@ -61,14 +61,15 @@ public final class ConsumerSettings {
   /**
    * Returns the recommendation for topics that have been looked up.
    *
-   * @param topics the number of partitions of each
+   * @param topics the partition count of each topic
    */
   static ConsumerSettings of(ConnectorSettings settings, List<Integer> topics) {
     if (!namesAllTopics(settings)) {
       return unknown(settings, "a pattern or a config provider chooses the topics");
     }
     long tasks = Math.max(1, settings.number(Keys.TASKS_MAX, 1).orElse(1));
-    // Kafka's default assignor gives the remainder of every topic to the same tasks.
+    // Round up for each topic: Kafka's default assignor gives every topic's leftover partitions to
+    // the same tasks.
     long partitions = topics.stream().mapToLong(count -> (count + tasks - 1) / tasks).sum();
     return new ConsumerSettings(
         settings,
@@ -83,7 +84,7 @@ public final class ConsumerSettings {
   /**
    * Returns the recommendation for topics that cannot be looked up.
    *
-   * @param reason a clause that follows "since"
+   * @param reason why the topics are unknown, as a clause to print after "since"
    */
   public static ConsumerSettings unknown(ConnectorSettings settings, String reason) {
     return new ConsumerSettings(settings, 0, reason);
@@ -104,7 +105,6 @@ public final class ConsumerSettings {
     return overrides;
   }
 
-  /** Describes what the {@link #overrides} assume, in sentences. */
   public String assumptions() {
     List<String> sentences = new ArrayList<>();
     if (!settings.has(FETCH)) {

@@ -25,7 +25,9 @@ public final class ConverterRules {
 
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
-  /** Converters that read a number or boolean, also from text that resembles such a value. */
+  /**
+   * Converters that produce numbers or booleans, even from text that only resembles such a value.
+   */
   private static final List<String> NUMBER_CONVERTERS =
       List.of(
           "IntegerConverter",
@@ -48,8 +50,8 @@ public final class ConverterRules {
   private ConverterRules() {}
 
   /**
-   * Reports converters that would change what a source writes. The value converter is the user's
-   * choice if the transforms turn the body into something else, such as a Struct.
+   * Reports converters that would change what a source writes. Any value converter is allowed if
+   * the transforms turn the body into something else, such as a Struct.
    */
   public static List<Finding> source(ConnectorSettings settings) {
     List<Finding> problems = new ArrayList<>();
@@ -132,7 +134,6 @@ public final class ConverterRules {
     return Stream.of(converters).anyMatch(name -> isOne(settings.text(setting), name));
   }
 
-  /** Reports converters that would change what a sink reads. */
   public static List<Finding> sink(ConnectorSettings settings) {
     List<Finding> problems = sinkChain(settings);
     refuse(VALUE, settings, Stream.of(NUMBER_CONVERTERS), problems);
@@ -170,9 +171,13 @@ public final class ConverterRules {
         .findFirst();
   }
 
-  /** Whether the value converter has a format of its own, such as Avro, even for bytes. */
+  /**
+   * Whether the value converter wraps even byte arrays in its own format, as an Avro converter
+   * does.
+   */
   public static boolean isTyped(ConnectorSettings settings) {
-    // Without transforms, an unknown converter writes dead letters like all other records.
+    // An unknown converter counts only if transforms change the body. Otherwise dead letters and
+    // ordinary records have the same type.
     return settings.has(VALUE)
         && !uses(settings, VALUE, BYTE_ARRAY, STRING)
         && (settings.transforms().changesBody()
@@ -201,7 +206,7 @@ public final class ConverterRules {
         && !uses(settings, VALUE, FRAMING_CONVERTERS.toArray(String[]::new));
   }
 
-  /** Whether the value converter is AWS Glue's for Avro, which writes nothing but records. */
+  /** Whether the value converter is AWS Glue's for Avro, which can write only Avro records. */
   public static boolean isGlue(ConnectorSettings settings) {
     return uses(settings, VALUE, "AWSKafkaAvroConverter");
   }
@@ -261,7 +266,7 @@ public final class ConverterRules {
     return warnings;
   }
 
-  /** The warnings about this project's transforms in another project's connector. */
+  /** Returns the warnings about this project's transforms in another project's connector. */
   public static List<Finding> ofForeign(ConnectorSettings settings) {
     List<Finding> warnings = new ArrayList<>();
     if (settings.isSource()) {
@@ -316,7 +321,9 @@ public final class ConverterRules {
         Finding.note(VALUE, change, "To send bodies unchanged, set " + VALUE + "=" + BYTES));
   }
 
-  /** Whether StringConverter has its default encoding; another one is an intended conversion. */
+  /**
+   * Whether StringConverter has its default encoding; any other encoding is taken as intentional.
+   */
   private static boolean isUtf8(ConnectorSettings settings) {
     return settings.text(ENCODING, "UTF-8").matches("(?i)UTF-?8");
   }
@@ -350,8 +357,8 @@ public final class ConverterRules {
   }
 
   /**
-   * Warns of transforms that get the wrong type of key or value. Validation cannot refuse them,
-   * since null keys and predicates let them work.
+   * Warns of transforms that get the wrong type of key or value. These are not errors, since such a
+   * transform may still work with null keys or a predicate.
    */
   private static void operands(ConnectorSettings settings, boolean sink, List<Finding> warnings) {
     TransformChain chain = settings.transforms();

@@ -73,7 +73,8 @@ final class FilterRules {
             .toList();
     boolean fails = predicate.is("missing", "", "fail");
     boolean drops = predicate.is("missing", "", "match") != predicate.is("invert", "", "true");
-    // Only a warning, since an envelope has the value in its body and can pass.
+    // This is only a warning, since envelopes have the property in their body and can still pass
+    // the filter.
     Optional<Finding> ofOrdinary =
         variables.stream()
             .flatMap(variable -> parts.whyOnlyInEnvelopes(variable).stream())
@@ -96,7 +97,8 @@ final class FilterRules {
     List<String> values = ConnectorSettings.entries(predicate.get("values", ""));
     boolean inverted = predicate.is("invert", "", "true");
     boolean missingMatches = predicate.is("missing", "", "match");
-    // A record for which the content has no value may still get the opposite outcome.
+    // The checks below must consider the missing setting, since a record without the content's
+    // value may get the opposite outcome.
     String setting = predicate.prefix() + "values";
     if (values.contains("*") && (missingMatches || (missingFails && !inverted))) {
       Finding why =
@@ -173,8 +175,8 @@ final class FilterRules {
   }
 
   /**
-   * Builds the refusal that describes a Filter's effect. The cause of {@code why} follows the
-   * predicate's name.
+   * Builds the validation error that describes a Filter's effect. The cause in {@code why} is
+   * printed after the predicate's name.
    */
   private static Finding outcome(String effect, String predicate, Finding why) {
     return Finding.refusal(

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The result of a rule, as validation, a starting connector and the command line report it.
+ * An error, warning or note about a connector's settings. Validation, a starting connector and the
+ * command line report findings.
  *
  * @param setting the key to change
- * @param remedy a sentence, or a lower-case clause that continues the cause; empty if a worker's
- *     message includes it
+ * @param remedy a sentence, or a lower-case clause that continues the cause; empty if the cause
+ *     already includes the remedy, as in a worker's error
  */
 public record Finding(String setting, String cause, String remedy, Severity severity) {
   /** How serious a finding is, which decides who refuses the connector. */
@@ -18,7 +19,9 @@ public record Finding(String setting, String cause, String remedy, Severity seve
     NOTE,
     /** The connector may work, so nothing refuses it. */
     WARNING,
-    /** The command line refuses the connector. A worker must accept it, since it ran before. */
+    /**
+     * The command line refuses the connector. A worker must accept it, since earlier releases did.
+     */
     PROBLEM,
     /** Both the command line and a worker's validation refuse the connector. */
     REFUSAL
@@ -40,7 +43,6 @@ public record Finding(String setting, String cause, String remedy, Severity seve
     return new Finding(setting, cause, remedy, Severity.REFUSAL);
   }
 
-  /** Adds the findings of severity {@code REFUSAL} to a validation's errors. */
   public static void refuse(List<Finding> findings, ConfigErrors errors) {
     findings.stream()
         .filter(finding -> finding.severity == Severity.REFUSAL)
@@ -66,7 +68,6 @@ public record Finding(String setting, String cause, String remedy, Severity seve
     return !remedy.isEmpty() && !Character.isLowerCase(remedy.charAt(0));
   }
 
-  /** Cause and remedy in one line. */
   public String line() {
     return remedy.isEmpty() ? cause : cause + (hasSentenceAsRemedy() ? ". " : "; ") + remedy;
   }

@@ -43,7 +43,9 @@ public final class GroupRules {
 
   private GroupRules() {}
 
-  /** Whether a source reads groups, and certainly gives their records no key. */
+  /**
+   * Whether a source reads FIFO groups or sessions, but is known to write records without a key.
+   */
   public static boolean lacksKey(ConnectorSettings source) {
     return source.broker().readsGroups(source) && !new SourceTopics(source).maySpread();
   }
@@ -191,7 +193,10 @@ public final class GroupRules {
     return sink.text(sink.broker().destinationKey());
   }
 
-  /** Returns the last fallback among the group templates, which therefore must have a value. */
+  /**
+   * Returns the group template that is tried last. If it has no value for a record, the message
+   * gets no group from the settings.
+   */
   private static String template(ConnectorSettings sink) {
     return sink.has(ANY_GROUP) ? sink.text(ANY_GROUP) : sink.text(sink.broker().groupKey());
   }

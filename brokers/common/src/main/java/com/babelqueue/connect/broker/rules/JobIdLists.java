@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Recognizes the Redis lists in which a job framework keeps only job ids, or nothing. Shared by the
- * connectors and the command line. Stateless.
+ * Recognizes the Redis lists in which a job framework keeps only job ids, and lists that no job
+ * worker reads. Shared by the connectors and the command line. Stateless.
  */
 public final class JobIdLists {
   private static final String SETTING = BrokerFacts.REDIS.queuesKey();
@@ -21,7 +21,6 @@ public final class JobIdLists {
 
   private JobIdLists() {}
 
-  /** Warns of each job-id list that a sink's setting names. */
   static Stream<Finding> ofSink(ConnectorSettings sink, String setting) {
     String cause =
         "List %s looks like a queue of %s, which holds only job ids. A job worker would mistake each message for the id of a job without data";
@@ -86,7 +85,6 @@ public final class JobIdLists {
                     .formatted(setting, key)));
   }
 
-  /** Returns the warning for a source that reads a framework's job-id list. */
   public static Finding warning(String key, String framework) {
     return Finding.warning(
         SETTING,

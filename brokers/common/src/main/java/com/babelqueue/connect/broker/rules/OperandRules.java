@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Warns where one of Kafka's transforms, or Debezium's router, gets a key or value that it fails on
- * or turns into Base64. Stateless.
+ * Warns if a Kafka transform or Debezium's router gets a key or value of the wrong type. The
+ * transform would fail, or turn bytes into Base64. Stateless.
  */
 final class OperandRules {
   private static final Set<String> FAIL_ON_NULL = Set.of("MaskField", "HeaderFrom");
@@ -38,7 +38,9 @@ final class OperandRules {
     }
   }
 
-  /** Returns a step's fault with this value as "cause; remedy"; empty if the step can work. */
+  /**
+   * Explains, as "cause; remedy", why a transform cannot handle this value type; empty if it can.
+   */
   private static String ofValue(Step step, Value value, boolean sink) {
     if (isPlain(value) && namesFields(step)) {
       return "names a field, and the body has no fields; put ParseJson before it";

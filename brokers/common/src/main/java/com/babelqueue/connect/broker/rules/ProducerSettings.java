@@ -11,14 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Recommends the largest safe settings of Connect's producer for a source. That producer sends one
- * batch for each partition and round trip, and TCP one socket buffer, so these two decide the rate
- * with a distant Kafka. The command line, validation and the log share this rule. Immutable.
+ * Recommends the largest safe settings of Connect's producer for a source. In each round trip, that
+ * producer sends one batch per partition, and TCP carries one socket buffer. Batch size and buffer
+ * size therefore limit throughput over a high-latency link. The command line, validation and the
+ * log share this rule. Immutable.
  *
- * <p>A batch must fit every topic, or a producer before Kafka 4.2 resends it for ever (KAFKA-8350).
- * And each partition that is being written takes two whole batches from the producer's buffer,
- * however little they hold: one in flight, and one that fills. The producer keeps that heap while
- * it is idle.
+ * <p>A batch must be within every topic's size limit, or a producer before Kafka 4.2 resends it for
+ * ever (KAFKA-8350). Each active partition also reserves two full-size batches in the producer's
+ * buffer, however little they hold: one in flight, and one being filled. The producer keeps that
+ * heap while it is idle.
  */
 public final class ProducerSettings {
   public static final String PREFIX = "producer.override.";
@@ -95,7 +96,7 @@ public final class ProducerSettings {
     this.fallbackReason = fallbackReason.isEmpty() ? fallbackReasonOfTopics() : fallbackReason;
   }
 
-  /** Looks up the topics of a source. */
+  /** Looks up a source's topics in Kafka, and returns the recommendation for them. */
   public static ProducerSettings read(ConnectorSettings settings, KafkaAdmin kafka)
       throws BrokerException, InterruptedException {
     SourceTopics source = new SourceTopics(settings);
@@ -105,7 +106,6 @@ public final class ProducerSettings {
         : of(settings, queues, TopicLimits.read(kafka, settings, source.named(queues).keySet()));
   }
 
-  /** Returns the recommendation for topics that have been looked up. */
   public static ProducerSettings of(
       ConnectorSettings settings, Collection<String> queues, List<TopicLimits> topics) {
     return new ProducerSettings(
@@ -120,7 +120,7 @@ public final class ProducerSettings {
   /**
    * Returns the recommendation for topics that cannot be looked up.
    *
-   * @param reason a clause that follows "since"
+   * @param reason why the topics are unknown, as a clause to print after "since"
    */
   public static ProducerSettings unknown(ConnectorSettings settings, String reason) {
     return new ProducerSettings(settings, List.of(), List.of(), reason);
@@ -148,8 +148,8 @@ public final class ProducerSettings {
   }
 
   /**
-   * Returns the recommended overrides, keeping a compression, linger, socket buffer or record limit
-   * that the source sets.
+   * Returns the recommended overrides. Compression, linger, socket buffer and record limit are left
+   * out if the source already sets them.
    */
   public Map<String, String> overrides() {
     Map<String, String> overrides = new LinkedHashMap<>();
@@ -160,7 +160,7 @@ public final class ProducerSettings {
     if (addsCodec()) {
       overrides.put(COMPRESSION, CODEC);
     } else if (choosesCodec() && !topicsKeepCodec()) {
-      // The worker's own setting may be to compress.
+      // Turn compression off explicitly, since the worker's settings may turn it on.
       overrides.put(COMPRESSION, NONE);
     }
     overrides.putAll(socketBuffer());
@@ -200,7 +200,10 @@ public final class ProducerSettings {
         && (!settings.has(Keys.MAX_RECORD_BYTES) || ownRecordLimit() <= recordLimit(true));
   }
 
-  /** The largest record that does not fail the task. Compression makes random bytes larger. */
+  /**
+   * Returns the largest record size that does not fail the task. With compression it leaves a
+   * margin, since incompressible data grows slightly.
+   */
   private long recordLimit(boolean compressed) {
     // A topic that accepts the source's largest record must still accept it compressed.
     long limit =
@@ -264,7 +267,6 @@ public final class ProducerSettings {
         : "Whether a larger batch is safe is unknown, since " + fallbackReason + ".";
   }
 
-  /** Describes what the {@link #overrides} assume, in sentences. */
   public String assumptions() {
     if (settings.toleratesErrors() || !fallbackReason.isEmpty()) {
       return "The batch is at most the example configurations' batch size, since "
@@ -284,11 +286,11 @@ public final class ProducerSettings {
   }
 
   /**
-   * Whether the recommended settings are much faster with a distant Kafka than the current ones, or
-   * the current batches exhaust the producer's buffer.
+   * Whether the recommendation is much faster than the current settings: over a high-latency link,
+   * or because the current batches exhaust the producer's buffer.
    */
   public boolean areMuchFaster() {
-    // A config provider may hide the size.
+    // If a config provider hides the batch size, assume the recommended size.
     long own = number(BATCH_SIZE, settings.has(BATCH_SIZE) ? batch() : DEFAULT_BATCH);
     // Compression at least halves typical text.
     long carried = batch() * (addsCodec() ? 2 : 1);

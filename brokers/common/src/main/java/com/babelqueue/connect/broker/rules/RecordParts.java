@@ -14,14 +14,15 @@ import org.apache.kafka.common.config.ConfigException;
 
 /**
  * Finds the keys, headers and properties that no record can have when it reaches a transform, and
- * the setting that causes it. A finding's cause is worded to follow a predicate's name. Immutable.
+ * the setting that is responsible. Each finding's cause is printed after a predicate's name.
+ * Immutable.
  *
  * @param before the transforms that the record has passed
  */
 record RecordParts(ConnectorSettings settings, List<Step> before) {
   private static final String HEADER = "header.";
 
-  /** The properties that the predicate also finds in an envelope's body. */
+  /** The properties that the {@code ContentMatches} predicate also finds in an envelope's body. */
   private static final Set<MessageProperty> IN_ENVELOPES =
       Set.of(MessageProperty.ID, MessageProperty.TYPE, MessageProperty.CORRELATION_ID);
 

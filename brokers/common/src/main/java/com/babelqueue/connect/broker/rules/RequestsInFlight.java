@@ -6,20 +6,20 @@ import java.util.Optional;
  * Decides when Connect's producer may have several requests in flight without risk to a source's
  * order. Shared by the log and the command line. Stateless.
  *
- * <p>A partition that does not know a producer yet accepts any batch as its first, and then refuses
- * the earlier ones for ever (KAFKA-15591). Only version 2 of Kafka's transactions rules that out.
+ * <p>A partition that does not know a producer yet accepts whichever batch arrives first, and then
+ * refuses the producer's earlier batches for ever (KAFKA-15591). Only version 2 of Kafka's
+ * transactions rules that out.
  */
 public final class RequestsInFlight {
-  /** The setting for the number of requests in flight. */
   public static final String IN_FLIGHT = "producer.override.max.in.flight.requests.per.connection";
 
   private RequestsInFlight() {}
 
   /**
-   * A warning for a source with several requests in flight.
+   * Returns a warning for a source with several requests in flight.
    *
-   * @param oldWorker whether the worker is older than Kafka 4.2, where exactly-once is no
-   *     protection
+   * @param oldWorker whether the worker is older than Kafka 4.2, where even an exactly-once source
+   *     is at risk
    */
   public static Optional<Finding> warning(ConnectorSettings settings, boolean oldWorker) {
 

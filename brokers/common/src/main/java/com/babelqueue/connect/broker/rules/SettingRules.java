@@ -42,7 +42,7 @@ public final class SettingRules {
       JobIdLists.ofSink(settings, "redis.queue.allowed").forEach(found::add);
       for (MessageProperty property : MessageProperty.ALL) {
         String key = "message." + property.key();
-        // An empty value removes the property's header, on any broker.
+        // An empty value always has an effect: it removes the property's header.
         String why = settings.has(key) ? whyUnused(settings, property) : "";
         if (!why.isEmpty()) {
           found.add(Finding.warning(key, key + " has no effect" + why, "remove it"));
@@ -71,8 +71,8 @@ public final class SettingRules {
   }
 
   /**
-   * Explains why a sink's setting of a property is unused, to follow "has no effect"; empty if it
-   * is used.
+   * Explains why a sink's {@code message.*} setting is unused, as text to append to "has no
+   * effect"; empty if it is used.
    */
   private static String whyUnused(ConnectorSettings sink, MessageProperty property) {
     String own = sink.broker().fieldKey(property);
@@ -118,7 +118,7 @@ public final class SettingRules {
                 Keys.ERRORS_TOPIC,
                 "Kafka allows no topic of this name, so the sink's tasks cannot start",
                 "name one topic, with only ASCII letters, digits, dots, underscores and hyphens")
-            // A managed service may replace a variable of its own.
+            // Only warn if the name has a variable, which a managed Connect service may replace.
             .warningIf(topic.contains("${")));
   }
 

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds valid source settings that would cause trouble for a later message. The command line's
- * {@code check} and a starting task share these rules, and each collects the facts itself.
- * Stateless.
+ * Finds source settings that are valid, but would mishandle some messages at run time. The command
+ * line's {@code check} and a starting task share these rules, and each looks up the broker's
+ * details itself. Stateless.
  */
 public final class SourceSettingRules {
   /**
-   * The core names of JMS fields. Artemis translates them in a queue's selector, but not in a
-   * subscription's.
+   * Maps JMS field names to Artemis Core names. Artemis translates JMS names in a queue's selector,
+   * but not in a subscription's.
    */
   private static final Map<String, String> CORE_NAMES =
       Map.of(

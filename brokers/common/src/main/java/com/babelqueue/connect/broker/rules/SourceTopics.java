@@ -19,8 +19,8 @@ public final class SourceTopics {
   private static final String CREATION = "topic.creation.";
 
   /**
-   * The variable that stands in for an unknown queue. A name that keeps a variable counts as
-   * unknown.
+   * The variable that stands in for an unknown queue. A topic name that still contains a variable
+   * counts as unknown.
    */
   private static final String QUEUE = "${queue}";
 
@@ -49,13 +49,13 @@ public final class SourceTopics {
   }
 
   /**
-   * Whether a task can ask Kafka about a topic by the name that a record has before the transforms.
+   * Whether a task can look up its records' topics: it has Kafka's address, and no transform
+   * renames the topics.
    */
   public boolean canBeLookedUp() {
     return settings.has(KafkaSettings.BOOTSTRAP_SERVERS) && !settings.transforms().renames();
   }
 
-  /** Whether it is certain that no record has a key. */
   boolean areKeyless() {
     return !settings.hasKey() && !settings.transforms().maySetKey();
   }
@@ -68,7 +68,6 @@ public final class SourceTopics {
     return !areKeyless() || settings.has(ProducerSettings.PREFIX + "partitioner.class");
   }
 
-  /** Whether Connect creates missing topics. */
   public boolean areCreated() {
     return settings.has(CREATION + "default.replication.factor");
   }
@@ -96,14 +95,14 @@ public final class SourceTopics {
                         && (!deadLettersPoison() || topics.containsValue(Keys.DEAD_LETTER_TOPIC)));
   }
 
-  /** The {@link #named} topics without those of ordinary records. */
+  /** Returns the {@link #named} topics that receive only dead letters. */
   public Set<String> deadLetters(Collection<String> queues) {
     return withoutTarget(named(queues));
   }
 
   /**
    * Returns the possible names of dead-letter topics, with variables such as {@code ${timestamp}}.
-   * They are complete only if {@link #followsAllRouters}.
+   * The result is complete only if {@link #followsAllRouters} is true.
    */
   public Set<String> deadLetterTemplates(Collection<String> queues) {
     String topic =
@@ -142,7 +141,7 @@ public final class SourceTopics {
   /**
    * Returns one queue's known topics, each with the setting that names it.
    *
-   * @param dated whether to follow a TimestampRouter too, as for a record of 1970
+   * @param dated whether to apply TimestampRouters too, using timestamp 0
    */
   private Map<String, String> ofQueue(String name, boolean dated) {
     boolean sanitized =
@@ -203,7 +202,6 @@ public final class SourceTopics {
     return renamed;
   }
 
-  /** Whether Connect would create the topic compacted. */
   public boolean isCreatedCompacted(String topic) {
     return createdWith(topic, "cleanup.policy").contains("compact");
   }
@@ -219,13 +217,18 @@ public final class SourceTopics {
         .findFirst();
   }
 
-  /** The partitions with which Connect would create the topic; empty for the brokers' default. */
+  /**
+   * The partition count with which Connect would create the topic; empty for the brokers' default.
+   */
   public Optional<Integer> createdPartitions(String topic) {
     String count = createdWith(topic, "partitions");
     return count.matches("\\d{1,9}") ? Optional.of(Integer.valueOf(count)) : Optional.empty();
   }
 
-  /** The size limit with which Connect would create the topic; the largest int without one. */
+  /**
+   * The size limit with which Connect would create the topic; {@code Integer.MAX_VALUE} if none is
+   * set.
+   */
   public int createdMaxBytes(String topic) {
     String bytes = createdWith(topic, "max.message.bytes");
     return bytes.matches("\\d{1,9}") ? Integer.parseInt(bytes) : Integer.MAX_VALUE;

@@ -12,12 +12,12 @@ import java.util.function.BinaryOperator;
 import org.apache.kafka.clients.admin.TopicDescription;
 
 /**
- * The settings of a topic that limit a producer's batches. A missing topic has those with which it
- * would be created. An unknown number is the largest int.
+ * The settings of a topic that limit a producer's batches. For a missing topic, these are the
+ * settings with which it would be created. An unknown number is {@code Integer.MAX_VALUE}.
  *
  * @param codec its {@code compression.type}; empty if unknown
  * @param partitions the partition count; for an existing topic, looked up only if the source may
- *     write several at once
+ *     write to several partitions at once
  */
 public record TopicLimits(
     String topic, boolean exists, int maxBytes, int segmentBytes, String codec, int partitions) {
@@ -74,9 +74,10 @@ public record TopicLimits(
   }
 
   /**
-   * Whether Kafka stores a batch of this codec as it is. Otherwise the limit applies after Kafka
-   * has recompressed the batch. A compressed batch can also exceed the producer's estimate; the
-   * producer splits a batch above {@code max.message.bytes}, but not above {@code segment.bytes}.
+   * Whether large batches with this compression are safe for the topic. Kafka must not recompress
+   * them, since the size limit applies after recompression. Also, {@code segment.bytes} must be at
+   * least {@code max.message.bytes}: a compressed batch can exceed the producer's estimate, and the
+   * producer splits it only if it exceeds {@code max.message.bytes}.
    */
   boolean keeps(String compression) {
     return (codec.equals("producer") || codec.equals(compression)) && segmentBytes >= maxBytes;

@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Finds the consumers of a topic, which would get a record that returns to it. Stateless. */
+/**
+ * Finds the consumers of a topic, since they would also receive the retries and redrives that
+ * return to that topic. Stateless.
+ */
 public final class TopicReaders {
   private TopicReaders() {}
 
@@ -28,8 +31,8 @@ public final class TopicReaders {
   }
 
   /**
-   * The groups in which a sink's tasks run now, among those that this user may see. Connect puts
-   * the connector's name into their client ids, whatever the group.
+   * Returns the consumer groups of a sink's running tasks, as far as this user may see them. Tasks
+   * are recognized by their client ids, which always contain the connector's name.
    */
   public static Set<String> groupsOf(KafkaAdmin kafka, String connector)
       throws BrokerException, InterruptedException {
@@ -51,7 +54,7 @@ public final class TopicReaders {
    * Warns if a retry or redrive that returns to a topic would affect its other readers.
    *
    * @param own the groups that the record is meant for
-   * @return empty if it would not, as far as this user may see
+   * @return empty if this user can see no such effect
    */
   public static Optional<Finding> warning(KafkaAdmin kafka, String topic, Set<String> own)
       throws BrokerException, InterruptedException {

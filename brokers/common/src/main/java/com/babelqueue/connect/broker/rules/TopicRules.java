@@ -104,19 +104,17 @@ public final class TopicRules {
     return written;
   }
 
-  /** The topics that the connector writes. */
   public List<String> topics() {
     return written.stream().map(WrittenTopic::topic).toList();
   }
 
-  /** Returns all findings about the written topics. */
   public List<Finding> findings(Lookup kafka) throws BrokerException, InterruptedException {
     return atLeast(Severity.NOTE, kafka);
   }
 
   /**
-   * Applies the rules in a worker's validation: refusals, and problems too if the command line
-   * asks.
+   * Applies the rules in a worker's validation. Severity {@code REFUSAL} fails the validation, and
+   * so does {@code PROBLEM} if the command line asks.
    *
    * @throws BrokerException naming the setting of the first finding
    */
@@ -148,7 +146,8 @@ public final class TopicRules {
   }
 
   private Optional<Finding> unwritable(WrittenTopic target, TopicState state) {
-    // Earlier releases accepted a sink that may not write its dead letters, so workers still do.
+    // Earlier releases accepted a sink that lacks permission for its dead-letter topic, so workers
+    // must still accept it.
     Severity severity =
         source == null && state != TopicState.MISSING ? Severity.PROBLEM : target.severity();
     BiFunction<String, String, Optional<Finding>> finding =
@@ -223,7 +222,8 @@ public final class TopicRules {
     int created = source.createdMaxBytes(target.topic());
     int limit = facts.exists() ? facts.maxBytes() : created;
     boolean ofLetters = !target.setting().equals(Keys.KAFKA_TOPIC);
-    // A task splits a dead letter to fit any limit that it knows.
+    // Dead letters need no warning if the task knows the topic's limit, since it then splits them
+    // to fit.
     if (limit >= largest || (ofLetters && (created <= limit || source.canBeLookedUp()))) {
       return Optional.empty();
     }

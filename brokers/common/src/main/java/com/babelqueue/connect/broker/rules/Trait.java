@@ -9,7 +9,10 @@ import java.util.stream.Stream;
 enum Trait {
   KEEPS_VALUE,
   NEEDS_FIELDS,
-  /** Writes envelopes or events, which only a converter for bytes or text leaves intact. */
+  /**
+   * The transform writes JSON envelopes or events, which only a converter for bytes or text leaves
+   * intact.
+   */
   WRITES_JSON,
   KEEPS_KEY,
   NEEDS_KEY_FIELDS,
@@ -21,7 +24,6 @@ enum Trait {
   ADDS_TYPED_HEADER,
   ADDS_OUR_HEADERS;
 
-  /** The type of a transform's output value, and its traits. */
   record Row(Value result, List<Trait> traits) {
     private Row with(Trait trait, boolean applies) {
       Stream<Trait> more = Stream.concat(traits.stream(), Stream.of(trait));
@@ -29,7 +31,10 @@ enum Trait {
     }
   }
 
-  /** Returns the row of a configured transform whose input value has the given type. */
+  /**
+   * Returns the output type and traits of a configured transform, for an input value of the given
+   * type.
+   */
   static Row of(Step step, Value value) {
     boolean json = value == Value.BYTES || value == Value.TEXT;
     Value edited = json ? Value.UNKNOWN : value;

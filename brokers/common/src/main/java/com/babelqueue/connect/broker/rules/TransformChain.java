@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 
 /**
  * Follows a record's value and headers through the known transforms, ours and Connect's, to find
- * what fails or garbles every record. Nothing is assumed after any other transform. Immutable.
+ * what fails or garbles every record. The output of any other transform counts as unknown.
+ * Immutable.
  */
 public final class TransformChain {
 
-  /** The type of a record's key or value. */
   enum Value {
     NONE,
     BYTES,
@@ -39,7 +39,10 @@ public final class TransformChain {
             .toList();
   }
 
-  /** Whether the transforms may turn the value into something other than the message's body. */
+  /**
+   * Whether the transforms may replace the message body with another kind of value, such as a
+   * Struct.
+   */
   public boolean changesBody() {
     return steps.stream()
         .anyMatch(step -> !step.has(Trait.KEEPS_VALUE) && !step.has(Trait.WRITES_JSON));
@@ -110,7 +113,7 @@ public final class TransformChain {
 
   /**
    * Returns the prefixes of the transforms that get an earlier transform's dead letters, and may
-   * fail on them or route them back. A source already protects its dead letters from Connect's
+   * fail on them or change their topic. A source already protects its dead letters from Connect's
    * transforms.
    */
   List<String> endangerDeadLetters(boolean sink) {
@@ -135,7 +138,7 @@ public final class TransformChain {
 
   /** Reports transforms whose headers the converter cannot write. */
   void checkHeaders(boolean takesBytes, List<Finding> problems) {
-    // Backwards, since a later transform may drop or convert the headers.
+    // Iterates backwards, since a later transform may drop or convert the headers.
     for (int i = steps.size() - 1; i >= 0 && !steps.get(i).has(Trait.MAY_DROP_HEADERS); i--) {
       Step step = steps.get(i);
       if (takesBytes && step.has(Trait.ADDS_TYPED_HEADER)) {
@@ -159,7 +162,6 @@ public final class TransformChain {
     }
   }
 
-  /** Whether every record gets a key. */
   public boolean setsKey() {
     return steps.stream().anyMatch(step -> step.has(Trait.SETS_KEY) && !step.has("predicate"));
   }
@@ -220,7 +222,6 @@ public final class TransformChain {
     return steps.stream().noneMatch(Step::mayChangeTopic);
   }
 
-  /** Whether the key has fields after the chain. */
   boolean endsWithKeyFields() {
     return steps.stream()
         .filter(step -> step.has(Trait.GIVES_KEY_FIELDS) || step.has(Trait.MAY_TAKE_KEY_FIELDS))

@@ -21,8 +21,9 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
 /**
- * The base of source and sink configurations. A shared setting gets its key, default and limits
- * here, and its description from each direction. Any thread may read it.
+ * The base of source and sink configurations. This class defines the key, default and limits of
+ * each shared setting, while sources and sinks supply their own descriptions. Any thread may read
+ * it.
  */
 public abstract class BridgeConfig extends RotatableConfig {
   /** The key of a task's number; set by the connector, never by a user. */
@@ -35,8 +36,8 @@ public abstract class BridgeConfig extends RotatableConfig {
               "Whether an invalid envelope goes to dead.letter.topic in the BabelQueue SDKs' format: JSON with a dead_letter block. If false, the dead letter keeps the original body. Headers give the reason either way.");
 
   /**
-   * The name, cached since senders read it for each message and {@link #originals} copies all
-   * settings.
+   * The connector's name, cached since senders read it for each message and {@link #originals}
+   * copies all settings.
    */
   private final String connectorName;
 
@@ -74,7 +75,9 @@ public abstract class BridgeConfig extends RotatableConfig {
     return Setting.list(Keys.HEADERS_EXCLUDE, List.of()).low("Excluded headers", doc);
   }
 
-  /** Begins the section "Messages" with the format. */
+  /**
+   * Creates the settings group "Messages", with {@code message.format} and the envelope settings.
+   */
   protected static ConfigSection messagesSection(ConfigDef def) {
     return new ConfigSection(def, "Messages")
         .add(MessageFormat.SETTING)
@@ -99,12 +102,14 @@ public abstract class BridgeConfig extends RotatableConfig {
     return MessageFormat.SETTING.of(this);
   }
 
-  /** The cluster where a source checks topics, and a sink writes retries and dead letters. */
+  /**
+   * Returns the settings of the Kafka cluster where a source checks topics, and a sink writes
+   * retries and dead letters.
+   */
   public final KafkaSettings kafka() {
     return new KafkaSettings(this);
   }
 
-  /** Whether duplicates are skipped, and which store remembers the ids. */
   public final IdempotencySettings idempotency() {
     return new IdempotencySettings(this, connectorName);
   }

@@ -13,9 +13,9 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * Collects the warnings that only a plugin can find, such as those about the real queue. Connect's
- * validation has only errors, so warnings are logged, and reach {@code check} as the response to
- * {@link CheckKey#WARNINGS}. Thread-safe.
+ * Collects the warnings that only a plugin can find, such as warnings about a queue's state on the
+ * broker. Connect's validation has only errors, so warnings are logged, and reach {@code check} as
+ * the response to {@link CheckKey#WARNINGS}. Thread-safe.
  */
 public final class PluginFindings {
   private static final EscapingLogger LOG = EscapingLogger.of(PluginFindings.class);
@@ -36,14 +36,13 @@ public final class PluginFindings {
   }
 
   /**
-   * Whether the command line is validating these settings, so that a further request is worth its
-   * cost.
+   * Whether the command line is validating these settings, and will show findings. Only then are
+   * extra broker requests for findings worthwhile.
    */
   public static boolean areWanted(AbstractConfig parsed) {
     return CheckKey.WARNINGS.isAskedIn(parsed.originals());
   }
 
-  /** Returns the findings that {@link #report} has kept. */
   public static Set<Finding> of(AbstractConfig parsed) {
     return parsed instanceof BridgeConfig bridge ? bridge.warnings : Set.of();
   }
@@ -63,7 +62,10 @@ public final class PluginFindings {
             .toList());
   }
 
-  /** The findings in a validation's result. A severity of a later release counts as a warning. */
+  /**
+   * Decodes the findings in a validation result. An unknown severity from a later release counts as
+   * a warning.
+   */
   public static List<Finding> in(List<ConfigValue> result) {
     return CheckKey.WARNINGS.answerIn(result).orElse(List.of()).stream()
         .map(line -> line.split("\t", -1))

@@ -14,7 +14,6 @@ public final class TaskSettings {
     return task.connectorName() + "-" + task.taskId();
   }
 
-  /** A copy of the settings for each task, with its number. */
   public static List<Map<String, String>> numbered(Map<String, String> settings, int tasks) {
     List<Map<String, String>> all = new ArrayList<>();
     for (int i = 0; i < tasks; i++) {

@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The validator of one setting. Each check takes the key and the value, and throws a {@code
- * ConfigException}. Null text passes, since Connect itself reports a required setting. Immutable.
+ * ConfigException}. A null value passes, since Connect itself reports a missing required setting.
+ * Immutable.
  *
- * @param description what the value looks like, for the reference
+ * @param description what the value looks like, for the settings reference
  */
 public record ValueCheck<T>(
     String description,
@@ -38,7 +39,10 @@ public record ValueCheck<T>(
     return value instanceof List<?> list ? list.stream().map(String::valueOf).toList() : List.of();
   }
 
-  /** Returns a copy with a check for {@link #ensureIntended}. */
+  /**
+   * Returns a copy that also runs this check in {@link #ensureIntended}, to catch valid values that
+   * are probably mistakes.
+   */
   public StrictValidator strictly(BiConsumer<String, T> check) {
     return new ValueCheck<>(description, reader, valid, check);
   }

@@ -9,14 +9,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The facts that a broker reports about one queue, stream, topic or exchange, without changing it.
- * A null field is unknown. The field names appear in {@code check --json}, so they must not change.
+ * Describes one queue, stream, topic or exchange, as read-only requests to the broker report it. A
+ * null field is unknown. The field names appear in {@code check --json}, so they must not change.
  * One thread fills the fields, and then passes the object to a {@link QueueSurvey}.
  */
 public final class QueueFacts {
   public static final String TOPIC = "topic";
 
-  /** The kind of a wildcard that selects no queue. */
+  /** The {@link #kind} of an entry for a wildcard that matches no queue. */
   public static final String PATTERN = "pattern";
 
   /** Whether a queue or subscription exists and is used. */
@@ -31,7 +31,7 @@ public final class QueueFacts {
     SKIPPED
   }
 
-  /** The name as the settings or the listing spell it. */
+  /** The name as the settings or the broker's queue list spell it. */
   public final String name;
 
   /** The kind of entity, such as {@link #TOPIC} or {@code stream}; null for a queue. */
@@ -46,12 +46,15 @@ public final class QueueFacts {
   /** The existing queue that may have been meant, if this one is missing. */
   public @Nullable String similar;
 
-  /** The partition count of a Kafka topic, which the command line describes in the same form. */
+  /** The partition count, set when the command line uses this class to describe a Kafka topic. */
   public @Nullable Integer partitions;
 
   public @Nullable Long waiting;
 
-  /** The unsettled messages that consumers hold, which are SQS's only sign of a consumer. */
+  /**
+   * The number of unsettled messages that consumers hold. On SQS, this is the only sign of a
+   * consumer.
+   */
   public @Nullable Long inFlight;
 
   /** The number of entries in a stream, read or not. */
@@ -64,7 +67,6 @@ public final class QueueFacts {
 
   public @Nullable Boolean sessions;
 
-  /** The type of the topic's schema. */
   public @Nullable String schema;
 
   public @Nullable List<Subscription> subscriptions;
@@ -82,12 +84,14 @@ public final class QueueFacts {
     return subscriptions == null ? Stream.empty() : subscriptions.stream();
   }
 
-  /** The subscription through which the source reads. */
   public Optional<Subscription> ours() {
     return knownSubscriptions().filter(subscription -> subscription.ours).findFirst();
   }
 
-  /** Marks a source's subscription, or adds it as a new one that begins at {@code start}. */
+  /**
+   * Marks the subscription that the source reads. If it does not exist, adds it as a subscription
+   * to be created at position {@code start}.
+   */
   public void subscribe(String subscription, String start) {
     List<Subscription> all = new ArrayList<>(knownSubscriptions().toList());
     Subscription own =
@@ -102,7 +106,10 @@ public final class QueueFacts {
     subscriptions = all;
   }
 
-  /** The consumers that are known to share a source's messages, its own tasks included. */
+  /**
+   * Returns the number of consumers known to compete for a source's messages, including the
+   * source's own tasks.
+   */
   public int competitors() {
     Integer count = ours().map(subscription -> subscription.consumers).orElse(consumers);
     return count == null || Boolean.TRUE.equals(independentConsumers) ? 0 : count;
@@ -139,7 +146,6 @@ public final class QueueFacts {
     public @Nullable Boolean sessions;
     public @Nullable Long waiting;
 
-    /** The number of running consumers. */
     public @Nullable Integer consumers;
 
     /** The most recent consumers, if the broker also remembers disconnected consumers. */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the facts that a broker reports about a connector's queues. Each fact is kept once it is
  * added, so a request that fails or hangs does not affect other facts. The survey's threads add
- * facts, the validation's thread ends the survey, and all state is guarded by this.
+ * facts, and the validation's thread ends the survey. All state is guarded by this object's lock.
  */
 public final class QueueSurvey {
   /**
@@ -40,8 +40,8 @@ public final class QueueSurvey {
   private static final int MAX_SUBSCRIPTIONS = 50;
 
   /**
-   * The length above which a queue is left out of a result. Only Redis, Artemis and Pulsar allow
-   * longer names.
+   * The name length above which a queue is left out of a result. Only Redis, Artemis and Pulsar
+   * allow longer names.
    */
   private static final int MAX_NAME_LENGTH = 500;
 
@@ -78,7 +78,7 @@ public final class QueueSurvey {
     queues.put(queue.name, queue);
   }
 
-  /** Adds to what is known of a queue. The change must not block. */
+  /** Updates a queue's facts. The callback runs under the lock, so it must not block. */
   public synchronized void update(String name, Consumer<QueueFacts> change) {
     QueueFacts queue = queues.getOrDefault(name, new QueueFacts(name, null));
     add(queue);
@@ -111,7 +111,10 @@ public final class QueueSurvey {
     add(queue);
   }
 
-  /** The queues that are skipped for this reason; for null, those that are not skipped. */
+  /**
+   * Returns the queues that are skipped for this reason. A null reason returns the queues that are
+   * not skipped.
+   */
   public synchronized List<String> names(@Nullable SkipReason why) {
     return queues.values().stream()
         .filter(queue -> queue.skipReason == why)
@@ -122,18 +125,18 @@ public final class QueueSurvey {
   /**
    * Notes facts that the broker does not reveal.
    *
-   * @param what the facts and what they need, as in "message counts (needs the Manage permission)"
+   * @param what the missing information and what is needed to read it, as in "message counts (needs
+   *     the Manage permission)"
    */
   public synchronized void unseen(String what) {
     unseen.add(what);
   }
 
-  /** Records that the survey timed out. */
   public void timedOut() {
     unseen("the facts that the broker did not report within " + ConnectionKeys.VALIDATE_TIMEOUT);
   }
 
-  /** Makes requests, and notes {@code what} as {@link #unseen} if they fail. */
+  /** Runs broker requests, and records {@code what} as {@link #unseen} if they fail. */
   public void attempt(String what, Requests requests) {
     try {
       requests.run();
@@ -187,7 +190,6 @@ public final class QueueSurvey {
             && TopicRules.misspelt(name, Set.of(other)).isPresent());
   }
 
-  /** Ends the survey and returns what it has found. */
   public synchronized SurveyResult result() {
     ended = true;
     Map<Boolean, List<QueueFacts>> bySkip =
@@ -208,13 +210,11 @@ public final class QueueSurvey {
         unseen.stream().distinct().toList());
   }
 
-  /** Asks a broker for the names of its queues. */
   @FunctionalInterface
   public interface Listing {
     Collection<String> names() throws BrokerException;
   }
 
-  /** Makes broker requests, and adds their results to the survey. */
   @FunctionalInterface
   public interface Requests {
     void run() throws BrokerException;

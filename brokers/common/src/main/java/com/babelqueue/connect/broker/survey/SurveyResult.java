@@ -21,7 +21,7 @@ import org.apache.kafka.common.config.ConfigValue;
  *
  * @param queues the facts of a bounded number of queues
  * @param queueCount the number of all queues that the connector uses
- * @param unseen the facts that the broker did not reveal, and what they need
+ * @param unseen the information that the broker did not reveal, and what is needed to read it
  */
 public record SurveyResult(
     List<QueueFacts> queues, long queueCount, long skippedCount, List<String> unseen) {
@@ -33,7 +33,6 @@ public record SurveyResult(
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL);
 
-  /** Returns the queues that are not skipped. */
   public Stream<QueueFacts> used() {
     return queues.stream().filter(queue -> queue.state != State.SKIPPED);
   }
@@ -62,9 +61,9 @@ public record SurveyResult(
   }
 
   /**
-   * Reads a validation's result.
+   * Extracts the survey result from a validation result.
    *
-   * @param named the queues of the settings, for a plugin that describes none
+   * @param named the configured queues, which are listed if the plugin sent no survey result
    */
   public static SurveyResult in(List<ConfigValue> validation, List<String> named) {
     Optional<String> answer = CheckKey.QUEUES.firstLineIn(validation);

@@ -64,12 +64,10 @@ public final class TlsClient {
     this.keyStore = keys.keyStore(config);
   }
 
-  /** Whether the connection is encrypted. */
   public boolean isOn() {
     return addressAsks || keys.enabled.of(config);
   }
 
-  /** Whether the broker's certificate must name the host that is connected to. */
   public boolean verifiesHostname() {
     return keys.verify.of(config);
   }
@@ -79,7 +77,6 @@ public final class TlsClient {
     return trustStore;
   }
 
-  /** The store with this client's certificate. */
   public TlsStore keyStore() {
     return keyStore;
   }
@@ -224,8 +221,8 @@ public final class TlsClient {
 
   /**
    * Makes a diagnostic handshake and waits for the broker's reaction. A broker that requires a
-   * client certificate may say so only after the handshake, and then closes. A client that has
-   * written by then usually sees only a closed connection.
+   * client certificate may send its alert only after the handshake, and then disconnect. The real
+   * client has usually written data by then, and sees only a closed connection.
    */
   private Optional<TlsFault> handshakeFault(String host, int port) throws BrokerException {
     AtomicBoolean asked = new AtomicBoolean();

@@ -74,16 +74,16 @@ public record TlsFault(Kind kind, @Nullable String said) {
     if (said.contains("unrecognized ssl message") || said.startsWith("not an ssl/tls record")) {
       return Kind.NO_TLS;
     }
-    // A plain exception without a cause means that the JDK refused the broker's TLS parameters. A
-    // closed connection has a cause or, with Netty, a subclass.
+    // An SSLHandshakeException without a cause means that the JDK refused the broker's TLS
+    // parameters. The exception for a closed connection has a cause or, with Netty, is a subclass.
     return failure.getClass() == SSLHandshakeException.class && failure.getCause() == null
         ? Kind.PROTOCOL
         : null;
   }
 
   /**
-   * Whether the kind is reliable. With TLS 1.2, a protocol alert may mean a refused client
-   * certificate.
+   * Whether {@link #kind} is certainly the real cause. With TLS 1.2, a protocol alert may mean a
+   * refused client certificate.
    */
   boolean isCertain() {
     return kind != Kind.PROTOCOL;
@@ -100,17 +100,12 @@ public record TlsFault(Kind kind, @Nullable String said) {
     return kind == Kind.NO_TLS ? kind.text : kind.text + " (" + said + ")";
   }
 
-  /** The cause of a failed handshake. */
   public enum Kind {
     /** The broker's certificate is not signed by a trusted authority, or has expired. */
     UNTRUSTED("the broker's certificate is not trusted"),
-    /** The broker's certificate does not name the host that was connected to. */
     OTHER_HOST("the broker's certificate is for another host"),
-    /** The broker wants a client certificate. */
     CLIENT_CERTIFICATE("the broker asks for a client certificate and got none that it accepts"),
-    /** No TLS version or cipher suite in common. */
     PROTOCOL("the broker and this client have no TLS version or cipher suite in common"),
-    /** The other side does not speak TLS. */
     NO_TLS("the broker does not speak TLS on that port");
 
     private final String text;

@@ -16,7 +16,6 @@ import org.apache.kafka.common.config.types.Password;
 public final class TlsSettings {
   public final Setting<Boolean> enabled;
 
-  /** Whether host names are verified. */
   final Setting<Boolean> verify;
 
   private final Setting<String> trustStore;

@@ -40,7 +40,6 @@ public final class TlsStore {
     this.secret = secret;
   }
 
-  /** The setting that names the file. */
   public String locationKey() {
     return file.key();
   }
@@ -49,13 +48,13 @@ public final class TlsStore {
     return secret.key();
   }
 
-  /** The file; null when there is none. */
+  /** The path of the store's file; null if it is not set. */
   public @Nullable String location() {
     String location = file.of(config);
     return location == null || location.isBlank() ? null : location;
   }
 
-  /** The password; null when there is none. */
+  /** The store's password; null if it is not set. */
   public @Nullable String password() {
     Password password = secret.of(config);
     return password == null || password.value().isEmpty() ? null : password.value();
@@ -178,7 +177,7 @@ public final class TlsStore {
         : "use a PKCS12, JKS or PEM file; openssl x509 -inform der converts a DER certificate";
   }
 
-  /** Returns the password, or an empty one, since a PEM key may be unencrypted. */
+  /** Returns the password, or an empty array if none is set, since a PEM key may be unencrypted. */
   private char[] keyPassword() {
     char[] password = chars();
     return password == null ? new char[0] : password;
@@ -189,8 +188,8 @@ public final class TlsStore {
   }
 
   /**
-   * Returns the error for a missing entry. It blames an unset password, without which a PKCS12
-   * store looks empty.
+   * Returns the error for a missing key or certificate. If no password is set, the error names the
+   * password setting, since a PKCS12 store looks empty without its password.
    */
   private BrokerException lacks(String what, @Nullable Exception cause) {
     return password() == null

@@ -25,12 +25,16 @@ public final class ClusterCheck {
 
   private ClusterCheck() {}
 
-  /** Adds a mismatch to the result, if the command line asks and both ids can be read in time. */
+  /**
+   * Adds a {@code CLUSTER_MISMATCH} entry if the command line asks for it and the two cluster ids
+   * differ. Adds nothing if an id cannot be read in time.
+   */
   static void addTo(Config result, AbstractConfig parsed) {
     if (!CheckKey.CLUSTER.isAskedIn(parsed.originals()) || !new KafkaSettings(parsed).isPresent()) {
       return;
     }
-    // Half the timeout, since the command line's wait also covers the broker's check.
+    // Use half the timeout, since the command line must also wait for the broker's connection
+    // check.
     Duration limit = ConnectionKeys.validateTimeout(parsed).dividedBy(2);
     AtomicBoolean differ = new AtomicBoolean();
     ConnectionCheck.run(

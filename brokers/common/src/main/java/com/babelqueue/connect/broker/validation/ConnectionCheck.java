@@ -47,7 +47,7 @@ public final class ConnectionCheck {
 
   private static final Duration POLL = Duration.ofMillis(500);
 
-  /** A worker that has loaded many classes within this time is still loading. */
+  /** How long after a burst of class loading the worker still counts as warming up. */
   private static final Duration LOADING_WINDOW = Duration.ofSeconds(5);
 
   private final String addressSetting;
@@ -66,7 +66,7 @@ public final class ConnectionCheck {
   private String lastTried;
 
   /**
-   * Begins one check, for one thread.
+   * Creates a single check, to be used by one thread.
    *
    * @param loadedClasses how many classes the JVM has loaded so far
    * @param ticker as {@link System#nanoTime}
@@ -109,7 +109,7 @@ public final class ConnectionCheck {
    * the client's own timeouts. A later check may also load classes, for TLS, a credential chain or
    * Kafka's client.
    *
-   * @param others tried after the broker, in order and within the same limit
+   * @param others the servers to try after the broker, in order and within the same time limit
    */
   static Optional<Failure> runWithWarmUp(
       Attempt attempt, List<OtherServer> others, String addressSetting, Duration limit) {
@@ -119,9 +119,10 @@ public final class ConnectionCheck {
   }
 
   /**
-   * Runs an attempt once, and waits longer only while the worker loads classes.
+   * Runs an attempt once. The time limit is extended, up to {@code coldLimit}, while the worker is
+   * loading classes.
    *
-   * @return whether it has ended without a failure
+   * @return whether the attempt succeeded in time
    */
   static boolean succeeds(Attempt attempt, Duration limit, Duration coldLimit) {
     LongSupplier loaded = ManagementFactory.getClassLoadingMXBean()::getTotalLoadedClassCount;
@@ -256,7 +257,6 @@ public final class ConnectionCheck {
         "the check failed: " + EnvironmentFault.in(cause).orElse(cause.getClass().getSimpleName()));
   }
 
-  /** One attempt to connect to the broker. */
   @FunctionalInterface
   public interface Attempt {
     /**
@@ -282,7 +282,6 @@ public final class ConnectionCheck {
    * @param message what an operator can act on
    */
   public record Failure(String setting, String message, Code code) {
-    /** Creates a failure that is not a timeout. */
     public Failure(String setting, String message) {
       this(setting, message, Code.FAILED);
     }

@@ -33,13 +33,13 @@ public final class MisreadValues {
     return QUOTED.matcher(value).matches();
   }
 
-  /** Whether a comment seems to follow the value. */
   public static boolean hasComment(String value) {
     return COMMENT.matcher(value).find();
   }
 
   /**
-   * Returns a warning for each of our keys with a misread value, and any key with a shell variable.
+   * Returns a warning for each value that has a shell variable. This connector's own settings are
+   * also checked for quotes and trailing comments.
    */
   static Map<String, String> in(Map<String, String> props, ConfigDef def, List<String> prefixes) {
     Map<String, String> found = new TreeMap<>();
@@ -56,8 +56,8 @@ public final class MisreadValues {
   }
 
   /**
-   * Returns an error for each placeholder that the worker left unresolved, which it does silently
-   * when it lacks the provider or the provider lacks the key. Validation refuses these.
+   * Returns a validation error for each unresolved config provider placeholder. A worker silently
+   * leaves a placeholder unresolved if the provider or the provider's key is missing.
    */
   static Map<String, String> unresolved(
       ConnectorSettings settings, ConfigDef def, List<String> prefixes) {
@@ -97,9 +97,9 @@ public final class MisreadValues {
   }
 
   /**
-   * Appends each message to the error that it may explain: the error of the same key, or else of
-   * another key of the same client, as when a broker refuses the URI's user because of the
-   * password.
+   * Appends each warning to the validation error that it may explain: the error of the same key, or
+   * else of another key with the same prefix. For example, a quoted password can cause an
+   * authentication error under the URI's key.
    */
   static void explain(Map<String, String> misread, List<ConfigValue> values) {
     List<ConfigValue> wrong = values.stream().filter(v -> !v.errorMessages().isEmpty()).toList();

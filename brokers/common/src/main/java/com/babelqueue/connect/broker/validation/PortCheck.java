@@ -11,8 +11,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Checks that a broker's address accepts connections. It runs before clients that log each failed
- * attempt, some at ERROR, since the runtime logs an outage only once. Stateless.
+ * Checks that a broker's address accepts connections. Some clients log each failed connection
+ * attempt, even at ERROR. Running this check before starting such a client lets the connector log
+ * the outage only once. Stateless.
  */
 public final class PortCheck {
   private static final Duration LIMIT = Duration.ofSeconds(2);

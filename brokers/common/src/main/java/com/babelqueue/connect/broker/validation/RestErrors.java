@@ -19,7 +19,9 @@ import org.apache.kafka.common.config.ConfigValue;
  */
 final class RestErrors {
 
-  /** Matches the Connect settings that our rules blame and that every worker defines. */
+  /**
+   * Matches the Connect settings for which our rules report errors, and which every worker defines.
+   */
   private static final Pattern CONNECT_KEYS =
       Pattern.compile(
           "(key|value|header)\\.converter|tasks\\.max|transforms(\\.[^.]+\\.type)?|errors\\.tolerance");
@@ -68,7 +70,6 @@ final class RestErrors {
     }
   }
 
-  /** Appends a sentence. */
   static String joined(String message, String sentence) {
     return message + (message.matches("(?s).*[.?]") ? " " : ". ") + sentence;
   }

@@ -28,9 +28,9 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Validates a connector's settings as a whole, the same way for sources and sinks: unknown keys
- * first, then what needs several keys, and the broker itself last and only when nothing else is
- * wrong. Stateless.
+ * Validates a connector's settings as a whole, the same way for sources and sinks. It checks single
+ * and unknown keys first, and then combinations of keys. It connects to the broker last, and only
+ * if nothing else is wrong. Stateless.
  */
 public final class SettingsValidation {
   private static final EscapingLogger LOG = EscapingLogger.of(SettingsValidation.class);
@@ -40,7 +40,8 @@ public final class SettingsValidation {
       "To skip this check, set " + ConnectionKeys.VALIDATE_CONNECTION.key() + "=false";
 
   /**
-   * The time limit of a validation including its survey. Connect ends a REST request after 90 s.
+   * The time limit of a validation, including its {@link QueueSurvey}. Connect ends a REST request
+   * after 90 s.
    */
   private static final Duration MAX_DURATION = Duration.ofSeconds(75);
 
@@ -73,7 +74,7 @@ public final class SettingsValidation {
   /**
    * Runs the checks in order.
    *
-   * @param findings the findings of the settings; receives those of the plugin
+   * @param findings the findings about the settings, to which the plugin's findings are added
    */
   private static <T extends AbstractConfig> Config check(
       Map<String, String> posted,
@@ -136,7 +137,8 @@ public final class SettingsValidation {
             ConnectionKeys.validateTimeout(parsed))
         .ifPresent(
             failure -> {
-              // Newer workers withhold the error of a setting that a config provider has filled.
+              // Log the failure too, since newer workers hide the error of a setting that comes
+              // from a config provider.
               LOG.info(
                   "The connection check of {} failed: {}",
                   settings.text("name", "a connector"),
@@ -160,7 +162,10 @@ public final class SettingsValidation {
     }
   }
 
-  /** Runs the survey with a separate time limit. Its failures cannot fail the validation. */
+  /**
+   * Asks the broker to describe the connector's queues, with a separate time limit. Its failures
+   * cannot fail the validation.
+   */
   private static <T extends AbstractConfig> SurveyResult survey(
       Rules<T> rules, T parsed, Duration left) {
     QueueSurvey survey = new QueueSurvey();
@@ -177,8 +182,8 @@ public final class SettingsValidation {
   }
 
   /**
-   * Logs what validation would refuse or cannot warn of, at the start of a connector. Its settings
-   * may be older than a rule, so it keeps running.
+   * Logs the errors and warnings about a starting connector's settings. The connector keeps
+   * running, since its settings may have been accepted before a rule existed.
    */
   public static void warn(Map<String, String> props, ConfigDef def, Rules<?> rules) {
     warnings(props, def, prefixes(rules)).forEach(warning -> LOG.warn("{}", warning));
@@ -238,14 +243,14 @@ public final class SettingsValidation {
     }
 
     /**
-     * Returns the user's original settings, if the validated ones have examples in place of
-     * wildcards.
+     * Returns the settings as the user posted them. The validated settings may have example names
+     * instead of wildcards.
      */
     default ConnectorSettings asPosted(Map<String, String> validated) {
       return new ConnectorSettings(validated);
     }
 
-    /** Returns the refusals that need no parsed settings. */
+    /** Returns the validation errors that can be found without parsing the settings. */
     List<Finding> checkRaw(ConnectorSettings settings);
 
     /**
@@ -273,7 +278,7 @@ public final class SettingsValidation {
      */
     default void survey(T parsed, QueueSurvey survey) throws BrokerException {}
 
-    /** The servers to try after {@link #connect}, on its thread. */
+    /** Returns further servers to check after {@link #connect}, on the same thread. */
     default List<ConnectionCheck.OtherServer> otherServers(T parsed) {
       return List.of();
     }

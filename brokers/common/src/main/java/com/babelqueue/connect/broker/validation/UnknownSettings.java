@@ -23,8 +23,9 @@ import org.apache.kafka.common.config.ConfigValue;
 /**
  * Finds unknown keys. Connect ignores them, so the default would silently apply.
  *
- * <p>A key is a mistake when it begins like one of ours, or is close to one of ours or of
- * Connect's. Any other may belong to a platform or a tool, and gets only a warning. Stateless.
+ * <p>An unknown key is an error if it has the prefix of one of our settings, or looks like a typo
+ * for one of our or Connect's settings. Any other key may belong to a platform or a tool, and gets
+ * only a warning. Stateless.
  */
 public final class UnknownSettings {
 
@@ -91,8 +92,8 @@ public final class UnknownSettings {
   private static final String EXCLUDE = "queues.exclude";
 
   /**
-   * Keys whose prefix does not make an unknown key a mistake: before 1.6.0 Pulsar's source had no
-   * {@code queues.} key, and accepted unknown keys with that prefix.
+   * Our keys that are ignored when an unknown key's prefix is compared with ours. Before 1.6.0,
+   * Pulsar's source had no {@code queues.} key, and accepted unknown keys with that prefix.
    */
   private static final Set<String> ADDED_IN_1_6 = Set.of(EXCLUDE, "queues.include.dead.letters");
 
@@ -147,8 +148,8 @@ public final class UnknownSettings {
   }
 
   /**
-   * Returns the response to {@link CheckKey#UNKNOWN}, without unlisted transforms, which the
-   * command line finds itself.
+   * Returns the response to {@link CheckKey#UNKNOWN}. Settings of transforms that are missing from
+   * {@code transforms} are left out, since the command line finds them itself.
    */
   static List<ConfigValue> requested(
       Map<String, String> props, ConfigDef def, Collection<String> allowed) {
@@ -239,7 +240,10 @@ public final class UnknownSettings {
         .toList();
   }
 
-  /** A transform or predicate that has settings, and that its chain does not list. */
+  /**
+   * A transform or predicate that has settings, but is missing from {@code transforms} or {@code
+   * predicates}.
+   */
   public record Unlisted(String chain, String alias) {}
 
   /**

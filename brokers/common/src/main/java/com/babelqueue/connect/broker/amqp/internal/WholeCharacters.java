@@ -23,7 +23,7 @@ public final class WholeCharacters {
     Object[] encodings = encodings(decoder);
     Object usual = encodings[EncodingCodes.CHAR];
     if (usual instanceof Proxy) {
-      // Already installed: connections may share a thread, and so its decoder.
+      // Already installed: connections that share a thread also share its decoder.
       return;
     }
     encodings[EncodingCodes.CHAR] =
