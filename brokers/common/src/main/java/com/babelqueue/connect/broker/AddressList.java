@@ -38,7 +38,7 @@ public abstract class AddressList<A> implements ConfigDef.Validator {
   /** Rejects a blank host, and a port that is zero or too high. A negative port means none. */
   protected static void check(String host, int port) {
     if (host.isBlank() || port == 0 || port > MAX_PORT) {
-      throw new IllegalArgumentException("no host and port");
+      throw new IllegalArgumentException("the host is blank or the port is out of range");
     }
   }
 

@@ -26,15 +26,15 @@ public final class ConnectionKeys {
       Setting.number("fatal.after.ms", 300_000, Range.atLeast(0))
           .as(Duration::ofMillis)
           .low(
-              "Time until a refusal fails the task",
+              "Retry time for configuration errors",
               "How long in ms the broker may keep refusing the configuration (wrong password, "
-                  + "missing queue or permission) before the task stops retrying and fails. An outage never fails a task.");
+                  + "missing queue, topic or permission) before the task stops retrying and fails. An outage never fails a task.");
 
   public static final Setting<Boolean> VALIDATE_CONNECTION =
       Setting.flag("validate.connection", true)
           .low(
               "Connect during validation",
-              "Whether validation connects to the broker and checks the queues.");
+              "Whether validation connects to the broker and checks the connector's queues or topics.");
 
   public static final Setting<Duration> VALIDATE_TIMEOUT =
       Setting.number(

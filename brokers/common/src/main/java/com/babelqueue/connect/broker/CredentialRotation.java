@@ -101,7 +101,7 @@ final class CredentialRotation {
       if (!unreadable) {
         // The provider's message is left out, since it may quote a secret.
         LOG.warn(
-            "Cannot read the configuration again ({}), so the task keeps its credentials; check the"
+            "Cannot reload the configuration to look for rotated credentials ({}), so the task keeps its current credentials; check the"
                 + " worker's config providers",
             e.getClass().getSimpleName());
       }

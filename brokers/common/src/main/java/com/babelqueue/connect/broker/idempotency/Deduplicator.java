@@ -213,7 +213,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   public void close() {
     if (!unwritten.isEmpty()) {
       LOG.warn(
-          "The task stops with {} message ids that its idempotency store has not saved; their messages are not recognized as duplicates if redelivered. Check that the store is reachable",
+          "The task is stopping before {} message ids were saved to the idempotency store; if those messages are redelivered, they will not be recognized as duplicates. Check that the store is reachable",
           unwritten.size());
     }
     store.close();

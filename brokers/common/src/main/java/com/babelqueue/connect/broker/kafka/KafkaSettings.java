@@ -192,7 +192,7 @@ public final class KafkaSettings {
       if (RESERVED.contains(name)) {
         problems.accept(
             CLIENT_PREFIX + name,
-            "is fixed by the connector, so that no record is lost; remove it");
+            "cannot be overridden, since the connector sets it to prevent record loss; remove this setting");
       } else if (!KNOWN.contains(name)) {
         // Only typos are reported: other keys may be for a plugin, such as a callback handler.
         String nearest = Objects.requireNonNull(NearestName.of(name, KNOWN));

@@ -100,7 +100,7 @@ public final class RetryTiers {
    */
   public int afterFailure(int attemptsBefore) {
     if (delays.isEmpty()) {
-      throw new IllegalStateException("no retry tiers");
+      throw new IllegalStateException("cannot choose a retry topic, since retry.tiers is empty");
     }
     return Math.min(Math.max(attemptsBefore, 0), delays.size() - 1) + 1;
   }

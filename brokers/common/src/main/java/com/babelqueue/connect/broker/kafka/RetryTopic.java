@@ -23,7 +23,8 @@ public record RetryTopic(String workTopic, int tier) {
   /** Rejects an empty work topic and a tier below 1. */
   public RetryTopic {
     if (workTopic.isEmpty() || tier < 1) {
-      throw new IllegalArgumentException("a retry topic has a work topic and a tier from 1");
+      throw new IllegalArgumentException(
+          "a retry topic needs a non-empty work topic and a tier of at least 1");
     }
   }
 

@@ -27,7 +27,7 @@ public enum SkipReason {
   NOT_RECEIVABLE("disabled for receiving, or forwards its messages"),
   UNSUPPORTED_NAME("its name has a comma, a * or surrounding spaces; rename it"),
   OTHER_TYPE(
-      "of another queue type, and a source reads either streams or other queues; see redis.queue.type or rabbitmq.stream.offset"),
+      "not of the type that this source reads (a source reads either streams or other queues); check redis.queue.type or rabbitmq.stream.offset"),
 
   /** A reason that a later release has added. */
   OTHER("see the worker's log");

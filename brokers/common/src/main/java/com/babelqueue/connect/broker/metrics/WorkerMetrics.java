@@ -130,7 +130,9 @@ public final class WorkerMetrics {
               }
             });
       } catch (IllegalArgumentException | IllegalStateException e) {
-        LOG.debug("Cannot show queue depths while this task or a former one stops", e);
+        LOG.debug(
+            "Cannot update the queue-depth metrics while this task or its previous instance is stopping",
+            e);
       }
     }
 

@@ -60,7 +60,7 @@ public final class StoreRetries {
       call.run();
     } catch (BrokerException e) {
       BrokerException failure = reads.judge(e);
-      failed(reads, readOutage, "read", "messages wait until it can be read", failure);
+      failed(reads, readOutage, "read", "delivery is paused until the store is readable", failure);
       if (!failure.isRetriable()) {
         throw failure;
       }
@@ -81,7 +81,7 @@ public final class StoreRetries {
     try {
       call.run();
     } catch (BrokerException e) {
-      failed(writes, writeOutage, "write to", "duplicates may pass after a restart", e);
+      failed(writes, writeOutage, "write to", "duplicates may go undetected after a restart", e);
       return false;
     }
     succeeded(writes, writeOutage, "write to");

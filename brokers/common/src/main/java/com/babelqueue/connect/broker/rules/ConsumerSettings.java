@@ -65,7 +65,7 @@ public final class ConsumerSettings {
    */
   static ConsumerSettings of(ConnectorSettings settings, List<Integer> topics) {
     if (!namesAllTopics(settings)) {
-      return unknown(settings, "a pattern or a config provider chooses the topics");
+      return unknown(settings, "the sink's topics come from topics.regex or a config provider");
     }
     long tasks = Math.max(1, settings.number(Keys.TASKS_MAX, 1).orElse(1));
     // Round up for each topic: Kafka's default assignor gives every topic's leftover partitions to
@@ -112,7 +112,7 @@ public final class ConsumerSettings {
           obstacle.isEmpty()
               ? "The fetch size assumes that a task reads %s, and takes up to %s of its heap. Lower the fetch size when you add partitions or topics, or reduce tasks.max."
                   .formatted(Amounts.partitions(partitions), Amounts.bytes(2L * TASK_FETCH_BYTES))
-              : "The fetch keeps its size, since " + obstacle + ".");
+              : "The fetch size is not raised, since " + obstacle + ".");
     }
     if (!settings.has(RECEIVE_BUFFER)) {
       sentences.add(

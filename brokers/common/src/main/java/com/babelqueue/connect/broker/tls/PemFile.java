@@ -123,7 +123,7 @@ final class PemFile {
       return info.getKeySpec(cipher);
     } catch (GeneralSecurityException e) {
       throw new KeyStoreException(
-          "an encrypted key that the password does not open",
+          "an encrypted key that the password does not decrypt",
           new UnrecoverableKeyException(e.getClass().getSimpleName()));
     }
   }

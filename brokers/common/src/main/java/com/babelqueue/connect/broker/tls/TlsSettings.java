@@ -29,7 +29,7 @@ public final class TlsSettings {
         Setting.flag(prefix + "ssl.enabled", false)
             .medium(
                 "Use TLS",
-                "Whether the connection uses TLS. A URI with a TLS scheme enables TLS too; if TLS is off, the other TLS settings are refused.");
+                "Whether the connection uses TLS. A URI with a TLS scheme enables TLS too. Without TLS, validation rejects the other TLS settings.");
     verify =
         Setting.flag(prefix + "ssl.verify.hostname", true)
             .low(

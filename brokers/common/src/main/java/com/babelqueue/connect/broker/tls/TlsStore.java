@@ -114,7 +114,7 @@ public final class TlsStore {
     try {
       factory.init(store, keyPassword());
     } catch (UnrecoverableKeyException e) {
-      throw lacks("private key that opens with the store's password", e);
+      throw lacks("private key that the store's password can decrypt", e);
     }
     if (store != null && !holdsKey(store)) {
       throw lacks("private key", null);

@@ -161,7 +161,8 @@ public final class ConnectionCheck {
       return failure.map(this::describe);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return Optional.of(new Failure(addressSetting, "the check was interrupted"));
+      return Optional.of(
+          new Failure(addressSetting, "the connection check was interrupted; validate again"));
     }
   }
 
