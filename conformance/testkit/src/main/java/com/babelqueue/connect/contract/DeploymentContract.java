@@ -17,6 +17,9 @@ import org.junit.jupiter.api.TestFactory;
  */
 @SystemTest
 public abstract class DeploymentContract {
+  /** The system property with the checkout of {@link Fault#UPGRADE}. */
+  static final String RELEASED = "released";
+
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
   /** Starts the servers of one run, which closes them, and returns their kinds of queue. */
@@ -36,6 +39,13 @@ public abstract class DeploymentContract {
     List<QueueKind> kinds = startQueues(exactlyOnce);
     kinds.stream().map(kind -> kind.broker).distinct().forEach(started::push);
     String broker = kinds.get(0).broker.name();
+    List<String> modules = List.of("source-connectors/" + broker, "sink-connectors/" + broker);
+    List<Path> built = modules.stream().map(PluginJar::of).toList();
+    String released = System.getProperty(RELEASED);
+    List<Path> first =
+        released == null
+            ? built
+            : modules.stream().map(module -> PluginJar.of(Path.of(released), module)).toList();
     Deployment deployment =
         new Deployment(
             exactlyOnce,
@@ -47,12 +57,12 @@ public abstract class DeploymentContract {
                     pattern,
                     "topic.replacement",
                     replacement),
-            PluginJar.of("source-connectors/" + broker),
-            PluginJar.of("sink-connectors/" + broker),
+            first.get(0),
+            first.get(1),
             Path.of(System.getProperty("babelqueue.debezium")));
     started.push(deployment);
     Deployment.each(kinds, deployment::add);
-    return new FaultScript(deployment).tests();
+    return new FaultScript(deployment, List.of(built, first)).tests();
   }
 
   @AfterEach

@@ -17,6 +17,11 @@ public enum Fault {
 
   /** One queue of a source is missing at its start, appears, and is deleted under load. */
   QUEUE_LOST,
+  /**
+   * The workers restart in turn with this build's plugins, and then with those that they started
+   * with. It strikes only with {@code -Dreleased=}, which names a built checkout of a release.
+   */
+  UPGRADE,
   /** One worker stops, then the other, and a new one starts. */
   ROLL,
   /** The worker with all tasks dies, with messages that have arrived and are not settled. */
@@ -62,6 +67,10 @@ public enum Fault {
 
   /** How often it strikes. {@code -Dfaults=KILL,CUT,CUT} strikes only these. */
   int times() {
+    boolean upgrade = System.getProperty(DeploymentContract.RELEASED) != null;
+    if (this != BACKLOG && (upgrade || this == UPGRADE)) {
+      return upgrade && this == UPGRADE ? 1 : 0;
+    }
     String chosen = System.getProperty("faults");
     if (this != BACKLOG && chosen != null) {
       return (int)

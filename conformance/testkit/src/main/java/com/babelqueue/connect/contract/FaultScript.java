@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.babelqueue.connect.harness.Administrator;
 import com.babelqueue.connect.harness.ConnectRest;
+import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.PluginJar;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,6 +39,9 @@ final class FaultScript {
   private final Random random = new Random(Deployment.SEED);
   private final AmbiguousRepeats repeats;
 
+  /** The plugin jars that {@link Fault#UPGRADE} installs, in order. */
+  private final List<List<Path>> releases;
+
   /** Whether every connector has got over the last fault. */
   private boolean recovered = true;
 
@@ -45,7 +50,8 @@ final class FaultScript {
    */
   private boolean struck;
 
-  FaultScript(Deployment deployment) {
+  FaultScript(Deployment deployment, List<List<Path>> releases) {
+    this.releases = releases;
     this.deployment = deployment;
     workers = deployment.workers;
     brokers = new BrokerFaults(deployment);
@@ -57,7 +63,7 @@ final class FaultScript {
     try (Deployment deployment =
         new Deployment(exactlyOnce, Deployment::stockRouter, PluginJar.underTest())) {
       deployment.add(kind);
-      FaultScript script = new FaultScript(deployment);
+      FaultScript script = new FaultScript(deployment, List.of());
       for (Fault fault :
           script.faults().stream().filter(faults.or(Fault.BACKLOG::equals)).toList()) {
         script.play(fault);
@@ -143,6 +149,7 @@ final class FaultScript {
       case PAUSE -> pause();
       case RECONFIGURE -> inTurn(connector -> reconfigure(connector, 2));
       case QUEUE_LOST -> loseQueue();
+      case UPGRADE -> upgrade();
       case ROLL -> roll();
       case FREEZE, FREEZE_AND_CUT -> freeze(fault == Fault.FREEZE_AND_CUT);
       case HALF_OPEN -> halfOpen();
@@ -199,6 +206,26 @@ final class FaultScript {
       connector.settings.put("tasks.max", Integer.toString(tasks));
     }
     connector.put();
+  }
+
+  /** Each worker stops and joins with messages in flight, beside a worker of the other release. */
+  private void upgrade() throws Exception {
+    deployment.interruptions = 4 * releases.size();
+    for (List<Path> jars : releases) {
+      for (ConnectWorkerProcess worker : workers.running()) {
+        deployment.load(Load.USUAL);
+        deployment.each(FaultScript::flowSlowly);
+        workers.install(worker, jars);
+        deployment.each(connector -> connector.feed(Load.USUAL));
+        workers.scaleTo(2);
+        deployment.each(connector -> connector.link.heal());
+        deployment.settle(deployment.connectors());
+        deployment.awaitRebalance();
+        assertThat(worker.rest().pluginVersions())
+            .singleElement()
+            .satisfies(version -> assertThat(jars.get(0).toString()).contains(version + "-plugin"));
+      }
+    }
   }
 
   /** A new worker knows nothing of what the tasks of the last one have acknowledged. */

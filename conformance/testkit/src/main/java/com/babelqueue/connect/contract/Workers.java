@@ -2,6 +2,8 @@ package com.babelqueue.connect.contract;
 
 import com.babelqueue.connect.harness.ConnectRest;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +37,12 @@ final class Workers implements AutoCloseable {
         running.add(worker);
       }
     }
+  }
+
+  /** Stops a worker in good order, and gives it other plugin jars for its next start. */
+  void install(ConnectWorkerProcess worker, List<Path> jars) throws IOException {
+    running.remove(worker);
+    worker.install(jars);
   }
 
   /** Kills workers until so many are left. */

@@ -181,6 +181,16 @@ public final class ConnectRest {
     return classes;
   }
 
+  /** Returns the distinct versions of this project's connector plugins on the worker. */
+  public List<String> pluginVersions() {
+    return get("/connector-plugins")
+        .valueStream()
+        .filter(plugin -> plugin.path("class").asText().startsWith("com.babelqueue."))
+        .map(plugin -> plugin.path("version").asText())
+        .distinct()
+        .toList();
+  }
+
   /** Returns the state of a connector; a connector just created may still be unknown (404). */
   public ConnectorStatus status(String name) {
     return statusOf(get(connector(name) + "/status"));

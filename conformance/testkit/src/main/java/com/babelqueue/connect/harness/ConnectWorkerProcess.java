@@ -207,6 +207,14 @@ public final class ConnectWorkerProcess implements RunningWorker {
     answered = true;
   }
 
+  /** Stops the worker in good order, and replaces its first plugin jars for its next start. */
+  public void install(List<Path> jars) throws IOException {
+    stop();
+    for (int i = 0; i < jars.size(); i++) {
+      plugins.replace(i, jars.get(i));
+    }
+  }
+
   private boolean answers() {
     rest.awaitReady(Duration.ZERO);
     return true;

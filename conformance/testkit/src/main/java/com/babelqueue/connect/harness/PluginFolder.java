@@ -2,6 +2,7 @@ package com.babelqueue.connect.harness;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +35,17 @@ final class PluginFolder implements AutoCloseable {
       directory.close();
       throw new UncheckedIOException("a plugin jar could not be copied", e);
     }
+  }
+
+  /** Replaces the jar of the plugin that {@link #of} got at this index. */
+  void replace(int index, Path jar) throws IOException {
+    Path plugin = directory.path().resolve("plugin-" + index);
+    try (DirectoryStream<Path> installed = Files.newDirectoryStream(plugin)) {
+      for (Path old : installed) {
+        Files.delete(old);
+      }
+    }
+    place(jar, plugin.resolve(jar.getFileName()));
   }
 
   /** Tests start a hundred workers, and a jar has up to 60 MB. */

@@ -42,7 +42,12 @@ public final class PluginJar {
    * @throws HarnessException when the build has not made exactly one
    */
   public static Path of(String module) {
-    Path target = Path.of(System.getProperty(ROOT, "")).resolve(module).resolve("target");
+    return of(Path.of(System.getProperty(ROOT, "")), module);
+  }
+
+  /** Returns a module's plugin jar in another built checkout, such as that of a release. */
+  public static Path of(Path checkout, String module) {
+    Path target = checkout.resolve(module).resolve("target");
     List<Path> jars = new ArrayList<>();
     try (DirectoryStream<Path> found = Files.newDirectoryStream(target, "*-plugin.jar")) {
       found.forEach(jars::add);
