@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the records that a validating transform refuses. It raises an error, drops them, or
- * routes them to another topic with the reason in headers and nothing else changed (POI-2).
- * Immutable.
+ * routes them to another topic with the reason in headers and nothing else changed (POI-2). Owned
+ * by the transform's thread.
  */
 final class RefusedRecords {
 
