@@ -62,7 +62,7 @@ public final class ContractHeaders {
   public static final List<String> PROJECTED =
       List.of(JOB, TRACE_ID, MESSAGE_ID, SCHEMA_VERSION, SOURCE_LANG, ATTEMPTS);
 
-  /** The prefix of every Kafka header that the contract or this project defines. */
+  /** The prefix of the contract's own headers, and of {@link DeadLetterHeaders}. */
   private static final String PREFIX = "bq-";
 
   private ContractHeaders() {}

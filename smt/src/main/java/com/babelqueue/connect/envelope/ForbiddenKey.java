@@ -2,7 +2,8 @@ package com.babelqueue.connect.envelope;
 
 /**
  * An envelope key that producers must not write. Readers ignore it and still accept the envelope.
- * It is dropped whenever a decoded envelope is written again (FORB-1 to FORB-6).
+ * It is dropped when an envelope is normalized, but not when only its attempts are changed (FORB-1
+ * to FORB-6).
  *
  * <p>Only these five positions count; {@code data.timestamp} or a top-level {@code ts} are allowed
  * (FORB-4).

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Converts any Connect value to a JSON object, for use as an envelope's {@code data} (A4).
  *
  * <p>Text and bytes that hold a JSON object are copied byte for byte, and a Map or Struct is
- * encoded as {@link RecordBody} describes. Everything else, including a JSON list, becomes the only
- * member of an object: other text as text, other bytes as Base64 text. Stateless.
+ * encoded as {@code JsonEncoder} describes, in its own key order. Everything else, including a JSON
+ * list, becomes the only member of an object: other text as text, other bytes as Base64 text.
+ * Stateless.
  */
 public final class PayloadText {
   /** The unparsed bytes of one JSON value, such as a member of a larger JSON text. */

@@ -5,8 +5,8 @@ import java.math.BigDecimal;
 /**
  * Formats untrusted numbers safely. A few characters can denote two billion digits: {@code
  * 7e2000000000} in a header would exhaust the heap if it were written out. So a decimal is written
- * without an exponent only if that adds few zeros. All code that prints a {@link BigDecimal} uses
- * this class. Stateless.
+ * without an exponent only if that adds few zeros. Use this class to print any {@link BigDecimal}
+ * from a message. Stateless.
  */
 public final class PlainNumbers {
   /**

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The dead letter that an SDK creates for a body that is not an envelope (POI-4). A JSON object
- * gets a {@code dead_letter} block, and any other body is wrapped in the member {@code raw}.
- * Immutable.
+ * normally gets a {@code dead_letter} block, and any other body is wrapped in the member {@code
+ * raw}. Immutable.
  */
 public final class PoisonRecord {
   private static final String SPLICED = "spliced";

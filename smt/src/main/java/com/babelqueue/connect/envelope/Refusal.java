@@ -6,8 +6,8 @@ import java.util.Locale;
  * The reasons why a body is not an acceptable envelope. A body gets exactly one, the first that
  * applies in the order of the constants (rule ACC-3).
  *
- * <p>The {@linkplain #code() code} is a stable text for headers, metrics and logs. A refused body
- * is a poison message, which no retry can fix (POI-1).
+ * <p>The {@linkplain #code() code} is a stable text for headers, metrics and logs. Where an
+ * envelope is required, a refused body is a poison message, which no retry can fix (POI-1).
  */
 public enum Refusal {
   /**
@@ -36,7 +36,7 @@ public enum Refusal {
   INVALID_DATA("data is missing or not an object"),
   /** {@code trace_id} is absent, blank or not text (A5). */
   MISSING_TRACE_ID("trace_id is missing or blank"),
-  /** {@code attempts} is present and not an integer (A6). */
+  /** {@code attempts} is present, and neither null nor an integer (A6). */
   INVALID_ATTEMPTS("attempts is not an integer");
 
   private final String code;

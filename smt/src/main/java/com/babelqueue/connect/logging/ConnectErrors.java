@@ -45,14 +45,16 @@ public final class ConnectErrors {
   }
 
   /**
-   * Returns an exception for a bad record, which is handled according to {@code errors.tolerance}.
+   * Returns an exception for a bad record. If a transform throws it, {@code errors.tolerance}
+   * applies.
    */
   public static DataException data(String message) {
     return data(message, null);
   }
 
   /**
-   * Returns an exception for a bad record, which is handled according to {@code errors.tolerance}.
+   * Returns an exception for a bad record. If a transform throws it, {@code errors.tolerance}
+   * applies.
    *
    * @param cause null if there is none
    */

@@ -23,10 +23,9 @@ import org.apache.kafka.connect.header.Headers;
  * {@code dead_letter} block (DL-1 to DL-3), so that every BabelQueue redrive understands it.
  *
  * <p>Use it in a connector that reads the dead-letter queue. A record without such headers, or
- * whose value is not an acceptable envelope, passes unchanged (DL-5). As in all of this project's
- * dead letters, the attempts counter is incremented in the block, the envelope and {@code
- * bq-attempts} (DL-2). Forbidden keys are removed (FORB-6) and {@code bq-original-topic} is set
- * (KFK-8).
+ * whose value is not an acceptable envelope, passes unchanged (DL-5). The attempts counter is
+ * incremented in the block, the envelope and {@code bq-attempts} (DL-2). Forbidden keys are removed
+ * (FORB-6) and {@code bq-original-topic} is set (KFK-8).
  *
  * <p>Idempotent with {@code connect.headers=remove}. Connect calls it from one thread at a time.
  *

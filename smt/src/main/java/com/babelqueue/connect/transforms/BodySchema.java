@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derives the Connect schema of {@code schema.types=basic} from a JSON Schema. As Avro and Protobuf
- * require, each Struct's name is unique, and differs from the field names. Immutable.
+ * require, each Struct's name is unique, and differs from the field names.
  */
 final class BodySchema {
 

@@ -57,11 +57,11 @@ final class ChangedRecord {
   }
 
   /**
-   * Routes a record to a dead-letter topic, with the reason in its headers. Nothing else changes,
-   * and later transforms skip the record ({@link PutAsideHeaders}).
+   * Routes a record to a dead-letter topic, with the reason in its headers. Key and value are
+   * unchanged, and this project's later transforms skip the record ({@link PutAsideHeaders}).
    *
    * @param reason a stable code
-   * @param detail a sentence that holds nothing of the record's content
+   * @param detail a sentence that quotes no value of the payload
    */
   static <R extends ConnectRecord<R>> R deadLetter(
       R record, String topic, String reason, String detail) {

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * maps, defaults and unions.
  *
  * <p>Relaxing a JSON Schema should give a backward-compatible Avro schema. So an Avro record's name
- * depends on its path alone. All object alternatives of a value share one Avro record, so a new
- * alternative only adds optional fields. Errors are {@link IllegalArgumentException}s whose message
- * omits its subject, "The file". Used once, by one thread.
+ * depends on its path alone, unless two names collide. All object alternatives of a value share one
+ * Avro record, so a new alternative only adds optional fields. Errors are {@link
+ * IllegalArgumentException}s whose message omits its subject, "The file". Used once, by one thread.
  */
 final class FullSchema {
 

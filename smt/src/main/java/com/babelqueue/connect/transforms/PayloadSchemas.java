@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * one JSON Schema for the URN in its {@code $id}. If that is absent or a URL, the file's name gives
  * the URN, in which {@code %3A} may stand for a colon.
  *
- * <p>Read once, when a transform is configured. Immutable.
+ * <p>Read once, when a transform is configured.
  *
  * @param warnings one for each file that has no {@code $id} and whose name is not a URN
  */

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the records that a validating transform refuses. It raises an error, drops them, or
- * routes them to another topic with the reason in headers and nothing else changed (POI-2). Owned
- * by the transform's thread.
+ * routes them to another topic with the reason in headers, and key and value unchanged (POI-2).
+ * Owned by the transform's thread.
  */
 final class RefusedRecords {
 
@@ -74,7 +74,7 @@ final class RefusedRecords {
    * Handles a refused record according to {@code behavior}.
    *
    * @param code the reason's stable code
-   * @param reason text that follows the words "The record at … " and never quotes its content
+   * @param reason text that follows the words "The record at … " and quotes no value of the payload
    * @return the routed record, or null if it is dropped
    * @throws DataException if the behavior is to fail, or the record would be routed to its own
    *     topic, where it would be mistaken for a valid record

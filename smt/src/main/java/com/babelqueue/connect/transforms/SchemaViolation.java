@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
  * The first rule of a schema that a JSON value breaks. It holds names from the schema, but never
  * quotes the value. Immutable.
  *
- * @param location JSON pointer to the value at fault; empty for the root, null if unknown
+ * @param location JSON pointer to the value at fault or, with {@code keywords=draft-07}, to its
+ *     subschema; empty for the root, null if unknown
  * @param keyword the schema keyword that refuses the value
  * @param member the missing member for {@code required}; null for every other keyword
  */

@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps any record in a canonical envelope: a new message with {@code attempts} 0 (META-1 to
  * META-4). Its id stays the same when the record is read again, so that consumers recognize a
- * redelivery (IDM-1). {@code meta.created_at} is the record's timestamp, or now.
+ * redelivery (IDM-1); see {@link RecordCoordinates} for the exception. {@code meta.created_at} is
+ * the record's timestamp, or now.
  *
- * <p>Key and headers are unchanged, except that the contract's headers are removed, since they
- * described another message; a later {@link ProjectHeaders} writes new ones. Idempotent with {@code
- * envelopes=pass}. Connect calls it from one thread at a time.
+ * <p>Key and headers are unchanged, except that {@code bq-} headers other than {@code bq-sink} are
+ * removed, since they described another message; a later {@link ProjectHeaders} writes new ones.
+ * Idempotent with {@code envelopes=pass}. Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */

@@ -8,10 +8,10 @@
  * other records in envelopes, and {@link com.babelqueue.connect.transforms.ExtractPayload} unwraps
  * them. {@link com.babelqueue.connect.transforms.ValidateEnvelope} and {@link
  * com.babelqueue.connect.transforms.ValidatePayload} pass only valid messages. {@link
- * com.babelqueue.connect.transforms.MeshEvent} converts to and from another format. All of them act
- * on the record's value, leave null values and already dead-lettered records unchanged ({@link
- * com.babelqueue.connect.transforms.RecordTransform}), and keep no state, so the worker may create
- * any number.
+ * com.babelqueue.connect.transforms.MeshEvent} converts to and from another format. All of them
+ * leave null values and already dead-lettered records unchanged ({@link
+ * com.babelqueue.connect.transforms.RecordTransform}), and each instance is independent, so the
+ * worker may create any number.
  *
  * <p>{@link com.babelqueue.connect.transforms.ContentMatches}, {@link
  * com.babelqueue.connect.transforms.UrnMatches}, {@link

@@ -112,7 +112,7 @@ final class ParkedRecords {
     for (ParkedPartition partition : turns) {
       while (fault == null && hasCapacity() && isDue(partition.next(), now)) {
         begin(partition.begin());
-        // A write to a failing topic can block for seconds, so apply its failure before the next
+        // A write to a failing topic can block for a second, so apply its failure before the next
         // record tries that topic.
         applyResults();
       }
@@ -211,7 +211,10 @@ final class ParkedRecords {
     }
   }
 
-  /** Returns when the next record is due, in ms since the epoch; empty if no record waits. */
+  /**
+   * Returns when the next record is due, in ms since the epoch; empty if no partition has a next
+   * record.
+   */
   OptionalLong nextDue() {
     return turns.stream()
         .filter(partition -> partition.next() != null)

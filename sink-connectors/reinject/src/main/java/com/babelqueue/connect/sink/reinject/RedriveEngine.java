@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class RedriveEngine implements TaskEngine {
   private static final EscapingLogger LOG = EscapingLogger.of(RedriveEngine.class);
 
-  /** How long writes in flight may delay a put or a commit. */
+  /** How long a put or a commit waits for the writes of each batch. */
   private static final Duration WRITE_WAIT = Duration.ofSeconds(2);
 
   private static final long BUSY_MS = 250;

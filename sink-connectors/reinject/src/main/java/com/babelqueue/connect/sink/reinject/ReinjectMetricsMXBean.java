@@ -25,6 +25,6 @@ public interface ReinjectMetricsMXBean {
   /** Dead letters that a dry run would have redriven. */
   long getDryRun();
 
-  /** Writes to Kafka that failed and were retried. */
+  /** Failed writes to Kafka, and a redrive's failed reads of its progress. */
   long getWriteFailures();
 }

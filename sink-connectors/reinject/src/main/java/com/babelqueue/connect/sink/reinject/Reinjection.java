@@ -15,8 +15,9 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the target topic and due time of a retry topic's record. The record returns unchanged to
- * its work topic after the retry tier's delay (REI-2, REI-4, REI-5, REI-9). Not thread-safe.
+ * Computes the target topic and due time of a retry topic's record. The record returns, without its
+ * delay and original-topic headers, to its work topic after the retry tier's delay (REI-2, REI-4,
+ * REI-5, REI-9). Not thread-safe.
  */
 final class Reinjection {
   private final RetryTiers tiers;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * counts the outcomes. Not thread-safe.
  */
 public final class Redrive {
-  /** The largest record that can be written: the producer's default buffer. */
+  /** The limit of a joined body: the size of the producer's default buffer. */
   private static final long MAX_RECORD_BYTES = 32L * 1024 * 1024;
 
   private final RedriveSelection selection;

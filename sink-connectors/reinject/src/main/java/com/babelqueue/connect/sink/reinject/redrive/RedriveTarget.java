@@ -50,7 +50,7 @@ public record RedriveTarget(
    * Returns a dead letter's target topic (RDV-3). A record can choose only among the topics that
    * the operator allows.
    *
-   * @return null if no allowed topic is known to be the record's origin
+   * @return null if neither an allowed origin nor the dead-letter topic's name gives a target
    */
   @Nullable String topicOf(StoredDeadLetter letter) {
     if (!topic.isEmpty()) {
@@ -93,8 +93,8 @@ public record RedriveTarget(
   }
 
   /**
-   * Builds the record for a message that is not an envelope: its key, body and own headers, byte
-   * for byte.
+   * Builds the record for a non-envelope, or for any message in format raw: its key, body and own
+   * headers, except {@link #DELIVERY_HEADERS}.
    */
   ProducerRecord<byte[], byte[]> raw(StoredDeadLetter letter, String to) {
     List<Header> headers = new ArrayList<>(letter.messageHeaders());
