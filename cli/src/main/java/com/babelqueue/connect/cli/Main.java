@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 
-/** Parses the arguments, runs one command, and reports every failure as one error line. */
+/** Parses the arguments, runs one command, and reports an exception as one error line. */
 @Command(
     name = "babelqueue-connect",
     description = "Sets up, checks and repairs a bridge between queues and Kafka.",

@@ -30,7 +30,7 @@ final class CheckReport {
   private final Terminal terminal;
   private final Path file;
 
-  /** Whether this is the only file checked. Otherwise each finding names the file. */
+  /** Whether this file was the only argument. Otherwise each finding names the file. */
   private final boolean alone;
 
   /**

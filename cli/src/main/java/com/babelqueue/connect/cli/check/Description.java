@@ -26,12 +26,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The queues and topics that a connector would read and write, as text and JSON. Immutable. */
+/** The queues and topics that a connector would read and write, as text and JSON. */
 record Description(ConnectorState connector, SurveyResult queues, SurveyResult topics) {
   /** The number of queues above which a summary replaces the list. */
   private static final int MAX_ROWS = 10;
 
-  /** The maximum number of subscriptions listed per queue, and of queues named in a summary. */
+  /** The maximum number of subscriptions, consumers or queues that one list names. */
   private static final int MAX_NAMED = 5;
 
   private static final String EMPTY_LIST = "empty or missing";

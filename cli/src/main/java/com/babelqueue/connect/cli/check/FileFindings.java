@@ -52,7 +52,7 @@ final class FileFindings {
   private final boolean alone;
   private final CheckReport report;
 
-  /** The queues of each BabelQueue connector that the worker accepts, by connector name. */
+  /** The queues of each of our broker connectors that the worker describes or accepts, by name. */
   private final Map<String, SurveyResult> surveys = new HashMap<>();
 
   private final List<ConnectorFile.Entry> entries = new ArrayList<>();
@@ -65,7 +65,8 @@ final class FileFindings {
   /**
    * Reads the file.
    *
-   * @param alone whether it is the only file; otherwise a malformed file is reported, not thrown
+   * @param alone whether the file was the only argument; otherwise a malformed file is reported,
+   *     not thrown
    */
   FileFindings(Terminal terminal, Path file, boolean alone) {
     this.terminal = terminal;

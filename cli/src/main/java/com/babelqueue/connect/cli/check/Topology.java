@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds message loops among our connectors, and sources that compete for a queue. Uses only the
+ * Finds message loops among our connectors, and sources that compete for a queue. Relies on the
  * settings, so it misses bindings in a broker, and destinations that a message or a transform
  * chooses. For one thread.
  */

@@ -63,7 +63,7 @@ public final class ClusterTopicRules {
    *
    * @param topics a snapshot that covers each checked connector's {@link
    *     ConnectorState#namedTopics}
-   * @param neighbours all connectors of the worker
+   * @param neighbours the worker's connectors, and those of the checked files
    */
   public ClusterTopicRules(
       KafkaSession kafka,

@@ -30,8 +30,8 @@ import org.yaml.snakeyaml.error.YAMLException;
 
 /**
  * Reads the connectors of a file: JSON with or without its {@code config} wrapper, {@code
- * .properties}, or Strimzi's resources. No error quotes the file, which may hold secrets.
- * Stateless.
+ * .properties}, or Strimzi's resources. Errors quote only keys and connector names, since values
+ * may be secrets. Stateless.
  */
 public final class ConnectorFile {
 

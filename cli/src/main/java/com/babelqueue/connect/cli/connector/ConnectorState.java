@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
-/** One connector as its worker reports it: its state, its settings, and facts derived from both. */
+/** One connector of a worker or a file: its state, its settings, and facts derived from both. */
 public record ConnectorState(String name, JsonNode status, ConnectorSettings view) {
   static final String FAILED = "FAILED";
 

@@ -3,7 +3,7 @@ package com.babelqueue.connect.cli.console;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** The options of every command that contacts a server. */
+/** The options that commands which contact a server share; {@code init} has its own. */
 public final class CommonOptions {
   @Option(names = "--json", order = 90, description = "Print JSON instead of text.")
   boolean json;

@@ -23,9 +23,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes to standard output and standard error. Every method but {@link #bytes} escapes control
- * characters, and those that print sentences mask secrets. Colour, wrapping and the progress bar
- * are for a terminal only. For one thread.
+ * Writes to standard output and standard error. All output except that of {@link #bytes} and {@link
+ * #writer} has its control characters escaped. Methods that print sentences mask secrets, except
+ * {@link #note(List)}. Colour, wrapping and the progress bar are for a terminal only. For one
+ * thread.
  */
 public final class Terminal {
   private static final int DEFAULT_COLUMNS = 80;

@@ -1,7 +1,6 @@
 /**
- * The commands for dead letters. Start with {@link com.babelqueue.connect.cli.dlq.DlqCommand}. The
- * commands only parse options and print results; parsing and redriving dead letters is done by the
- * redrive connector's code.
+ * The commands for dead letters. Start with {@link com.babelqueue.connect.cli.dlq.DlqCommand}.
+ * Parsing and redriving dead letters is done by the redrive connector's code.
  */
 @NullMarked
 package com.babelqueue.connect.cli.dlq;

@@ -23,8 +23,8 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 
 /**
- * Edits the KafkaConnector resource in a file's text, preserving other fields and resources,
- * comments and line endings. Call {@link #with} only once.
+ * Edits the KafkaConnector resource in a file's text, preserving other fields and resources, line
+ * endings, and comments outside {@code spec.config}. Call {@link #with} only once.
  */
 final class StrimziResource {
   private record Edit(int start, int end, String text) {}

@@ -28,8 +28,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end offsets of topics and committed offsets of groups at one moment. The requests run in
- * parallel, so more connectors take no longer. For one thread.
+ * The end offsets of topics and committed offsets of groups at one moment. The requests are
+ * batched, so more connectors add little time. For one thread.
  */
 public final class OffsetSnapshot {
 

@@ -11,7 +11,10 @@ import java.util.Map;
  * source code. Option names are normalized by {@link CamelOptions}.
  */
 final class Camel implements Vendor {
-  /** The ignored options: polling, logging, recovery, and creation of queues that already exist. */
+  /**
+   * The ignored options, such as those for polling, logging, recovery, and creation of queues that
+   * already exist.
+   */
   private static final String NO_EFFECT =
       """
       camel.source.(maxBatchPollSize|maxPollDuration|maxNotCommittedRecords|pollingConsumer.+)

@@ -35,7 +35,7 @@ public record Redirection(String queue, String topic) {
     return address.matches() && !queue.contains(":") ? address.group(1) + queue : queue;
   }
 
-  /** Applies the overrides, as the last step of a conversion. */
+  /** Applies the overrides, after the vendor's conversion and {@code --set}. */
   void applyTo(Conversion conversion) {
     if (hasQueue()) {
       setQueue(conversion);

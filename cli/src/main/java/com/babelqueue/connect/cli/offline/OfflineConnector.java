@@ -27,8 +27,9 @@ import org.apache.kafka.connect.source.SourceConnector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a connector's plugin and validates its settings without contacting a server. The code of
- * another project's connector is never run, since its validation may connect. For one thread.
+ * Loads a connector's plugin and validates its settings without contacting a server. Another
+ * project's connector is not run, since its validation may connect, unless it extends one of our
+ * classes. For one thread.
  */
 public final class OfflineConnector {
   private final PluginPath plugins;

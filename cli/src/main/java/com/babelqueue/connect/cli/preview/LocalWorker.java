@@ -184,7 +184,7 @@ final class LocalWorker {
    * Applies Connect's error handling to a sink's errant record.
    *
    * @param maySkip false if the record needs an error reporter, which a task lacks without a
-   *     dead-letter topic (CONNECT-9)
+   *     dead-letter topic or errors.log.enable (CONNECT-9)
    */
   private Map<String, Object> tolerated(Map<String, Object> failure, boolean maySkip) {
     boolean kept = settings.toleratesErrors() && settings.has(Keys.ERRORS_TOPIC);

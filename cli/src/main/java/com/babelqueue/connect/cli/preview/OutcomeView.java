@@ -34,7 +34,7 @@ final class OutcomeView {
   }
 
   /**
-   * Adds the fields of an outcome or of a part of it, masking secrets everywhere except in the
+   * Adds the fields of an outcome or of a part of it, masking secrets in text other than the
    * message body.
    */
   ObjectNode json(ObjectNode object, Map<?, ?> fields) {

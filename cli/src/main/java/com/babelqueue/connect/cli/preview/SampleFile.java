@@ -27,7 +27,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads samples from a file or from standard input. No error quotes a sample. Stateless. */
+/**
+ * Reads samples from a file or from standard input. No error quotes a sample's values. Stateless.
+ */
 final class SampleFile {
   static final String STANDARD_INPUT = "-";
 

@@ -36,7 +36,7 @@ final class Remedy {
    */
   static String after(String cause, String setting) {
     String message = cause.replaceFirst("\\.$", "");
-    // Our error messages already have a remedy after a semicolon, except outage messages.
+    // In our error messages, the text after a semicolon is usually a remedy already.
     if (message.contains("; ")) {
       return message + ".";
     }

@@ -177,7 +177,7 @@ public final class StatusCommand implements Callable<Integer> {
     findings(details.connector()).forEach(found -> table.remark("warning: " + found.line()));
   }
 
-  /** Returns the problems and warnings that {@code check} would find in the settings alone. */
+  /** Returns the problems and warnings of {@link SettingRules}, which {@code check} reports too. */
   private static List<Finding> findings(ConnectorState connector) {
     return SettingRules.of(connector.view(), false).stream()
         .filter(found -> connector.isOurs() && found.severity() != Finding.Severity.NOTE)

@@ -20,7 +20,8 @@ final class Verdict {
    * Returns a connector's flow.
    *
    * @param validation the result of the worker's validation
-   * @param waiting whether a backlog is known to exist
+   * @param waiting whether a source has a known backlog, or a sink has records in an unassigned
+   *     partition
    * @param movement the flow derived from Kafka's offsets alone
    * @param topics the findings on the connector's topics or their cluster
    */
