@@ -73,7 +73,7 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<String> DIRECTORY =
       Setting.text(PayloadSchemas.DIRECTORY, null, new PayloadSchemas.Validator())
           .high(
-              "The directory of payload schemas for format=struct, as for ValidatePayload. Typed properties become fields, optional if the type includes null. Untyped properties become JSON text, and properties marked x-gdpr-sensitive become text, since they are encrypted.");
+              "The directory of payload schemas for format=struct, as for ValidatePayload. Typed properties become fields, optional if they are nullable or not required. Untyped properties become JSON text, and properties marked x-gdpr-sensitive become text, since they are encrypted.");
 
   private static final Setting<NoSchema> NO_SCHEMA =
       Setting.oneOf("no.schema", NoSchema.FAIL)

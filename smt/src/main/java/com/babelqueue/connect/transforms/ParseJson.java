@@ -100,13 +100,13 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       Setting.optionalText("schema.name")
           .medium(
               "The Struct's name, such as com.example.Order, which also names the Avro record or"
-                  + " Protobuf message. By default the schema's title, or else the file's name."
+                  + " Protobuf message. By default the schema's title, or else the file's name (Message with schema.json)."
                   + " Ignored for an Avro schema.");
 
   private static final Setting<FieldNames> FIELD_NAMES =
       Setting.oneOf("field.names", FieldNames.SANITIZE)
           .medium(
-              "How Struct fields are named: sanitize replaces characters that Avro and Protobuf forbid with underscores (order-id becomes order_id); keep uses the body's names.");
+              "How Struct fields are named: sanitize replaces characters that Avro and Protobuf forbid (order-id becomes order_id); keep uses the body's names. Ignored for an Avro schema.");
 
   private static final Setting<UnknownMembers> UNKNOWN_MEMBERS =
       Setting.oneOf("unknown.members", UnknownMembers.DROP)
@@ -118,7 +118,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       Setting.oneOf("inexact.numbers", InexactNumbers.FAIL)
           .medium(
               "What happens to a number that neither a 64-bit integer nor a double holds exactly:"
-                  + " fail refuses the record, text gives its digits (in a Struct all number fields are"
+                  + " fail refuses the record, text gives its digits (in a Struct all number fields except decimals are"
                   + " then strings), round gives the nearest double. With schema.types=full,"
                   + " round also fits a decimal to its scale and cuts a timestamp to milliseconds, and"
                   + " text leaves timestamps as strings.");

@@ -141,7 +141,7 @@ final class ReinjectConfig extends RotatableConfig {
           .medium(
               "Target sink",
               "The name or consumer group of the sink that gets all redriven records, or * for every sink."
-                  + " If empty, a dead letter returns only to the sink that wrote it.");
+                  + " If empty, a sink's dead letter returns only to that sink.");
 
   private static final Setting<RecordTime> REDRIVE_TIMESTAMP =
       Setting.oneOf("redrive.timestamp", RecordTime.CREATED_AT)
