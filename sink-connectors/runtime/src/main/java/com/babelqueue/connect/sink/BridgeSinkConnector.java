@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * task the same settings, since Connect assigns the partitions. A subclass adds its ConfigDef,
  * cross-setting checks and connection test.
  *
- * <p>Called by the worker's herder threads, one call at a time.
+ * <p>The worker may call {@link #validate} on several threads at once.
  */
 public abstract class BridgeSinkConnector extends SinkConnector {
   private Map<String, String> settings = Map.of();
@@ -100,7 +100,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   }
 
   /**
-   * Returns the prefixes, with their dot, of keys that pass unchecked to the client; none by
+   * Returns the prefixes, with their dot, of valid keys that the ConfigDef does not list; none by
    * default.
    */
   protected List<String> passThroughPrefixes() {

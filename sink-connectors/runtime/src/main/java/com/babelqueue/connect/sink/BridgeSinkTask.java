@@ -166,7 +166,7 @@ public abstract class BridgeSinkTask extends SinkTask {
   }
 
   /**
-   * Closes the producer on another thread, which ends within 2 s. Closing the producer and the
+   * Closes the producer on another thread, which ends within 3 s. Closing the producer and the
    * sender in sequence could take longer than Connect waits for a stop.
    */
   private void closeKafka() {

@@ -206,8 +206,8 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   }
 
   /**
-   * The waiting messages of one group, oldest first. Only the thread that claimed the group may
-   * change it.
+   * The waiting messages of one group, oldest first. Only the holder of the claim may remove
+   * messages, put them back or release the group.
    */
   public final class Group {
     private final Destination destination;

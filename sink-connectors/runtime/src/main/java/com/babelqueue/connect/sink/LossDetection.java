@@ -24,8 +24,8 @@ public interface LossDetection {
 
   /**
    * Checks for lost messages. Called only while the sender is open and has no unread responses:
-   * after each {@link Sender#open} before anything is sent, and then whenever Connect calls the
-   * task.
+   * after each {@link Sender#open} before anything is sent, and then on each put unless the
+   * connector is paused.
    *
    * @return the offset to rewind to for each partition that lost messages, reported once; never
    *     beyond the committed offset unless this task has sent that record

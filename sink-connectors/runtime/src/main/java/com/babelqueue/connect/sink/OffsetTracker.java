@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks which accepted records of each partition are done, and so which offset may be committed
  * (SINK-1).
  *
- * <p>Owned by the task thread. Every operation is O(1), amortised over the records.
+ * <p>Owned by the task thread. Taking and finishing a record is O(1), amortised over the records.
  */
 public final class OffsetTracker {
   private static final EscapingLogger LOG = EscapingLogger.of(OffsetTracker.class);
@@ -34,8 +34,8 @@ public final class OffsetTracker {
 
   /**
    * Starts tracking a record, even if its offset was seen before. This task never asks Connect to
-   * redeliver (CONNECT-7), so a repeated offset is a new record: the log was truncated or the topic
-   * recreated.
+   * redeliver a record that it still tracks (CONNECT-7), so a repeated offset is a new record: the
+   * log was truncated or the topic recreated.
    */
   Entry take(RecordOrigin origin) {
     Partition partition = partitions.computeIfAbsent(origin.partition(), name -> new Partition());
@@ -257,7 +257,10 @@ public final class OffsetTracker {
       return done;
     }
 
-    /** Marks the record as done: the broker has it, or it is in a retry or dead-letter topic. */
+    /**
+     * Marks the record as done: it was skipped, the broker has it, or it is in a retry or
+     * dead-letter topic.
+     */
     public void done() {
       if (done) {
         return;

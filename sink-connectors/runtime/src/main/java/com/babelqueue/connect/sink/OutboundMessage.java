@@ -84,8 +84,8 @@ public final class OutboundMessage {
   }
 
   /**
-   * Returns the native body (PRJ-1): the record's bytes, changed only if the attempts counter
-   * differs.
+   * Returns the native body (PRJ-1): the record's value as bytes, with an envelope's attempts
+   * counter reconciled.
    */
   public byte[] body() {
     return body;
@@ -122,9 +122,9 @@ public final class OutboundMessage {
   }
 
   /**
-   * Whether this is an ordinary message of {@code message.format} raw or auto, which gets no
-   * content type or other default. False for a record that {@code poison.policy=forward} sends with
-   * {@code message.format=babelqueue}.
+   * Whether this is an ordinary message of {@code message.format} raw or auto, or a tombstone. Such
+   * a message gets none of an envelope's defaults. False for a record that {@code
+   * poison.policy=forward} sends with {@code message.format=babelqueue}.
    */
   public boolean isRaw() {
     return raw;

@@ -44,8 +44,8 @@ public interface Send {
 
   /**
    * Reports a refusal that may be temporary: a negative confirm, a full queue. With retry tiers it
-   * counts as a failed attempt (RTY-1). Otherwise the message is resent. With dynamic routing,
-   * resending stops after {@link SinkConfig#REFUSED_TIMEOUT}.
+   * counts as a failed attempt (RTY-1). Otherwise the message is resent. If the record's content
+   * chose the destination, resending stops after {@link SinkConfig#REFUSED_TIMEOUT}.
    *
    * @param reason a short stable code, such as {@code queue_full}
    * @param detail readable text, without any payload
@@ -54,8 +54,8 @@ public interface Send {
 
   /**
    * Reports a missing destination, route or permission, which an operator may fix. It is handled
-   * like {@link #refused}, but that timeout applies to every destination. With a fixed destination,
-   * the task fails after the timeout.
+   * like {@link #refused}, but that timeout applies to every destination. With a fixed destination
+   * and no retry tiers, the task fails after the timeout.
    *
    * @param reason a short stable code, such as {@code no_route}
    * @param detail readable text, without any payload
@@ -63,8 +63,8 @@ public interface Send {
   void unroutable(String reason, String detail);
 
   /**
-   * Reports that the broker can never accept this message: too large, illegal characters, an
-   * unsupported delay (DLY-2). The record is handled as an errant record.
+   * Reports that resending this message cannot help: too large, illegal characters, an unsupported
+   * delay (DLY-2). The record is handled as an errant record.
    *
    * @param reason a short stable code, such as {@code too_large}
    * @param detail readable text, without any payload

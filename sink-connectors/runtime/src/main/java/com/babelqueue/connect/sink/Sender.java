@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Failures.</b> After a retriable {@link BrokerException}, the engine calls {@link #close()},
  * then {@link #open} with backoff, and resends the unconfirmed messages in order. A non-retriable
- * exception fails the task. One message's failure is always an outcome and never an exception, so
- * that other messages continue.
+ * exception fails the task. One message's failure is an outcome and not an exception, so that other
+ * messages continue, unless it breaks the connection.
  */
 public interface Sender extends AutoCloseable {
   /**
@@ -32,7 +32,7 @@ public interface Sender extends AutoCloseable {
 
   /**
    * Sends messages in order, in as few broker calls as its count and byte limits allow, without
-   * waiting between messages. Nothing is held back for a fuller batch.
+   * waiting between messages. No timer holds a message back for a fuller batch.
    *
    * @param sends at most as many as may be in flight, to any destinations
    * @throws BrokerException on an outage or a misconfiguration; sends without an outcome are then

@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The settings every sink connector has, whatever its broker: the in-flight limits, and what
  * happens to an invalid or refused record.
  *
- * <p>A broker's own configuration extends it with the broker's keys. Immutable after construction;
- * any thread may read it.
+ * <p>A broker's own configuration extends it with the broker's keys. Any thread may read it.
  */
 public abstract class SinkConfig extends BridgeConfig {
   /** The template variable for the record's topic after all transforms. */
@@ -258,7 +257,7 @@ public abstract class SinkConfig extends BridgeConfig {
 
   /**
    * Returns the destination's template, which may use {@link #VARIABLES}. One destination's
-   * messages keep their order.
+   * messages reach the sender in order.
    */
   public abstract NameTemplate destination();
 

@@ -22,7 +22,9 @@ public interface SinkMetricsMXBean extends TaskStateMXBean {
   /** Deliveries that the broker refused; they are retried, or go to a retry topic. */
   long getRefused();
 
-  /** Records that can never be sent and were dead-lettered. */
+  /**
+   * Records that could not be sent and were dead-lettered, except those that ran out of attempts.
+   */
   long getFaults();
 
   /** Tombstones and empty values that were skipped. */

@@ -21,13 +21,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to Artemis over AMQP 1.0, persistently and asynchronously. Each message is
- * confirmed separately, on the client's thread, once the broker has it.
+ * Sends messages to Artemis over AMQP 1.0, asynchronously and by default persistently. Each message
+ * is confirmed separately, on the client's thread, once the broker has it.
  *
  * <p><b>Credit.</b> The broker grants credit for sends, a thousand at a time by default, and stops
  * when an address (policy BLOCK) or its disk is full. A message without credit blocks {@link #send}
- * for at most {@code send.timeout.ms}; that message and later ones to its destination are then
- * retried. Other destinations have separate credit.
+ * for at most {@code send.timeout.ms} times the timeout factor; that message and later ones to its
+ * destination are then retried. Other destinations have separate credit.
  *
  * <p><b>Failover.</b> The configured nodes are tried in turn when connecting. The client does not
  * reconnect, since it would resend its current message ahead of all unconfirmed ones. A lost

@@ -23,7 +23,7 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of the Artemis sink. Immutable; any thread may read it. */
+/** The settings of the Artemis sink. Any thread may read it. */
 public final class ArtemisSinkConfig extends SinkConfig {
   static final Setting<String> QUEUE =
       Setting.text(

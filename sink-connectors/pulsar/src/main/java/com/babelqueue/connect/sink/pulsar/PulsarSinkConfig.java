@@ -32,8 +32,7 @@ import org.apache.pulsar.client.api.TopicMetadata;
 
 /**
  * The settings of the Pulsar sink: the topic, how messages are batched, and everything that {@link
- * PulsarSettings} and {@link SinkConfig} share with other connectors. Immutable; any thread may
- * read it.
+ * PulsarSettings} and {@link SinkConfig} share with other connectors. Any thread may read it.
  */
 public final class PulsarSinkConfig extends SinkConfig {
   static final Setting<String> TOPIC =

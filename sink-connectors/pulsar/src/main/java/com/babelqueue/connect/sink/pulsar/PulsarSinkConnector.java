@@ -22,8 +22,6 @@ import org.apache.pulsar.client.api.PulsarClient;
 /**
  * Brings the records of Kafka topics into Apache Pulsar topics, at least once and in the order of
  * each partition.
- *
- * <p>Called by the worker's herder threads, one call at a time.
  */
 public final class PulsarSinkConnector extends BridgeSinkConnector {
   @Override

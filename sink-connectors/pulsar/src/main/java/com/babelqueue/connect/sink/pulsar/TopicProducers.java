@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * A session's cache of producers, one for each topic. It closes long-idle producers, and the least
- * recently used producers beyond a limit. Owned by the task thread.
+ * A session's cache of producers, one for each {@link ProducerKey}. It closes long-idle producers,
+ * and the least recently used producers beyond a limit. Owned by the task thread.
  */
 final class TopicProducers {
   /** The limit of open producers. It is exceeded only while producers have messages in flight. */

@@ -14,8 +14,8 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The AMQP basic properties that {@code rabbitmq.property.<name>} sets on each message, in addition
- * to those of the BabelQueue contract. The names match the RabbitMQ source's headers. Immutable.
+ * The AMQP basic properties that {@code rabbitmq.property.<name>} sets on each message, overriding
+ * the message's own. The names match the RabbitMQ source's headers. Immutable.
  */
 final class PropertySettings {
   static final String PREFIX = "rabbitmq.property.";
@@ -23,10 +23,7 @@ final class PropertySettings {
   /** The time-to-live property. In a delay queue it would end the delay early. */
   static final String EXPIRATION = "expiration";
 
-  /**
-   * The setters of the configurable properties. The BabelQueue contract or the broker sets all
-   * other properties.
-   */
+  /** The setters of the configurable properties. */
   private static final Map<String, Property> KNOWN =
       new TreeMap<>(
           Map.of(

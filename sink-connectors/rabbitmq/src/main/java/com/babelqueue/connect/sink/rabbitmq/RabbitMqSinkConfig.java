@@ -25,7 +25,7 @@ import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of the RabbitMQ sink. Immutable; any thread may read it. */
+/** The settings of the RabbitMQ sink. Any thread may read it. */
 public final class RabbitMqSinkConfig extends SinkConfig {
 
   private static final Validator DESTINATION_VALIDATOR =

@@ -19,7 +19,7 @@ record Route(
   /** The text that precedes a forbidden routing key in the broker's error. */
   private static final String TOPIC = "topic '";
 
-  /** Creates a route whose messages must reach a queue. */
+  /** Creates a route whose returned messages are not dropped. */
   Route(String exchange, String routingKey, boolean mandatory, @Nullable Long delayMs) {
     this(exchange, routingKey, mandatory, delayMs, false);
   }

@@ -20,9 +20,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that queues and exchanges exist, and declares them if configured. Each is handled once per
- * connection, when a message first needs it. It uses separate channels, since a refusal closes its
- * channel and fails every unconfirmed publish there.
+ * Checks that queues and exchanges exist, and declares them if configured. A fixed one is handled
+ * on connecting, and any other when a message first needs it. It uses separate channels, since a
+ * refusal closes its channel and fails every unconfirmed publish there.
  *
  * <p>Owned by the task thread, or by the validating thread.
  */

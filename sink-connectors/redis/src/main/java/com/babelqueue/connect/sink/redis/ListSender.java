@@ -29,9 +29,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Pushes messages to the tails of lists (RED-1) and streams. A call pipelines the commands for all
- * lists, and their replies are read once the engine has gathered the next batch. Used by one thread
- * at a time.
+ * Pushes messages to lists (RED-1) and streams. A call pipelines the commands for all lists, and
+ * their replies are read once the engine has gathered the next batch. Used by one thread at a time.
  *
  * <p>A delayed message is rejected (DLY-2), unless the queue is Laravel's. A transient server error
  * is retried, and a record that names a key of another type is refused. {@link

@@ -21,8 +21,7 @@ import org.apache.kafka.common.config.ConfigException;
 
 /**
  * The settings of the Redis sink: the queue, the form of its elements, and everything that {@link
- * RedisSettings} and {@link SinkConfig} share with other connectors. Immutable; any thread may read
- * it.
+ * RedisSettings} and {@link SinkConfig} share with other connectors. Any thread may read it.
  */
 public final class RedisSinkConfig extends SinkConfig {
   static final Setting<String> QUEUE =
@@ -160,7 +159,7 @@ public final class RedisSinkConfig extends SinkConfig {
     return LARAVEL.of(this);
   }
 
-  /** Returns the client name that the server shows for the connections. */
+  /** Returns the client name that the server shows unless {@code redis.client.name} is set. */
   String clientName() {
     return "babelqueue-" + connectorName() + "-" + taskId();
   }

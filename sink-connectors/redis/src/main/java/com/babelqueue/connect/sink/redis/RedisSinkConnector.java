@@ -20,8 +20,6 @@ import org.apache.kafka.connect.connector.Task;
 /**
  * Brings the records of Kafka topics into Redis lists and streams, at least once and in the order
  * of each partition.
- *
- * <p>Called by the worker's herder threads, one call at a time.
  */
 public final class RedisSinkConnector extends BridgeSinkConnector {
   @Override

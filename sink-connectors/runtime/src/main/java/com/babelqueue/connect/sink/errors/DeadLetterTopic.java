@@ -22,8 +22,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
  * Writes records that will not be sent to their dead-letter topic (DLQ-1). An acceptable envelope
- * gets the {@code dead_letter} block (DL-1 to DL-3); anything else keeps every byte of key, value
- * and headers, and only headers say what happened (DL-5, POI-2). Owned by the task's thread.
+ * gets the {@code dead_letter} block (DL-1 to DL-3); anything else keeps its key and value, and
+ * only headers say what happened (DL-5, POI-2), except with {@code poison.sdk.format}. Owned by the
+ * task's thread.
  */
 final class DeadLetterTopic implements ErrantRecordHandler {
   /**

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param record the object that Connect passed, since its error reporter compares by identity
  * @param origin its position in Kafka
- * @param envelope the record's valid envelope, or null, in which case the record may only be copied
- *     unchanged (DL-5)
+ * @param envelope the record's valid envelope, or null, in which case the value is not edited as an
+ *     envelope (DL-5)
  * @param attempts the envelope's counter, reconciled from header and body (KFK-4); 0 without one
  * @param error the reason
  */

@@ -120,7 +120,7 @@ public final class ErrantRecords {
             .deadLetterTopic(config.deadLetterTopic(), origin);
   }
 
-  /** Dead-letters a record that can never be sent. */
+  /** Dead-letters a record that will not be retried. */
   public void add(ErrantRecord errant, OffsetTracker.Entry entry) {
     metrics.faults.increment();
     RecordError error = errant.error();

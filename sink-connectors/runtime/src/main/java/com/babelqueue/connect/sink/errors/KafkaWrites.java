@@ -26,9 +26,9 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes retries and dead letters to Kafka until all replicas have them: a retriable failure is
- * retried with a backoff for each topic, and nothing is skipped (SET-1). Owned by the task's
- * thread; results come from the producer's thread through {@link OutcomeQueue}.
+ * Writes retries and dead letters to Kafka until all in-sync replicas have them: a retriable
+ * failure is retried with a backoff for each topic, and nothing is skipped (SET-1). Owned by the
+ * task's thread; results come from the producer's thread through {@link OutcomeQueue}.
  */
 public final class KafkaWrites {
   private static final EscapingLogger LOG = EscapingLogger.of(KafkaWrites.class);

@@ -29,9 +29,9 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the record headers that accompany the envelope. It drops the BabelQueue contract's
- * headers, {@link BookkeepingHeaders} and blank headers. It keeps the last value of a repeated
- * name, and sorts by name (HDR-1 to HDR-6, KFK-5). Immutable.
+ * Selects the record headers that a message gets. It drops retry headers and {@link
+ * BookkeepingHeaders}, and for an envelope also blank headers and those of the BabelQueue contract.
+ * It keeps the last value of a repeated name, and sorts by name (HDR-1 to HDR-6, KFK-5). Immutable.
  */
 public final class HeaderMapper {
 

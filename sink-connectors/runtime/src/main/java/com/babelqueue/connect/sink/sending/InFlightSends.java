@@ -29,8 +29,8 @@ final class InFlightSends {
   private final SinkMetrics metrics;
 
   /**
-   * The send window, which narrows only after a lost connection, so that {@link Suspects} can
-   * attribute the next loss to a single message.
+   * The send window, which narrows only after a lost connection or a trial, so that {@link
+   * Suspects} can attribute the next loss to a single message.
    */
   private final SendWindow window = new SendWindow(SendWindow.WIDE);
 

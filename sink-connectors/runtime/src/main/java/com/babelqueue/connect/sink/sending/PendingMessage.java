@@ -22,7 +22,7 @@ public final class PendingMessage {
   /** The approximate size in bytes. */
   final int size;
 
-  /** Whether the message waits in its destination's queue; otherwise it is in flight or settled. */
+  /** Whether the message waits in its destination's queue. */
   boolean waiting;
 
   /**

@@ -18,7 +18,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 
 /**
  * Handles temporary refusals. A message is resent until its destination has accepted nothing for
- * {@link SinkConfig#REFUSED_TIMEOUT}; then a dynamically routed record is given up, and an
+ * {@link SinkConfig#REFUSED_TIMEOUT}; then a dynamically routed record may be given up, and an
  * unroutable fixed destination fails the task. Owned by the task thread.
  */
 final class RefusedDeliveries {

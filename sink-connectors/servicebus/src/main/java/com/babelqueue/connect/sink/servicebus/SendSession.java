@@ -26,8 +26,8 @@ import reactor.core.publisher.Mono;
  * Sends over one connection, until it fails or closes. It keeps several batches in flight, each
  * from a different group, and turns the responses into outcomes.
  *
- * <p>The session's thread owns all state that is not marked as shared. The first failure that is
- * not a message's fault ends the session: nothing more is sent, so that nothing overtakes, and the
+ * <p>The session's thread owns all state that is not marked as shared. The first outage or
+ * misconfiguration ends the session: nothing more is sent, so that nothing overtakes, and the
  * engine resends what has no outcome.
  */
 final class SendSession implements AutoCloseable {
@@ -312,7 +312,10 @@ final class SendSession implements AutoCloseable {
     }
   }
 
-  /** Closes the session. Messages in flight may or may not arrive. Called by the opening thread. */
+  /**
+   * Closes the session. Messages in flight may or may not arrive. Called by the thread that closes
+   * the sender.
+   */
   @Override
   public void close() {
     thread.shutdown();

@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  * refused one wait until it is resent. A batch holds only one session or partition key, as
  * partitioned entities demand.
  *
- * <p><b>Retries.</b> A throttled batch is resent on the same connection. After any other failure
- * that is not a message's fault, the connection counts as lost. A message with an unknown outcome
- * is resent; entities with duplicate detection drop the copy by its message id.
+ * <p><b>Retries.</b> A throttled batch is resent on the same connection. After a failure that
+ * concerns neither a message nor its entity, the connection counts as lost. A message with an
+ * unknown outcome is resent; entities with duplicate detection drop the copy by its message id.
  *
- * <p>Called by the task thread; outcomes are reported on the session's thread.
+ * <p>Called by the task thread; the broker's responses are reported on the session's thread.
  */
 final class ServiceBusSender implements Sender {
   /**

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of the Service Bus sink: the queue or topic, how it is written, and everything that
- * {@link ServiceBusSettings} and {@link SinkConfig} share with other connectors. Immutable; any
- * thread may read it.
+ * {@link ServiceBusSettings} and {@link SinkConfig} share with other connectors. Any thread may
+ * read it.
  */
 public final class ServiceBusSinkConfig extends SinkConfig {
   static final Setting<String> ENTITY =

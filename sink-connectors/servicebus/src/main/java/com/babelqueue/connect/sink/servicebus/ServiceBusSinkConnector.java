@@ -26,8 +26,6 @@ import org.apache.kafka.connect.connector.Task;
 /**
  * Brings records of Kafka topics into Azure Service Bus queues and topics, with sessions or
  * without.
- *
- * <p>Called by the worker's herder threads, one call at a time.
  */
 public final class ServiceBusSinkConnector extends BridgeSinkConnector {
 

@@ -24,7 +24,8 @@ import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 /**
  * Sends up to ten messages of a queue in one call, and reports each outcome. Thread-safe.
  *
- * <p>Errors quote only SQS's error code, since SQS's error texts may repeat the message's content.
+ * <p>Rejections quote only SQS's error code, since SQS's error texts may repeat the message's
+ * content.
  */
 final class BatchCall {
   /** This connector's reason codes for some of SQS's error codes. */

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps as many batches in flight as the {@link LinkCapacity} allows, on a small thread pool. A
  * thread fills a batch only when it is free to send it, so batches are as full as the load allows
- * and none lingers.
+ * and none waits for a timer.
  *
- * <p>The first call that fails as a whole counts as a lost connection: nothing more is sent, so
+ * <p>The first {@link BatchCall} that throws counts as a lost connection: nothing more is sent, so
  * that nothing overtakes, and the engine resends what has no outcome. The failure is reported once
  * the other calls have ended, since the engine would otherwise abandon those calls and send their
  * messages twice. The task thread adds messages; the pool's threads report outcomes.

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Duplicates.</b> A message with an unknown outcome is resent. A FIFO queue drops the copy by
  * its deduplication id within five minutes of the first; a standard queue keeps both.
  *
- * <p><b>Waiting.</b> {@link #send} waits only for the lookup of queues that it has not seen before,
- * which run in parallel.
+ * <p><b>Waiting.</b> {@link #send} waits only for the lookups of queues that are not cached, which
+ * run in parallel.
  *
- * <p>Called by the task thread; outcomes are reported on this sender's own threads.
+ * <p>Called by the task thread; SQS's responses to sends are reported on this sender's own threads.
  */
 final class SqsSender implements Sender {
   private static final EscapingLogger LOG = EscapingLogger.of(SqsSender.class);

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of the SQS sink: the queue, how it is written, and everything that {@link
- * SqsSettings} and {@link SinkConfig} share with other connectors. Immutable; any thread may read
- * it.
+ * SqsSettings} and {@link SinkConfig} share with other connectors. Any thread may read it.
  */
 public final class SqsSinkConfig extends SinkConfig {
 
