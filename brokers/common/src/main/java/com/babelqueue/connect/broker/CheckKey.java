@@ -31,13 +31,13 @@ public enum CheckKey {
 
   /**
    * Reports the consumers of a source's queues. Never requested directly: a request for {@link
-   * #WARNINGS} returns it.
+   * #WARNINGS} without {@link #QUEUES} returns it.
    */
   CONSUMERS(false),
 
   /**
    * Reports that a sink's destination has sessions. Never requested directly: a request for {@link
-   * #WARNINGS} returns it.
+   * #WARNINGS} without {@link #QUEUES} returns it.
    */
   SESSIONS(false),
 
@@ -50,7 +50,7 @@ public enum CheckKey {
   CLUSTER_MISMATCH(false),
   /** Asks for the {@code ConnectionCheck.Code} of a failed connection. Since 1.3.0. */
   CONNECTION(false),
-  /** Asks for the depth of a source's queues, if its validation passes. */
+  /** Asks for the depth of a source's queues, if it has no wildcards and its validation passes. */
   DEPTH(true),
   /**
    * Gives a running connector's name and asks why it stalls, unless {@link #DEPTH} is asked for.

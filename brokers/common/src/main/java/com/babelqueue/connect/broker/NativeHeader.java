@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * One header, attribute or property of a broker's message in the type that the broker gave it.
  *
  * <p>Values are plain Java: {@code String}, {@code Boolean}, boxed numbers, {@code BigInteger},
- * {@code BigDecimal}, {@code byte[]}, {@code java.time.Instant}, {@code java.util.UUID}, and {@code
- * List} and {@code Map<String, ?>} of these. The broker's module converts its client's types, so
- * that the shared source and sink code never sees those types.
+ * {@code BigDecimal}, {@code byte[]}, {@code java.time.Instant}, {@code java.util.UUID}, {@code
+ * LabeledValue}, and {@code List} and {@code Map<String, ?>} of these. The broker's module converts
+ * its client's types, so that the shared source and sink code never sees those types.
  *
  * @param name the native name
  * @param value the typed value; null where the broker carries a header without a value

@@ -62,8 +62,8 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * Looks up the ids of the next messages in one request. Call {@link #admit} for those messages
-   * before the next lookup.
+   * Looks up the ids of the next messages in one call to the store. Call {@link #admit} for those
+   * messages before the next lookup.
    *
    * @param ids may hold null and blank ids, which are skipped
    * @throws BrokerException when the store cannot be read, or does not accept the unstored ids: try

@@ -12,7 +12,7 @@ import java.util.Set;
  */
 public interface IdempotencyStore extends AutoCloseable {
   /**
-   * Returns the subset of the ids that is stored, using one round trip.
+   * Returns the subset of the ids that is stored.
    *
    * @throws BrokerException when the store cannot be read; the caller must not assume that the ids
    *     are new (IDM-4)
@@ -20,7 +20,7 @@ public interface IdempotencyStore extends AutoCloseable {
   Set<String> seen(Collection<String> ids) throws BrokerException;
 
   /**
-   * Stores ids in one round trip. Their time to live starts now.
+   * Stores ids. Their time to live starts now.
    *
    * @throws BrokerException when the store may not have saved all ids
    */

@@ -26,7 +26,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * The settings of the Kafka clients that a connector creates, since a worker does not share its
- * clients with connectors. Immutable.
+ * clients with connectors. Thread-safe.
  */
 public final class KafkaSettings {
   /** The key of the bootstrap addresses; {@link #addTo} describes their use. */

@@ -32,7 +32,7 @@ import org.apache.kafka.common.errors.TimeoutException;
  * refusal.
  *
  * <p>Writes to one partition keep their order. One thread calls {@link #write} and {@link #close};
- * results arrive on the producer's thread.
+ * results arrive on that thread or the producer's.
  */
 public final class KafkaWriter implements AutoCloseable {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
@@ -191,7 +191,7 @@ public final class KafkaWriter implements AutoCloseable {
    * Writes one record without waiting for the result. Connecting may take a few seconds.
    *
    * @param result receives null once all replicas have the record, or else the failure. It runs on
-   *     the producer's thread
+   *     the producer's thread, or on the caller's if the write fails at once
    * @throws BrokerException when the client does not accept the record; {@code result} is not
    *     called then
    */

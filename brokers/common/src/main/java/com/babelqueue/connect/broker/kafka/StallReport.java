@@ -11,9 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The report that a stalled sink task adds to the metadata of its committed offset. On a worker
- * without extensions, offset metadata is the only state of a running task that can be read from
- * outside.
+ * The report that a stalled sink task adds to the metadata of its committed offset. Offset metadata
+ * can be read from outside, whichever worker runs the task.
  *
  * @param at when the task wrote the report
  * @param lasting how long the offset had not moved by then
@@ -24,8 +23,8 @@ public record StallReport(Instant at, Duration lasting, String cause) {
   public static final Duration INTERVAL = Duration.ofSeconds(20);
 
   /**
-   * The maximum length of the encoded cause. Kafka's offset metadata, limited to 4,096 characters
-   * by default, must also hold the Redis checkpoint.
+   * The length after which the encoded cause is cut off. Kafka's offset metadata, limited to 4,096
+   * characters by default, must also hold the Redis checkpoint.
    */
   private static final int MAX_CAUSE_CHARACTERS = 600;
 

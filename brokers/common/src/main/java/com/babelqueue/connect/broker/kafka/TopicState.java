@@ -20,6 +20,6 @@ public enum TopicState {
   /** The user of {@code kafka.client.*} may not write to the topic, or create it. */
   FORBIDDEN,
 
-  /** Kafka has not responded. */
+  /** The lookup failed, or this user may not read the topic's settings. */
   UNKNOWN
 }

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers that sources add with {@code headers.metadata}, which a sink leaves out. A producer's
- * own header with the same name is recognized by its entry in {@link CarrierHeaders#TYPES}, which a
- * metadata header never has. Stateless.
+ * The headers that sources add with {@code headers.metadata}, which a sink leaves out by default. A
+ * producer's own header with the same name is recognized by its entry in {@link
+ * CarrierHeaders#TYPES}, which a metadata header never has. Stateless.
  */
 public final class MetadataHeaders {
   public static final Set<String> NAMES =

@@ -47,14 +47,14 @@ public final class ErrorCounter {
     }
   }
 
-  /** Returns the counter's value; empty if the worker has no JMX reporter. */
+  /** Returns the counter's value; empty if JMX does not show it, as without a JMX reporter. */
   public OptionalLong count() {
     return value() instanceof Number count
         ? OptionalLong.of(count.longValue())
         : OptionalLong.empty();
   }
 
-  /** The metric's value, of any type; null where the worker has no JMX reporter. */
+  /** The metric's value, of any type; null if JMX does not show it. */
   @Nullable Object value() {
     try {
       MBeanServer server = ManagementFactory.getPlatformMBeanServer();

@@ -16,7 +16,10 @@ public enum Intake {
   /** Connect has not yet taken the received messages: Kafka is slower than the broker. */
   KAFKA_SLOW,
 
-  /** The task has reached {@code max.in.flight.messages} or {@code max.in.flight.bytes}. */
+  /**
+   * The task has reached {@code max.in.flight.messages} or {@code max.in.flight.bytes}, or a sink
+   * has paused a partition for a blocked destination.
+   */
   BOUND_REACHED,
 
   /**

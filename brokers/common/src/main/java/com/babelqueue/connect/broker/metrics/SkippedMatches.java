@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 public record SkippedMatches(SkipReason reason, long count, List<String> names) {
   private static final int MAX_NAMES = 20;
 
-  /** The length at which a name is cut off. Only Redis and Pulsar allow much longer names. */
+  /**
+   * The length at which a name is cut off. Only Redis, Artemis and Pulsar allow much longer names.
+   */
   private static final int MAX_NAME_LENGTH = 260;
 
   /** Groups skipped queues by reason, in the order of the reasons. */

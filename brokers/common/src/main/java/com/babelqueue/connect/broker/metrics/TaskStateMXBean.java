@@ -4,7 +4,7 @@ package com.babelqueue.connect.broker.metrics;
 public interface TaskStateMXBean {
   /**
    * 1 while the broker works, else 0. After an outage it is 1 again when a message has been
-   * delivered, or the new connection has lasted for 10 s.
+   * delivered, or, after most failures, when the new connection has lasted for 10 s.
    */
   int getConnected();
 

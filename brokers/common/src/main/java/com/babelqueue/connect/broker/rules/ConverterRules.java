@@ -50,8 +50,8 @@ public final class ConverterRules {
   private ConverterRules() {}
 
   /**
-   * Reports converters that would change what a source writes. Any value converter is allowed if
-   * the transforms turn the body into something else, such as a Struct.
+   * Reports converters that would change what a source writes. If the transforms turn the body into
+   * something else, such as a Struct, the value converter must suit that type instead.
    */
   public static List<Finding> source(ConnectorSettings settings) {
     List<Finding> problems = new ArrayList<>();

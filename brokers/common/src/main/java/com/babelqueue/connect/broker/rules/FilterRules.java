@@ -11,8 +11,8 @@ import java.util.regex.PatternSyntaxException;
 
 /**
  * Finds filters whose settings alone decide the outcome for every record. A filter that drops all
- * records is refused, since a source acknowledges what it drops. A filter that drops none gets a
- * warning. Stateless.
+ * records is refused unless that may be intended, since a source acknowledges what it drops. A
+ * header or content filter that drops none gets a warning. Stateless.
  */
 final class FilterRules {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");

@@ -32,7 +32,7 @@ public final class TopicReaders {
 
   /**
    * Returns the consumer groups of a sink's running tasks, as far as this user may see them. Tasks
-   * are recognized by their client ids, which always contain the connector's name.
+   * are recognized by their client ids, which by default contain the connector's name.
    */
   public static Set<String> groupsOf(KafkaAdmin kafka, String connector)
       throws BrokerException, InterruptedException {

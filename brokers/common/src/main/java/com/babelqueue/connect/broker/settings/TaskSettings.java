@@ -9,7 +9,7 @@ import java.util.Map;
 public final class TaskSettings {
   private TaskSettings() {}
 
-  /** The name under which a broker shows a task's connections, such as {@code orders-0}. */
+  /** A task's name in logs, thread names and client names, such as {@code orders-0}. */
   public static String name(BridgeConfig task) {
     return task.connectorName() + "-" + task.taskId();
   }

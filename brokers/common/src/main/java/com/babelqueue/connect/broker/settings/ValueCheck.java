@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The validator of one setting. Each check takes the key and the value, and throws a {@code
- * ConfigException}. A null value passes, since Connect itself reports a missing required setting.
- * Immutable.
+ * ConfigException}. Except for a list, a null value passes, since Connect itself reports a missing
+ * required setting. Immutable.
  *
  * @param description what the value looks like, for the settings reference
  */

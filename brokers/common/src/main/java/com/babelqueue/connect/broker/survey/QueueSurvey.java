@@ -33,7 +33,8 @@ public final class QueueSurvey {
   public static final int MOST_LISTED = 1_000;
 
   /**
-   * The maximum number of queues that the broker is asked about, since each may cost round trips.
+   * The maximum number of pattern matches or Kafka topics that are described, since each may cost
+   * round trips.
    */
   public static final int MOST_DESCRIBED = 100;
 

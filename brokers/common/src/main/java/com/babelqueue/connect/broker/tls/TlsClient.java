@@ -207,8 +207,8 @@ public final class TlsClient {
   }
 
   /**
-   * Tries a handshake, for a client that does not report why its handshake failed. Takes three
-   * seconds at most.
+   * Tries a handshake, for a client that does not report why its handshake failed. Connecting and
+   * each read time out after a second.
    *
    * @throws BrokerException naming the setting at fault; transient failures are left to the client
    */

@@ -8,7 +8,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * The TLS settings that all brokers share, which {@link TlsClient} applies.
+ * The TLS settings that RabbitMQ, Redis, Pulsar and Artemis share, which {@link TlsClient} applies.
  *
  * <p>Key names follow Kafka's ({@code ssl.truststore.location} and so on) after the broker's
  * prefix. Without a trust store the JDK's authorities are trusted.

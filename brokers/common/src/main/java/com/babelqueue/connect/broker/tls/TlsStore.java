@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A trust store or key store, given by two settings: a file and its password.
  *
- * <p>An empty value counts as unset, since browser forms send that. Immutable.
+ * <p>An empty value counts as unset, since browser forms send that. Credential rotation may change
+ * both values. Thread-safe.
  */
 public final class TlsStore {
   private final AbstractConfig config;

@@ -21,8 +21,8 @@ public final class PortCheck {
   private PortCheck() {}
 
   /**
-   * Tries the addresses in turn until one accepts a connection, and closes that connection. Takes
-   * at most two seconds per address.
+   * Tries the addresses in turn until one accepts a connection, and closes that connection. Waits
+   * up to two seconds per address, or longer if its host has more than four IP addresses.
    *
    * @param setting the key that holds the addresses
    * @param addresses an empty list passes
