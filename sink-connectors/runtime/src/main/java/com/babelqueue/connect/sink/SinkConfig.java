@@ -76,7 +76,7 @@ public abstract class SinkConfig extends BridgeConfig {
           .medium(
               "Refusal timeout",
               "How long in ms a queue, exchange or topic may keep refusing all messages. After that, each dynamically routed record gets one more attempt and is then "
-                  + "dead-lettered. A fixed destination may stay full or busy indefinitely; a missing fixed destination fails the task after this time. Other destinations continue until the backlog is"
+                  + "dead-lettered. A destination that is fixed or depends only on the topic may stay full or busy indefinitely; a missing fixed destination fails the task after this time. Other destinations continue until the backlog is"
                   + " full (20000 records by default); then the partition waits. If one message keeps breaking the"
                   + " connection for this long, a later message is tried first; see docs/delivery.md.");
 
@@ -121,8 +121,7 @@ public abstract class SinkConfig extends BridgeConfig {
           .medium(
               "Retry tiers",
               "The delays after which a delivery that the broker refused is retried, such as "
-                  + "5s,30s,5m,30m. The record waits in <topic>.retry.<n>, where n=1 is the shortest delay. The re-injection connector, given the same list, returns the record to its topic. If empty, the message is resent "
-                  + "at once, before anything else to its destination. Needs kafka.bootstrap.servers.");
+                  + "5s,30s,5m,30m. The record waits in <topic>.retry.<n>, where n=1 is the shortest delay. The re-injection connector, given the same list, returns the record to its topic. If empty, the task itself resends the message, before anything else to its destination. Needs kafka.bootstrap.servers.");
 
   public static final Setting<Integer> MAX_ATTEMPTS =
       Setting.integer("max.attempts", 3, Range.atLeast(1))
@@ -155,7 +154,7 @@ public abstract class SinkConfig extends BridgeConfig {
           "Record headers to copy to the message, as names in which * stands for any text. The "
               + "bq- headers of an envelope are never copied, since native fields replace them. "
               + "Headers that a source added with headers.metadata, and broker bookkeeping such as "
-              + "x-death, are copied only if this list names them in full.");
+              + "x-death, are copied only if renamed or named in full in this list.");
 
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       excludedHeadersSetting(

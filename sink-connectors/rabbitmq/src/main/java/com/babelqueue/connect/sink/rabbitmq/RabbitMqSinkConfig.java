@@ -42,13 +42,13 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.text("rabbitmq.exchange", null, DESTINATION_VALIDATOR)
           .high(
               "Exchange",
-              "The exchange to publish to. It must exist: a missing exchange fails the task or, with dynamic routing, dead-letters the record.");
+              "The exchange to publish to. It must exist: a missing exchange fails the task or, with dynamic routing, dead-letters the record after refused.timeout.ms.");
 
   private static final Setting<String> ROUTING_KEY =
       Setting.text("rabbitmq.routing.key", null, new NameTemplate.Validator(VARIABLES))
           .medium(
               "Routing key",
-              "The routing key for rabbitmq.exchange. The key is empty if this is not set, or if a record has no value for one of its variables. A message that no binding matches is refused with the reason no_route.");
+              "The routing key for rabbitmq.exchange. The key is empty if this is not set, or if a record has no value for one of its variables. By default, a message that no binding matches is refused with the reason no_route.");
 
   /** What happens to a message that an exchange routes nowhere. */
   enum Unroutable {

@@ -36,7 +36,7 @@ public final class RedisSinkConfig extends SinkConfig {
           .medium(
               "Write frames",
               "Whether a message with headers is wrapped in a __bq_frame object, the only way a list can carry headers; otherwise the headers are dropped. A message without headers is"
-                  + " never framed. Leaving it out is not the same as true: envelopes are then"
+                  + " framed only if its body looks like a frame. Leaving it out is not the same as true: envelopes are then"
                   + " framed, and ordinary messages (message.format raw or auto) are not.");
 
   /** The largest element. The default is that of the server's {@code proto-max-bulk-len}. */

@@ -207,7 +207,7 @@ final class EntryFactory {
     if (droppedHeaders == 0 && !projection.dropped().isEmpty()) {
       SqsProjection.Dropped first = projection.dropped().get(0);
       LOG.warn(
-          "Header {} of record {} is dropped because it {}. Further dropped headers are only counted. With {}=true no header is dropped",
+          "Header {} of record {} is dropped because it {}. Further dropped headers are only counted. With {}=true only headers with reserved names are dropped",
           first.name(),
           message.location(),
           first.reason(),

@@ -91,7 +91,7 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.integer("sqs.send.threads", 64, Range.between(1, 256))
           .low(
               "Send threads",
-              "The limit of concurrent batches; a low sqs.max.connections lowers this limit. A FIFO message group is in only one batch at a time.");
+              "The limit of concurrent batches; a low sqs.max.connections lowers this limit, but not below 16. A FIFO message group is in only one batch at a time.");
 
   /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
