@@ -50,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  * The base of all source connectors: it validates the settings as a whole and assigns queues to
  * tasks. A broker's connector adds its definition, its cross-key checks and a connection test.
  *
- * <p>Called by the worker's herder threads, one call at a time.
+ * <p>Called by the worker's threads. Each task also creates an instance, whose queue listing, probe
+ * and depth check run on the task's own threads.
  */
 public abstract class BridgeSourceConnector extends SourceConnector {
 

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * connector, binding and receiver.
  *
  * <p>{@code start}, {@code poll} and {@code stop} run on the task's thread; {@code commitRecord} on
- * the producer's I/O thread or the task's. All broker calls run on the engine's thread ({@link
- * SourceEngine}); the methods here only delegate.
+ * the producer's I/O thread or the task's. None of them calls the broker; the engine's thread
+ * ({@link SourceEngine}) drives the receiver.
  */
 public abstract class BridgeSourceTask extends SourceTask {
   private static final EscapingLogger LOG = EscapingLogger.of(BridgeSourceTask.class);
@@ -45,7 +45,9 @@ public abstract class BridgeSourceTask extends SourceTask {
    */
   private static final Duration LONG_START = Duration.ofSeconds(10);
 
-  /** The longest that {@code poll} blocks, since {@code stop} cannot wake it. */
+  /**
+   * The longest that {@code poll} blocks without transactions, since {@code stop} cannot wake it.
+   */
   private static final Duration POLL_WAIT = Duration.ofMillis(500);
 
   private final long createdNanos = System.nanoTime();
@@ -80,8 +82,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   private boolean exactlyOnce;
 
   /**
-   * Groups records into transactions; null without exactly-once or a transaction context. Owned by
-   * the task's thread.
+   * Groups records into transactions; null with neither exactly-once nor a transaction context.
+   * Owned by the task's thread.
    */
   private @Nullable Transactions transactions;
 

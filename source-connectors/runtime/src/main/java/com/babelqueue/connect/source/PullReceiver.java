@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * flight still adds its messages to the buffer.
  *
  * <p>Subclasses implement {@link #connect}, {@link #pull}, {@link #pullBatch} and {@link
- * #disconnect}; {@code pull} and {@link #filled} run on pull threads, everything else on the
- * engine's.
+ * #disconnect}; {@code pull}, {@link #filled} and long polls run on pull threads. Otherwise the
+ * thread rules of {@link Receiver} apply.
  *
  * @param <C> the broker's own settings
  */

@@ -22,14 +22,15 @@ import org.jspecify.annotations.Nullable;
  * has, and closes.
  *
  * <p><b>Threads.</b> The engine's thread calls the methods and owns the client. The exceptions are
- * {@link #wakeup()} and {@link #waiting()}, which any thread may call, and settlements if {@link
+ * the methods that say that any thread may call them, and settlements if {@link
  * #settlementThreads()} is positive. The engine also runs while the connector is paused, to renew
  * locks. No call may block it for more than about a second; {@link #open()} and {@link #close()}
  * may take a few.
  *
  * <p><b>Failures.</b> After a retriable {@link BrokerException} the engine closes the receiver and
- * opens it again with backoff. Any other one fails the task. Deliveries of an older {@link
- * #epoch()} are never settled; the broker redelivers them.
+ * opens it again with backoff. Any other one is retried too, and fails the task once it has lasted
+ * for {@code fatal.after.ms}. Deliveries of an older {@link #epoch()} are never settled; the broker
+ * redelivers them.
  */
 public interface Receiver extends AutoCloseable {
   /**
@@ -102,7 +103,7 @@ public interface Receiver extends AutoCloseable {
 
   /**
    * Stops fetching for this connection, and returns the prefetched messages so that the engine can
-   * requeue them. Only settlements and {@link #close()} follow.
+   * requeue them. No {@link #receive} follows on this connection.
    *
    * @param wait how long to wait for a receive call that is in flight
    * @return deliveries that no {@link #receive} has returned, in the broker's order

@@ -34,8 +34,8 @@ import org.apache.kafka.common.config.ConfigDef.Range;
  * The settings that all source connectors share: where records go, how much may be in flight, and
  * what happens to a message that Kafka refuses or that is an invalid envelope.
  *
- * <p>A broker's configuration extends it with the broker's keys. Immutable after construction; any
- * thread may read it.
+ * <p>A broker's configuration extends it with the broker's keys. Only its credentials may be
+ * replaced while a task runs; any thread may read it.
  */
 public abstract class SourceConfig extends BridgeConfig {
   /** The template variable for the queue, as the settings name it. */

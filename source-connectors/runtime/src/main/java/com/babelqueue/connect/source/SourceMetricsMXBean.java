@@ -6,13 +6,13 @@ import java.util.Map;
 /**
  * The JMX metrics of a source task, named {@code
  * babelqueue.connect:type=source-task,connector=NAME,task=NUMBER}. Counters start at zero with the
- * task. Gauges have "now" in their description.
+ * task.
  */
 public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Messages received from the broker. */
   long getReceived();
 
-  /** Records that Kafka acknowledged. */
+  /** Messages whose records Kafka acknowledged. */
   long getAcknowledged();
 
   /** Messages acknowledged to the broker. */
@@ -60,7 +60,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Successful renewals of message locks. */
   long getLocksRenewed();
 
-  /** Message locks that could not be extended; those messages are redelivered. */
+  /** Failed renewals of message locks; those messages may be redelivered. */
   long getLocksLost();
 
   /** How often the connection was lost. */
@@ -85,8 +85,8 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   long getRedeliveriesSkipped();
 
   /**
-   * Skipped redeliveries that were recognized by content alone, on a queue that had never had two
-   * equal messages. A new message with equal content would have been skipped too.
+   * Skipped redeliveries that were recognized by content alone, on a queue whose messages had
+   * seemed unique. A new message with equal content would have been skipped too.
    */
   long getRedeliveriesAssumed();
 

@@ -29,7 +29,8 @@ public final class StoredPosition {
   private StoredPosition() {}
 
   /**
-   * Reads the positions that any earlier task stored. Called on the task's thread, while it starts.
+   * Reads the positions that any earlier task stored. Called on the task's thread while it starts,
+   * and on the engine's when its queues change.
    *
    * @param queues as {@link Delivery#queue} names them
    * @return the number of the next message, for each queue that has one stored

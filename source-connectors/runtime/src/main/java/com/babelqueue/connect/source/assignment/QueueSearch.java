@@ -43,7 +43,9 @@ public final class QueueSearch implements AutoCloseable {
   /** The number of listings after which dead-letter queues are checked again. */
   private static final int DEAD_LETTER_RECHECK_LISTINGS = 15;
 
-  /** How often a task without wildcards probes a skipped queue. */
+  /**
+   * The refresh interval of a task without wildcards; skipped queues are probed in these rounds.
+   */
   private static final Duration RETRY = Duration.ofSeconds(10);
 
   /** Connects to the broker and checks the configured queues. */

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * a queue is to blame if another can be read at the same time. Used once, by one thread.
  */
 final class UnreadableQueueFinder {
-  /** How many queues have to fail individually before the failure counts as a broker failure. */
+  /**
+   * How many queues of each list (read before, and probed now) have to fail individually before the
+   * failure counts as a broker failure.
+   */
   private static final int SAMPLES = 3;
 
   /** Connects to the broker and checks queues. */

@@ -42,8 +42,8 @@ final class DeliveryProcessor {
   private static final int RECORDS_PER_HANDOFF = 100;
 
   /**
-   * The attempts after which an ordered group's first message is rejected. With backoff the
-   * attempts take about one {@link #HOLD}.
+   * The attempts after which an ordered group's first message is rejected if its body is
+   * incomplete. With backoff the attempts take about one {@link #HOLD}.
    */
   private static final int MAX_GROUP_HEAD_ATTEMPTS = 10;
 

@@ -143,7 +143,10 @@ public final class EngineThread implements Runnable {
     }
   }
 
-  /** Ends the engine and waits until it has requeued everything. Task's thread. */
+  /**
+   * Ends the engine and waits up to {@code STOP_WAIT} until it has requeued everything. Task's
+   * thread.
+   */
   public void stop() {
     stopping = true;
     wake(true);

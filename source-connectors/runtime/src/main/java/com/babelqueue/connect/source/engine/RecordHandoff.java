@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes records from the engine's thread to Connect's threads, and Connect's reports (written or
- * dropped) back. The threads meet nowhere else. Records go out through {@link #add} and {@link
- * #take}, followed by the engine's failure if there is one. Connect's reports come back through
- * {@link #report} and {@link #drainReports}.
+ * dropped) back. Records go out through {@link #add} and {@link #take}, followed by the engine's
+ * failure if there is one. Connect's reports come back through {@link #report} and {@link
+ * #drainReports}.
  *
  * <p>It has no limit of its own: {@link ReceiveThrottle} receives only as much as fits, and only
  * while Connect polls. The absence of polls is a task's only sign of a pause (CONNECT-8).

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * The loop behind a source task: it receives, passes records on, renews locks and settles. It runs
  * one {@link #step} at a time, so that a test can drive it with its own clock.
  *
- * <p>Owned by {@link EngineThread}'s thread; other threads reach it through {@link RecordHandoff}
- * only.
+ * <p>Owned by {@link EngineThread}'s thread; Connect's threads reach it through {@link
+ * RecordHandoff}.
  */
 public final class SourceEngine {
   /** The longest wait in a step, so that a stop is noticed even if a wake-up is lost. */

@@ -20,7 +20,7 @@ import java.util.Set;
  * the windows: normally {@code WindowSharing}, and {@code Turns} when even one message from each
  * queue would exceed the safe credit.
  *
- * <p>Owned by the engine's thread.
+ * <p>Owned by the engine's thread, unless the receiver guards it with a lock.
  *
  * @param <Q> a queue, or the receiver's link to one
  */

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.flow;
 
 /**
  * Estimates how many messages fit into a number of bytes, from the sizes of earlier messages.
- * Brokers take a limit in messages, but not in bytes. Owned by one thread.
+ * Brokers take a limit in messages, but not in bytes. Not thread-safe.
  */
 final class UsualSize {
   /**

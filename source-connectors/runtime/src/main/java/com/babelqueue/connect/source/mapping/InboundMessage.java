@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of a delivery for computing keys, topics and headers. Used only by the engine's thread.
+ * A view of a delivery for computing keys, topics and headers. Each instance is used by one thread.
  */
 final class InboundMessage {
 

@@ -36,8 +36,8 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a record's headers: the envelope contract's six headers, then the native headers that may
- * be copied, sorted by name (PRJ-5, HDR-1 to HDR-6). Immutable.
+ * Builds a record's headers: for an envelope the contract's six headers, then the native headers
+ * that may be copied, sorted by name (PRJ-5, HDR-1 to HDR-6). Not modified after construction.
  */
 final class RecordHeaders {
   private static final Comparator<NativeHeader> BY_NAME = Comparator.comparing(NativeHeader::name);

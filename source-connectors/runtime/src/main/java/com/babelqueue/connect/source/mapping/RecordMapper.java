@@ -31,11 +31,11 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps a delivery to a record, a dead letter or another outcome. It checks the schema version,
- * decodes and validates the envelope, and then checks what Kafka would refuse (GATE-1, CON-4,
- * POI-1), so that Connect gets only writable records.
+ * Maps a delivery to a record, a dead letter or another outcome. It checks the schema version and
+ * the envelope where {@code message.format} calls for that, and then what Kafka is known to refuse
+ * (GATE-1, CON-4, POI-1).
  *
- * <p>Used by the engine's thread, and as a {@link RecordOrigin} by the task's.
+ * <p>Used by the engine's thread, and as a {@link RecordOrigin} by Connect's threads.
  */
 public final class RecordMapper implements RecordOrigin {
   private static final EscapingLogger LOG = EscapingLogger.of(RecordMapper.class);
@@ -468,7 +468,7 @@ public final class RecordMapper implements RecordOrigin {
     };
   }
 
-  /** Returns {@code meta.created_at}, or null to leave the time to the producer (KFK-1). */
+  /** Returns {@code meta.created_at}, or null if it is missing or negative (KFK-1). */
   private static @Nullable Long createdAt(Envelope envelope) {
     return envelope.createdAt() < 0 ? null : envelope.createdAt();
   }

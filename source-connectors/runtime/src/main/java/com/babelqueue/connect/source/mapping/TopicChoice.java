@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses a message's topic, and checks that the settings and Kafka allow its record there, since a
- * later refusal by Kafka fails the task. Any thread.
+ * later refusal by Kafka may fail the task. Any thread.
  */
 final class TopicChoice {
   private final TopicTemplate template;

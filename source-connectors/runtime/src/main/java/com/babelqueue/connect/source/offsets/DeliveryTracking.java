@@ -13,8 +13,8 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /**
  * Decides what Connect stores as the offset of a record, and uses the offsets that Connect stored
- * earlier. There is one implementation for each delivery guarantee. The default methods suit an
- * implementation that does not recognize redeliveries.
+ * earlier. There is one implementation for each delivery guarantee, and one for streams. The
+ * default methods suit an implementation that does not recognize redeliveries.
  *
  * <p>Called by the engine's thread, unless a method says otherwise.
  */

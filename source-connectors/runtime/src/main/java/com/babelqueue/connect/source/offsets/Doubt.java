@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Equal content alone is no evidence, since another message may be equal. A delivery is
  * certainly a redelivery if the equal message is <b>owed</b>: its acknowledgement was never sent,
  * so the broker has to deliver it again. Otherwise a redelivery can only be <b>assumed</b>, and
- * only if the queue has never had two equal messages and the order agrees. A broker redelivers in
- * order, so once it redelivers a message that is not in Kafka, none of the later ones is in Kafka
- * either.
+ * only if the message counts as unique ({@link Repeats}) and the order agrees. A broker redelivers
+ * in order, so once it redelivers a message that is not in Kafka, none of the later ones is in
+ * Kafka either.
  */
 final class Doubt {
   /**

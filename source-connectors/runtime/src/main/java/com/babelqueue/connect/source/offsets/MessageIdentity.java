@@ -90,7 +90,9 @@ public final class MessageIdentity {
     return identity.startsWith(DIGESTED + VERSION + ".");
   }
 
-  /** Whether the identity is a digest of content without the sender's id and timestamp. */
+  /**
+   * Whether the identity is the content digest of a message without a {@link Delivery#identity}.
+   */
   static boolean isOfContent(String identity) {
     return identity.charAt(0) == CONTENT;
   }

@@ -135,7 +135,7 @@ final class NumberedMessages {
     return forgotten;
   }
 
-  /** Forgets the messages that are older than any broker's retention. */
+  /** Forgets the messages that have been in doubt for {@link #REMEMBERED}. */
   void forgetOld(long now) {
     known.values().stream()
         .filter(message -> isInDoubt(message) && message.isDecided())

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueOffset {
   /**
-   * The most message identities in an offset. Even at their maximum length they fit into a 1 MiB
+   * The most unique broker ids in an offset. Even at their maximum length they fit into a 1 MiB
    * record.
    */
   private static final int MAX_IDENTITIES = 15_000;

@@ -6,8 +6,8 @@ import java.util.Map;
 
 /**
  * Detects equal messages on a queue whose broker assigns no unique ids. A queue that has repeated a
- * message is likely to repeat another, so none of its messages counts as unique any more. Guarded
- * by the lock of its {@link QueueOffset}.
+ * message is likely to repeat another, so its messages of that kind (with or without an id) stop
+ * counting as unique. Guarded by the lock of its {@link QueueOffset}.
  */
 final class Repeats {
   /**

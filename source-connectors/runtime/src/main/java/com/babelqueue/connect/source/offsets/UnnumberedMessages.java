@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stopping task acknowledges all messages in Kafka, but cannot store another offset. So an
  * offset must still be right after all its listed messages have left the queue. It therefore omits
- * any message equal to the message that would then be delivered first, and lists no messages for a
- * queue that has had equal messages ({@link Repeats}).
+ * any message equal to the message that would then be delivered first, and lists only messages that
+ * count as unique ({@link Repeats}).
  */
 final class UnnumberedMessages {
   private final long start;
