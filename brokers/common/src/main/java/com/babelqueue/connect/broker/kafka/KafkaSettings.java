@@ -42,7 +42,7 @@ public final class KafkaSettings {
               "Any setting of the Kafka clients that connect to "
                   + BOOTSTRAP_SERVERS
                   + ", such as kafka.client.security.protocol."
-                  + " The connector sets acks, idempotence, serializers and transactional.id itself.");
+                  + " The connector sets acks, idempotence, serializers, client.id and some consumer settings itself, and refuses transactional.id.");
 
   /** See {@link CheckKey#TOPICS}. */
   public static final String CHECK_TOPICS = CheckKey.TOPICS.key();
@@ -192,7 +192,7 @@ public final class KafkaSettings {
       if (RESERVED.contains(name)) {
         problems.accept(
             CLIENT_PREFIX + name,
-            "cannot be overridden, since the connector sets it to prevent record loss; remove this setting");
+            "cannot be overridden, since the connector controls it to prevent record loss; remove this setting");
       } else if (!KNOWN.contains(name)) {
         // Only typos are reported: other keys may be for a plugin, such as a callback handler.
         String nearest = Objects.requireNonNull(NearestName.of(name, KNOWN));
