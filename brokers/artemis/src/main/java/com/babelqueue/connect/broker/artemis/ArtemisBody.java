@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An AMQP string becomes UTF-8. Bytes stay unchanged under any content type, as does the
  * serialized Java object of an ObjectMessage: nothing is ever deserialized. A map or a list becomes
- * JSON, and any other value becomes text. A body that cannot be decoded stays in AMQP's encoding.
+ * JSON, and any other value becomes text. A value that is too large or cannot be decoded stays in
+ * AMQP's encoding.
  */
 public final class ArtemisBody {
 
@@ -226,7 +227,7 @@ public final class ArtemisBody {
     return bytes == received;
   }
 
-  /** The value of {@link #TYPE_HEADER}: map, list, value or amqp; null for text and bytes. */
+  /** The value of {@link #TYPE_HEADER}: map, list, value or amqp; null for other bodies. */
   public @Nullable String type() {
     return switch (kind) {
       case MAP, LIST, AMQP -> kind.toString();

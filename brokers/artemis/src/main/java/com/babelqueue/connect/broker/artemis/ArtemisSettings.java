@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How to reach an Artemis broker: the settings that a source and a sink share.
  *
- * <p>Immutable; for any thread.
+ * <p>Thread-safe.
  */
 public final class ArtemisSettings {
   static final String PREFIX = "artemis.";

@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * Writes headers as JMS properties: the counterpart of {@link ArtemisHeaders}.
  *
  * <p>Headers that JMS cannot carry are dropped, so that the message is still sent: names that
- * {@link PropertyNames} cannot map, binary values with {@code message.format=babelqueue}, and the
- * second of two headers that map to the same name. Drops are counted, and each name is logged once.
- * For one thread, except {@link #getDropped()}.
+ * {@link PropertyNames} cannot map, non-text values with {@code message.format=babelqueue}, and the
+ * second of two headers that map to the same name. Drops are counted, and the first {@value
+ * #MAX_LOGGED_NAMES} names are logged once each. For one thread, except {@link #getDropped()}.
  */
 public final class OutboundHeaders implements OutboundHeadersMXBean {
   private static final EscapingLogger LOG = EscapingLogger.of(OutboundHeaders.class);

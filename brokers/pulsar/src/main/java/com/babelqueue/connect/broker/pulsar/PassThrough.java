@@ -12,9 +12,8 @@ import org.apache.pulsar.client.api.PulsarClientException;
 
 /**
  * The client settings under one prefix that are passed to Pulsar's {@code loadConf}. A setting is
- * allowed only if the connector has no equivalent and the setting cannot break a delivery
- * guarantee. The allow-list catches typos, which {@code loadConf} would ignore, and keeps passwords
- * out of unmasked settings.
+ * allowed only if it cannot break a delivery guarantee. The allow-list catches typos, which {@code
+ * loadConf} would ignore, and keeps passwords out of unmasked settings.
  *
  * <p>Immutable and thread-safe.
  */

@@ -10,7 +10,7 @@ import org.apache.kafka.common.config.ConfigException;
  * The name of a persistent topic: {@code orders}, {@code tenant/namespace/orders} or {@code
  * persistent://tenant/namespace/orders}, optionally with a partition suffix.
  *
- * @param name the name without its partition
+ * @param name the name as written; only {@link #of} removes a partition suffix
  */
 public record PulsarTopic(String name) {
   private static final String PERSISTENT = "persistent://";

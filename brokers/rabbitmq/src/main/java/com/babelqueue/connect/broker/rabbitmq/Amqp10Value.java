@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The body of a message that was published over AMQP 1.0 as a value or a sequence. RabbitMQ
  * delivers it in AMQP 1.0's encoding, and says so in the {@code type} property.
  *
- * <p>Immutable; for any thread.
+ * <p>For any thread; do not modify the value.
  */
 public record Amqp10Value(@Nullable Object value, BodyKind kind) {
   private static final String TYPE = "amqp-1.0";

@@ -215,7 +215,8 @@ public final class QueueDeclaration {
    * Checks whether the queue's declaration would succeed, without creating anything.
    *
    * @param connection open; each check uses a new channel, since a refusal closes it
-   * @throws BrokerException when {@link #apply} would throw it
+   * @throws BrokerException when {@link #apply} would throw it for the queue; bindings are not
+   *     checked
    */
   public void probe(
       Connection connection, String queue, String queueSetting, RabbitMqFailures failures)

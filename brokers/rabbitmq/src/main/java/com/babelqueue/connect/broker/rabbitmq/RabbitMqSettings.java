@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How to reach a RabbitMQ broker: the settings that a source and a sink share.
  *
- * <p>Immutable; for any thread.
+ * <p>Thread-safe.
  */
 public final class RabbitMqSettings {
 

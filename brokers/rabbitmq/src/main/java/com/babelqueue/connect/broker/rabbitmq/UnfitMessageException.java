@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
 /**
- * Signals a message that AMQP 0-9-1 or the broker can never accept. The record is at fault, so
- * neither a retry nor another setting helps. The text names fields and limits, never their values.
+ * Signals a message that AMQP 0-9-1, the broker or the sink's settings do not allow. Only this
+ * record is affected. The text may name destinations, sizes and delays, but never quotes the body.
  */
 public final class UnfitMessageException extends Exception {
   private static final long serialVersionUID = 1L;

@@ -18,7 +18,8 @@ import redis.clients.jedis.exceptions.JedisClusterException;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
 /**
- * A snapshot of which cluster node serves which hash slots, as one node reported it. Immutable.
+ * A snapshot of which cluster node serves which hash slots, as one node reported it. Not modified
+ * once built.
  *
  * @param members the masters and replicas whose addresses are known
  */

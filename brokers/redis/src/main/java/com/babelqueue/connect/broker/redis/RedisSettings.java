@@ -30,7 +30,7 @@ import redis.clients.jedis.JedisSocketFactory;
  * How to reach Redis: the settings that a source and a sink share. With a prefix, the same settings
  * configure any connector's Redis idempotency store.
  *
- * <p>Error messages name the keys with that prefix. Immutable; for any thread.
+ * <p>Error messages name the keys with that prefix. Thread-safe.
  */
 public final class RedisSettings {
   /** The key of the server's URI. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stream entry as a message: the first field with the configured name is the body, and the others
  * are headers. A header named like the body field is stored with the prefix {@code mq_header_},
- * since most clients keep only the last field of a name. Immutable; do not modify the arrays.
+ * since most clients keep only the last field of a name. Do not modify the list or its arrays.
  *
  * @param id the server's id, unique within the stream
  * @param fields alternating names and values

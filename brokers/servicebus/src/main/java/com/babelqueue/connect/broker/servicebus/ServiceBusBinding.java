@@ -45,9 +45,10 @@ public final class ServiceBusBinding {
   private ServiceBusBinding() {}
 
   /**
-   * Returns the bytes of a message's body. A data section is returned unchanged; the SDK returns
-   * only the first of several sections. An AMQP value or sequence becomes UTF-8 text unless it is
-   * binary. This preserves the content, although a map or list is not an envelope.
+   * Returns the bytes of a message's body. A data section is returned unchanged; {@link
+   * WholeBodies} has already joined several sections into one. An AMQP value or sequence becomes
+   * UTF-8 text unless it is binary. This preserves the content, although a map or list is not an
+   * envelope.
    */
   public static byte[] body(ServiceBusReceivedMessage message) {
     AmqpMessageBody body = message.getRawAmqpMessage().getBody();

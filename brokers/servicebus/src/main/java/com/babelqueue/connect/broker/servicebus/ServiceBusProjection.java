@@ -28,10 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Numbers are AMQP numbers (ASB-1). The version is an {@code int}, the usual integer of the Java
  * and .NET SDKs, and readers must accept any width (GATE-5). The creation time and the delay need a
  * {@code long}. Blank and zero values are omitted (PRJ-2), and attempts are never projected. Other
- * headers are strings, in Base64 if they are not text, and cannot override envelope fields (HDR-3,
- * ASB-5).
- *
- * <p>Immutable.
+ * headers cannot override envelope fields, and binary ones become strings, in Base64 if they are
+ * not text (HDR-3, ASB-5).
  *
  * @param message the message to send, or null if Service Bus can never accept it
  * @param unfit why Service Bus can never accept the message, or null if it can
@@ -241,8 +239,8 @@ public record ServiceBusProjection(
    * @param headers the headers that are not envelope fields, sorted
    * @param properties override the envelope's values; sessionId, partitionKey, to and replyTo
    *     override these properties
-   * @param raw whether this is a raw-format message, which gets no default content type and keeps
-   *     all header names
+   * @param raw whether this is a raw-format message, which gets no default content type and has no
+   *     header names reserved for envelope fields
    * @param sessionId null or blank for no session
    * @param partitionKey null or blank for none; ignored if there is a session id, since Service Bus
    *     requires both to be equal

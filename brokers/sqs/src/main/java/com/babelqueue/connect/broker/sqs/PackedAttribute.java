@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 
 /**
  * Packs data that SQS cannot carry into one message attribute, from which the SQS source restores
- * it (SQS-2). The attribute holds headers beyond the limit of ten, headers with names or characters
+ * it (SQS-2). The attribute holds headers beyond the limit of ten, headers with names or values
  * that SQS refuses, and a marker if the body is Base64 or empty.
  *
  * <p>Its bytes are a JSON object: {@code {"headers":{"a":"text","b":{"base64":"AP8="}},

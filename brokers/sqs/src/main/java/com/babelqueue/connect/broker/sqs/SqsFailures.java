@@ -21,12 +21,12 @@ import software.amazon.awssdk.services.sts.model.StsException;
 /**
  * Classifies SQS and STS failures as outages or as misconfigurations of a named setting.
  *
- * <p>Connection failures, throttling and 5xx responses are outages. Other responses blame a
- * setting, since a retry would be refused too. An unknown host is an outage, because a DNS failure
- * looks the same; its message names the keys that hold the address.
+ * <p>Connection failures other than TLS faults, throttling and 5xx responses are outages. Most
+ * other responses blame a setting, since a retry would be refused too. An unknown host is an
+ * outage, because a DNS failure looks the same; its message names the keys that hold the address.
  *
  * <p>AWS echoes the signed headers, including the session token, when it refuses a signature. So
- * neither the text nor the exception of such a response is passed on. Immutable.
+ * neither the text nor the exception of such a response is passed on. Thread-safe.
  */
 public final class SqsFailures {
   private static final Set<String> MISSING_QUEUE =
@@ -71,7 +71,7 @@ public final class SqsFailures {
   /** The other error codes that are transient. */
   private static final Set<String> TRANSIENT = Set.of("RequestExpired", "RequestTimeTooSkewed");
 
-  /** The error codes for invalid content in a call, which neither a setting nor a retry fixes. */
+  /** The error codes for invalid content in a call, which a retry does not fix. */
   private static final Set<String> CONTENT =
       Set.of(
           "BatchRequestTooLong",

@@ -19,7 +19,7 @@ import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 
 /**
  * The attributes of an outgoing message: envelope fields, then the trace context, then other
- * headers by name, up to SQS's limit of ten (SQS-1, SQS-2). Immutable.
+ * headers by name, up to SQS's limit of ten (SQS-1, SQS-2). Not modified once built.
  *
  * @param attributes by name, in that order, as {@link AttributeValues} writes them
  * @param dropped the headers that are not sent, which never include envelope fields

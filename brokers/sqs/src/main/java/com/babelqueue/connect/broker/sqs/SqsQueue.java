@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the queue's name, including any {@code .fifo} suffix
  * @param url the queue's URL; null if it has to be looked up
  * @param region the region in the URL or ARN; null if they name none
- * @param account the owner's account in the ARN; null for the caller's own
+ * @param account the owner's account in the ARN; null for a name or a URL
  */
 public record SqsQueue(
     String name, @Nullable String url, @Nullable String region, @Nullable String account) {

@@ -98,7 +98,10 @@ public final class SqsSettings {
               "sqs.max.connections", UNLIMITED_CONNECTIONS, Range.atLeast(UNLIMITED_CONNECTIONS))
           .low("Connections", "The most connections that one task uses at once; 0 means no limit.");
 
-  /** The longest timeout of any call, as a multiple of {@link #REQUEST_TIMEOUT}. */
+  /**
+   * The longest timeout of a call, as a multiple of {@link #REQUEST_TIMEOUT}. The sink extends it
+   * further after a send timeout.
+   */
   public static final int MAX_TIMEOUT_MULTIPLE = 8;
 
   /** SQS's longest wait for messages. */
@@ -222,7 +225,10 @@ public final class SqsSettings {
     return Duration.ofMillis(REQUEST_TIMEOUT.of(config));
   }
 
-  /** Returns the socket's read timeout. Each call's own timeout expires sooner. */
+  /**
+   * Returns the socket's read timeout. A call's own timeout expires sooner, unless the sink has
+   * extended it after a send timeout.
+   */
   public Duration socketTimeout() {
     return requestTimeout().multipliedBy(MAX_TIMEOUT_MULTIPLE).plus(MAX_POLL_WAIT);
   }

@@ -9,7 +9,7 @@ package com.babelqueue.connect.broker.pulsar.internal;
  * partition, the common queue may overflow by half a partition queue, and at least one message. The
  * cluster counts messages in any of these queues as delivered.
  *
- * @param size the client's receiver queue size, which applies to each queue
+ * @param size the client's receiver queue size, which applies to each queue but the common one
  * @param reserve the most messages in all queues together; a producer's batch, which arrives whole,
  *     may exceed it
  */

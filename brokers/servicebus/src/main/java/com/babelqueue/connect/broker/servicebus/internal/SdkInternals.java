@@ -54,8 +54,8 @@ public final class SdkInternals {
   private SdkInternals() {}
 
   /**
-   * Returns a builder whose clients have all of this package's workarounds. Fails if the SDK is an
-   * unsupported version.
+   * Returns a builder whose clients use {@link WholeBodies} and {@link ExactSerializer}. Fails if
+   * the SDK is an unsupported version.
    */
   public static ServiceBusClientBuilder builder() {
     WholeBodies.install();
