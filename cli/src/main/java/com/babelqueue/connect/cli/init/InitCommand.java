@@ -172,7 +172,8 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "The connector's name. Default: generated, such as orders-from-sqs.")
+      description =
+          "The connector's name. Default: generated, such as orders-from-sqs, or the name in the --from file.")
   @Nullable String name;
 
   @Option(
@@ -204,7 +205,7 @@ public final class InitCommand implements Callable<Integer> {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "${COMPLETION-CANDIDATES}. Default: by the file extension of --output, else json.")
+          "${COMPLETION-CANDIDATES}. Default: by the file extension of --output, else json, or strimzi if --from is a Strimzi resource.")
   @Nullable ConfigFormat format;
 
   @Option(names = "--json", description = "The same as --format json.")

@@ -28,7 +28,7 @@ public final class KafkaOptions {
       description =
           "Kafka's address. Default: from --command-config, else $"
               + VARIABLE
-              + ", else localhost:9092.")
+              + ", else localhost:9092. With --worker alone, Kafka is not contacted.")
   @Nullable String servers;
 
   @Option(
