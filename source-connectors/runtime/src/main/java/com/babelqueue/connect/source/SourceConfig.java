@@ -107,7 +107,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "trace_id (an envelope's trace_id, otherwise the correlation id), group (message group, "
                   + "session, routing or partition key), queue (the queue's name), property:NAME, header:NAME, body.PATH (a "
                   + "value in a JSON body, such as body.customer.id) or data.PATH (the same in an "
-                  + "envelope's data). A message that lacks the value gets a null key. On several partitions only records with the same key keep their order.");
+                  + "envelope's data). A message that lacks the value gets kafka.key.fallback, by default a null key. On several partitions only records with the same key keep their order.");
 
   static final Setting<Duration> DEPTH_INTERVAL =
       Setting.number("queue.depth.interval.ms", 30_000, Range.atLeast(0))
@@ -138,8 +138,7 @@ public abstract class SourceConfig extends BridgeConfig {
           .low(
               "Timestamp limit",
               "How far ahead of this machine's clock, in ms, a record timestamp may be. Kafka 4"
-                  + " refuses later timestamps (message.timestamp.after.max.ms), so such a message is "
-                  + "handled according to poison.policy.");
+                  + " refuses later timestamps (message.timestamp.after.max.ms), so an envelope with a later meta.created_at is handled according to poison.policy.");
 
   /** The record size limit. Its default is that of the producer's {@code max.request.size}. */
   public static final Setting<Integer> MAX_RECORD_BYTES =
@@ -156,7 +155,7 @@ public abstract class SourceConfig extends BridgeConfig {
               "Largest message to load",
               "The largest body in bytes that a task loads; 0 means an eighth of the"
                   + " worker's heap. A larger message is logged and stays on its queue without blocking"
-                  + " others, unless oversize.policy or poison.policy rejects it or fails the task.");
+                  + " others, unless oversize.policy is reject or fail, or poison.policy is reject.");
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
@@ -234,13 +233,13 @@ public abstract class SourceConfig extends BridgeConfig {
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
           "Message headers to copy to the record; * matches any text. "
-              + "The native headers of an envelope are never copied, since the bq- headers "
+              + "An envelope's contract headers are never copied, since the bq- headers "
               + "replace them.");
 
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       excludedHeadersSetting(
           "Message headers not to copy; * matches any text. Overrides "
-              + "headers.include. Also applies to the mq_ headers, which carry message properties, and to the headers that headers.metadata adds, but not to dead letters.");
+              + "headers.include. Also applies to the mq_ headers, which carry message properties, and to the headers that headers.metadata adds, but not to a dead letter's original headers and properties.");
 
   public static final Setting<Boolean> HEADERS_METADATA =
       Setting.flag(Keys.HEADERS_METADATA, false)
