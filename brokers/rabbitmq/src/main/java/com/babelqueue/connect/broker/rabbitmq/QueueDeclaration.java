@@ -41,13 +41,13 @@ public final class QueueDeclaration {
       Setting.oneOf("rabbitmq.queue.type", QueueType.DEFAULT)
           .low(
               "Queue type",
-              "The type of the queues that the connector declares; default uses the virtual host's default queue type.");
+              "The type of the queues that rabbitmq.queue.declare=active creates; default uses the virtual host's default queue type.");
 
   static final Setting<Boolean> DURABLE =
       Setting.flag("rabbitmq.queue.durable", true)
           .low(
               "Durable queues",
-              "Whether the queues that the connector declares survive a restart of the broker.");
+              "Whether the queues that rabbitmq.queue.declare=active creates survive a restart of the broker.");
 
   private static final Setting<List<String>> BINDINGS =
       Setting.list("rabbitmq.queue.bindings", List.of())

@@ -85,7 +85,7 @@ public final class RabbitMqSettings {
       Setting.integer("rabbitmq.heartbeat.seconds", 30, Range.between(0, 65_535))
           .low(
               "Heartbeat",
-              "The heartbeat timeout in seconds, which detects half-open connections; 0 disables heartbeats.");
+              "The heartbeat timeout in seconds, which detects half-open connections; 0 uses the broker's value.");
 
   static final Setting<Integer> CONNECTION_TIMEOUT =
       Setting.integer("rabbitmq.connection.timeout.ms", 4_000, Range.between(100, 600_000))

@@ -389,7 +389,7 @@ public final class RedisSettings {
                   ValueCheck.ofText(CLIENT_NAME, Keys::checkName))
               .low(
                   "Client name",
-                  "The connections' name in CLIENT LIST; by default the connector name and task id. Empty sets no name, for users without permission for CLIENT SETNAME.");
+                  "The connections' name in CLIENT LIST; by default babelqueue-, the connector name and a suffix such as the task id. Empty sets no name, for users without permission for CLIENT SETNAME.");
       connectTimeout =
           Setting.integer(prefix + "redis.connect.timeout.ms", 2_000, Range.between(100, 60_000))
               .low(

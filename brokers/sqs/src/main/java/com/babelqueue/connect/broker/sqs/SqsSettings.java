@@ -91,7 +91,7 @@ public final class SqsSettings {
       Setting.integer("sqs.request.timeout.ms", 5_000, Range.atLeast(100))
           .low(
               "Request timeout",
-              "The timeout of one call in ms, including retries but not a long poll's wait. Timeouts can duplicate messages, so receives and deletes get up to four times as long. Sends get up to eight times as long, capped at three quarters of send.timeout.ms.");
+              "The timeout of one call in ms, including retries but not a long poll's wait. Timeouts can duplicate messages, so deletes get up to four times as long, and receives and sends eight times. Sends are capped at three quarters of send.timeout.ms, but get longer after a send timeout.");
 
   private static final Setting<Integer> MAX_CONNECTIONS =
       Setting.integer(
