@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Receives from Artemis over AMQP 1.0 and settles each message individually. All JMS calls are made
- * on the engine's thread.
+ * Receives from Artemis over AMQP 1.0 and settles each message individually. JMS calls are made on
+ * the engine's thread, or on helper threads that it waits for.
  *
  * <p>A handle is valid only in the session that delivered it, so every {@link #open} starts a new
  * epoch. There are no locks. The broker does not confirm a settlement: if the connection is lost

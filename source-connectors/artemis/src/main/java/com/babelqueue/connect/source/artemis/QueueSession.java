@@ -22,8 +22,8 @@ import org.apache.qpid.jms.JmsConnection;
  * One connection with its JMS sessions and consumers, from its opening to its loss.
  *
  * <p><b>Limit.</b> The client grants new credit as soon as a message is taken, whatever is still
- * unsettled. So capacity is reserved for the consumers' prefetch, which keeps prefetched and
- * unsettled messages together within {@code max.in.flight.messages}.
+ * unsettled. So capacity is reserved for the consumers' prefetch, which normally keeps prefetched
+ * and unsettled messages together within {@code max.in.flight.messages}.
  *
  * <p>Owned by the engine's thread, except {@link #signal}.
  */

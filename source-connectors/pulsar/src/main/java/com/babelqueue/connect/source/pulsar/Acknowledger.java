@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settles messages and waits, for a bounded time, until Pulsar has stored the result.
  *
- * <p>A message without a timely response is released: that changes nothing if the acknowledgement
- * was stored, and otherwise causes a redelivery. The receiver's lock is not held while waiting, so
- * receiving continues.
+ * <p>An accepted message without a timely response is released: that changes nothing if the
+ * acknowledgement was stored, and otherwise causes a redelivery. The receiver's lock is not held
+ * while waiting, so receiving continues.
  */
 final class Acknowledger {
   /** The time within which all responses to one call must arrive. */
@@ -47,7 +47,7 @@ final class Acknowledger {
    * Acknowledges exactly these messages, even within a producer's batch. Failures are retried while
    * there is time, since the client reconnects by itself.
    *
-   * @return the failed messages, which the caller must {@link #release}
+   * @return the failed messages, which the caller must {@link #release} or keep in flight
    */
   List<Unsettled> acknowledge(List<Delivery> deliveries) {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();

@@ -41,7 +41,9 @@ final class DeadLetterNames {
         Objects.requireNonNullElse(SUBSCRIPTION.of(config), sourceSubscription);
   }
 
-  /** Reports an invalid name, or one that equals a source topic and would loop its messages. */
+  /**
+   * Reports an invalid name, or one that equals its own source topic and would loop its messages.
+   */
   void check(List<String> queues, BiConsumer<String, String> problems) {
     if (!localName("any").matches("[^/\\s]+")) {
       problems.accept(

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The cluster counts both unsettled and prefetched messages as delivered. Together they stay
  * within {@link SourceConfig#MAX_IN_FLIGHT_MESSAGES}, which is below the cluster's limit per
- * consumer. Two things may exceed that setting: a producer's batch, which arrives whole, and the
- * client's minimum prefetch for each of many topics.
+ * consumer. Exceptions are a producer's batch, which arrives whole, the client's minimum prefetch
+ * for each of many topics, and the extra capacity while a topic is paused.
  */
 final class PulsarSession implements PushReceiver.Session {
 

@@ -19,11 +19,7 @@ import org.apache.kafka.connect.connector.Task;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 
-/**
- * Brings the messages of Apache Pulsar topics into Kafka topics, at least once.
- *
- * <p>Called by the worker's herder threads, one call at a time.
- */
+/** Brings the messages of Apache Pulsar topics into Kafka topics, at least once. */
 public final class PulsarSourceConnector extends BridgeSourceConnector {
   @Override
   public ConfigDef config() {

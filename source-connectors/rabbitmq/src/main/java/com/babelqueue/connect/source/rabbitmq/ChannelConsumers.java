@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  * its next consumer before the old one ends; without a window, the new consumer is a
  * <b>placeholder</b> with a prefetch of one.
  *
- * <p>Waiting for each consumer's response would cost a round trip per queue. So only a channel's
- * first consumer is registered with the client; the others, in {@link #unregistered}, use no-wait.
- * The first is cancelled last, and its response confirms that all have ended.
+ * <p>Waiting for each consumer's response would cost a round trip per queue. So normally only a
+ * channel's first consumer is registered with the client; the others, in {@link #unregistered}, use
+ * no-wait. The first is cancelled last, and its response confirms that all have ended.
  *
  * <p>Owned by the engine's thread.
  */

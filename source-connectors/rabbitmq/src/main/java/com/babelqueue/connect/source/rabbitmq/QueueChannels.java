@@ -22,7 +22,7 @@ import java.util.function.Function;
 /**
  * The channels on which a connection consumes: as few as the {@link BrokerLimits} allow. A queue
  * stays on its channel, so its messages arrive, are acknowledged and are requeued in their order.
- * Does not change once open.
+ * The set of channels does not change once open.
  */
 final class QueueChannels {
   /**

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * The relevant properties with which a queue was declared.
  *
  * <p>A client cannot query them. But the broker refuses a declaration with other properties, and
- * names the first difference with both values. The probe passes a number as the dead-letter
- * exchange, so it is always refused and never creates a queue. Further probes do the same with the
- * arguments that RabbitMQ compares later: the single active consumer, and finally the leader
- * locator.
+ * names the first difference with both values. Each probe passes a number for an argument of
+ * another type, so it is always refused and never creates a queue. That argument is the leader
+ * locator (quorum queues only) or, as fallbacks that RabbitMQ compares earlier, the single active
+ * consumer and then the dead-letter exchange.
  *
  * @param autoDelete whether the queue is deleted when its last consumer ends
  * @param deadLetters whether its arguments name a dead-letter exchange

@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  * Checks that queues can be read without loss: each must exist, be readable, have the configured
  * type (stream or not), not be auto-delete, and dead-letter rejected messages.
  *
- * <p>AMQP cannot query any of this. So the broker gets requests with arguments that no queue
- * accepts, and its refusal reveals the facts; nothing is consumed or declared. Used by one thread;
- * the probes run in parallel, so that a start or validation with many queues does not time out.
+ * <p>AMQP can query only whether a queue exists. So the broker gets requests with arguments that no
+ * queue accepts, and its refusal reveals the facts; no message is removed and no queue is created.
+ * Used by one thread; the probes run in parallel, so that a start or validation with many queues
+ * does not time out.
  */
 final class QueueSafetyCheck {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueSafetyCheck.class);

@@ -81,7 +81,7 @@ final class ListPull {
   private long expectedSize;
 
   /**
-   * @param maxBytes the byte limit of one pull; a larger element comes alone
+   * @param maxBytes the byte limit of one pull; the last element may exceed it
    * @param laravel whether the queue is one of Laravel's
    */
   ListPull(QueueLists lists, Fence fence, long maxBytes, UnmovedElements unmoved, boolean laravel) {

@@ -30,7 +30,8 @@ import redis.clients.jedis.Protocol.Command;
  * <p><b>Handles.</b> An element stays in the processing list whatever happens to a connection, so
  * there is only one epoch, and messages in flight are settled after a reconnect. If a move's
  * response was lost, its elements are then found in the processing list and requeued. A starting
- * task likewise requeues what a crash left in that list.
+ * task likewise requeues what a crash left in that list. With exactly-once, such elements are
+ * instead received from that list ({@link ListRecovery}).
  *
  * <p><b>Order.</b> Elements leave a queue at the head and are requeued to the head, the oldest
  * last, so a queue that one task reads keeps its order.

@@ -44,8 +44,9 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private static final int SETTLEMENT_BATCH = 1_000;
 
   /**
-   * The divisor that limits one pull to a third of the in-flight limit: a third is pulled, a third
-   * awaits Kafka and a third is being settled.
+   * The divisor that limits one pull to a third of the in-flight limit, or {@link
+   * #SETTLEMENT_BATCH} if that is more: a third is pulled, a third awaits Kafka and a third is
+   * being settled.
    */
   private static final int PARTS = 3;
 

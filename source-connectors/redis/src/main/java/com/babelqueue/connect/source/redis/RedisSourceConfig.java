@@ -217,7 +217,7 @@ public final class RedisSourceConfig extends SourceConfig {
     return "%s:owner:%s:%x".formatted(HashSlots.tagged(queue), reader, owned.hashCode());
   }
 
-  /** The connections' name on the server. */
+  /** The connections' name on the server, unless {@code redis.client.name} is set. */
   String clientName() {
     return "babelqueue-" + connectorName() + "-" + taskId();
   }

@@ -39,8 +39,6 @@ import redis.clients.jedis.resps.StreamGroupInfo;
 /**
  * Brings the messages of Redis lists and streams into Kafka topics, at least once and in their
  * order.
- *
- * <p>Called by the worker's herder threads, one call at a time.
  */
 public final class RedisSourceConnector extends BridgeSourceConnector {
   /**

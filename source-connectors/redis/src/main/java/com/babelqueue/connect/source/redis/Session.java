@@ -52,7 +52,8 @@ final class Session {
   }
 
   /**
-   * See {@link ListPull#deliverFirst}. Runs on the engine's thread, before the pull threads start.
+   * See {@link ListPull#deliverFirst}. Runs on the queue's recovery thread, before the pull threads
+   * start.
    */
   void deliverFirst(String queue, List<byte[]> elements) {
     open(queue).pull().deliverFirst(elements);

@@ -12,7 +12,7 @@ import java.util.Set;
  * meanwhile, since a pull would read the same elements.
  *
  * <p>Elements are compared by identity, since several may be equal. Thread-safe: the pull thread
- * adds them, and the engine's thread removes them.
+ * adds them, and the settling and recovery threads remove them.
  */
 final class UnmovedElements {
   /** The unmoved elements; guarded by this. */

@@ -27,6 +27,8 @@ interface EntitySource {
     suspend();
   }
 
-  /** Closes every link, which frees sessions. */
+  /**
+   * Closes every link, which frees sessions. Also called on the thread that closes the connection.
+   */
   void close();
 }

@@ -31,9 +31,9 @@ import java.util.stream.Collectors;
  *
  * <p><b>Order.</b> One link keeps the order of a queue or session. Without sessions, a message that
  * is redelivered (lock expired, {@code dropped.records=release}) may follow later ones that were in
- * flight; its {@code bq-attempts} is above 0 then. When a connection is lost, messages in transit
- * stay locked until their locks expire, and come after later ones. Only sessions, which restart at
- * their first unsettled message, keep their order then.
+ * flight; its delivery count is above 1 then. When a connection is lost, messages in transit stay
+ * locked until their locks expire, and come after later ones. Only sessions, which restart at their
+ * first unsettled message, keep their order then.
  *
  * <p><b>Scheduled and deferred messages</b> are not delivered to a link, so they stay until they
  * are due, or requested by whoever deferred them.

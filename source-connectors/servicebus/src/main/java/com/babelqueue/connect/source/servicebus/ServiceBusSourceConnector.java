@@ -22,8 +22,6 @@ import reactor.core.publisher.Flux;
 /**
  * Brings the messages of Azure Service Bus queues and topic subscriptions, with sessions or
  * without, into Kafka topics.
- *
- * <p>Called by the worker's herder threads, one call at a time.
  */
 public final class ServiceBusSourceConnector extends BridgeSourceConnector {
   @Override

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  * <p>A stopping task cannot wait for a long poll to end, and messages that SQS gives to an
  * abandoned call stay invisible until their visibility timeout. The messages that a stop requeues
  * would go to such a call, so polls are short while this task holds messages of the queue.
- * Otherwise a call waits for at least twice the time between the queue's last two arrivals, since
- * AWS charges for each call. Thread-safe.
+ * Otherwise a long poll waits for at least twice the time between the queue's last two arrivals, up
+ * to the longest wait, since AWS charges for each call. Thread-safe.
  */
 final class PollWaits {
   /**

@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
  * messages is invisible, and delivers a group in order, so the group reaches the topic in order
  * however many calls are in flight. When a message is redelivered (its task crashed, or its
  * visibility ran out), later messages of its group that were in flight may already be in the topic.
- * The redelivered message follows them, marked by {@code bq-attempts} above 0. SQS delivers no
- * further message of the group before the redelivery.
+ * The redelivered message follows them, with a receive count above 1. SQS delivers no further
+ * message of the group before the redelivery.
  *
  * <p><b>Rejection</b> leaves a message as it is (SQS-8): its visibility is no longer renewed, SQS
  * delivers it again, and the queue's redrive policy eventually moves it.

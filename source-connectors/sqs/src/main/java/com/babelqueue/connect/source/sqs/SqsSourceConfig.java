@@ -68,7 +68,7 @@ public final class SqsSourceConfig extends SourceConfig {
 
   /**
    * The most concurrent receive calls in addition to one per queue. At 20 ms a call, they suffice
-   * for about 8,000 messages a second.
+   * for about 30,000 messages a second.
    */
   private static final int EXTRA_RECEIVES = 63;
 

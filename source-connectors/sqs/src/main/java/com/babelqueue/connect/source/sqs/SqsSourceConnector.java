@@ -27,11 +27,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
 
-/**
- * Brings the messages of Amazon SQS queues, standard and FIFO, into Kafka topics.
- *
- * <p>Called by the worker's herder threads, one call at a time.
- */
+/** Brings the messages of Amazon SQS queues, standard and FIFO, into Kafka topics. */
 public final class SqsSourceConnector extends BridgeSourceConnector {
 
   /** The visibility timeout that is too short to renew, since renewals are in whole seconds too. */
