@@ -77,7 +77,7 @@ public final class PulsarSourceConfig extends SourceConfig {
           .medium(
               "Subscription type",
               "How consumers share the subscription: Shared (round-robin), Key_Shared (one consumer per key), "
-                  + "Failover (one active, others stand by) or Exclusive (only one). Only Shared and Key_Shared let several tasks share a topic, "
+                  + "Failover (one active, others stand by) or Exclusive (only one). Only Shared and Key_Shared let several tasks share a partition or unpartitioned topic, "
                   + "but their redeliveries are out of order. With exactly.once.support=required, only Exclusive (then the default) and Failover are allowed.");
 
   private static final Setting<String> INITIAL_POSITION =

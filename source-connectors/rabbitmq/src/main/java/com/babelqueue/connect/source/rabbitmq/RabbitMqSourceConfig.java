@@ -40,7 +40,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.flag("rabbitmq.version.gate", false)
           .low(
               "Version gate",
-              "Whether to check the header x-schema-version before reading the body. Versions other than 1 are handled according to poison.policy. The body's own version is always checked.");
+              "Whether to check the header x-schema-version before reading the body. Versions other than 1 are handled according to poison.policy. An envelope's own version is checked even if this is false. With message.format=raw, no version is checked.");
 
   static final Setting<Boolean> DEAD_LETTERS_BY_POLICY =
       Setting.flag("rabbitmq.dead.letters.by.policy", false)

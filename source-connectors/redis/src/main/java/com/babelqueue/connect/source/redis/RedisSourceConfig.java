@@ -51,7 +51,7 @@ public final class RedisSourceConfig extends SourceConfig {
       Setting.text("redis.dead.letter.list", ListTemplate.QUEUE + ".dlq", ListTemplate.VALIDATOR)
           .low(
               "Dead-letter list",
-              "The list for messages that poison.policy, oversize.policy or dropped.records "
+              "The list (for streams, the stream) for messages that poison.policy, oversize.policy or dropped.records "
                   + "rejects. Elements are moved "
                   + "unchanged. In a cluster the list must be in the queue's hash slot, as {${queue}}.dlq is.");
 

@@ -52,8 +52,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
       Setting.integer("servicebus.settle.concurrency", 512, Range.between(1, 1_000))
           .low(
               "Settlement concurrency",
-              "How many messages are completed, abandoned, dead-lettered or renewed in"
-                  + " parallel.");
+              "How many messages are completed, abandoned or dead-lettered in parallel.");
 
   static final Setting<Boolean> SESSIONS_ENABLED =
       Setting.flag("servicebus.sessions.enabled", false)

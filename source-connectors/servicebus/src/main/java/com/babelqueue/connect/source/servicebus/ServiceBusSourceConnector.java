@@ -46,7 +46,7 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
     if (config.rejects() && config.entities().stream().anyMatch(EntityPath::deadLetters)) {
       problems.add(
           ServiceBusSourceConfig.QUEUES.key(),
-          "names a dead-letter queue, whose messages cannot be dead-lettered again; choose a poison.policy other than reject");
+          "names a dead-letter queue, whose messages cannot be dead-lettered again; use reject in none of poison.policy, oversize.policy and dropped.records");
     }
     if (config.largestShare() > ServiceBusSourceConfig.MAX_ENTITIES) {
       problems.add(

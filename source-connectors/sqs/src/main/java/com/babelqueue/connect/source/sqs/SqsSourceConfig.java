@@ -27,7 +27,7 @@ public final class SqsSourceConfig extends SourceConfig {
       Setting.list("sqs.queues", NO_DEFAULT_VALUE, SqsQueue.LIST)
           .high(
               "Queues",
-              "The queues to read, by name, URL or ARN. Each queue is assigned to one of at most tasks.max tasks. A wildcard such as"
+              "The queues to read, by name, URL or ARN. The queues are assigned to at most tasks.max tasks. A wildcard such as"
                   + " orders-* matches the queues of the account and region, including those created later, but by default no dead-letter queues.");
 
   static final Setting<Duration> WAIT =
@@ -35,8 +35,7 @@ public final class SqsSourceConfig extends SourceConfig {
           .as(Duration::ofSeconds)
           .low(
               "Long polling",
-              "The longest wait of a long poll, in seconds. AWS charges for empty polls too. The wait starts at one second and doubles"
-                  + " after each empty response, unless a task reads more than 16 queues. A message that SQS gives to the long poll of a"
+              "The longest wait of a long poll, in seconds. AWS charges for empty polls too. The wait starts at one second and doubles while responses stay empty, unless a task reads more than 16 queues. A message that SQS gives to the long poll of a"
                   + " stopped task stays invisible for the visibility timeout; a value of 1 avoids that.");
 
   /** The visibility timeout, up to SQS's 12-hour limit. */
@@ -62,7 +61,7 @@ public final class SqsSourceConfig extends SourceConfig {
           .low(
               "Settlement threads",
               "How many batches of ten messages are deleted, renewed or released in"
-                  + " parallel. A low sqs.max.connections reduces this number.");
+                  + " parallel. A low sqs.max.connections reduces this number, but not below 16.");
 
   public static final ConfigDef CONFIG_DEF = define();
 

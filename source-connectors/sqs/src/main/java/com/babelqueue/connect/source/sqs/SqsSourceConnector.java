@@ -78,7 +78,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
           SourceConfig.POISON_POLICY.key(),
           "queue "
               + queue.name()
-              + " has no redrive policy, so rejected messages would be redelivered for ever; add a redrive policy, or use another poison.policy",
+              + " has no redrive policy, so rejected messages would be redelivered for ever; add a redrive policy, or use reject in none of poison.policy, oversize.policy and dropped.records",
           null);
     }
     try {
