@@ -278,7 +278,7 @@ public final class RedisSettings {
 
   /** Connects to a sentinel, with the sentinels' credentials. */
   Connection connectSentinel(HostAndPort address) throws BrokerException {
-    return new Connection(sockets(address, sentinel()), sentinel());
+    return new BoundedConnection(sockets(address, sentinel()), sentinel());
   }
 
   private JedisSocketFactory sockets(HostAndPort address, JedisClientConfig login)

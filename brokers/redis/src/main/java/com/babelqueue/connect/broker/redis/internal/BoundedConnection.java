@@ -142,7 +142,14 @@ public class BoundedConnection extends Connection {
     if (written > 0) {
       allowForTransit();
     }
-    return largest == null ? Protocol.read(in) : read(in, largest);
+    try {
+      return largest == null ? Protocol.read(in) : read(in, largest);
+    } catch (JedisDataException e) {
+      // Redis repeats the arguments of an unknown command, which may be a payload or a password.
+      String error = String.valueOf(e.getMessage());
+      int arguments = error.indexOf(", with args beginning with");
+      throw arguments < 0 ? e : new JedisDataException(error.substring(0, arguments));
+    }
   }
 
   private static @Nullable Object read(RedisInputStream in, long limit) {
