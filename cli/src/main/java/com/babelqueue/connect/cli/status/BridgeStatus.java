@@ -50,7 +50,7 @@ public final class BridgeStatus {
   /** The sinks with records in a partition that no task reads. */
   private final Set<String> unassigned = new HashSet<>();
 
-  /** The sinks that are known to have no record to read. */
+  /** The sinks in whose topics no unread record was found. */
   private final Set<String> caughtUp = new HashSet<>();
 
   /** The sources whose topics the worker does not track. */

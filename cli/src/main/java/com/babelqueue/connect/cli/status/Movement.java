@@ -97,20 +97,22 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   }
 
   /**
-   * Whether a sink has no record to read. A sink that starts at the latest offset skips existing
-   * records.
+   * Whether a sink's topics are known and have no record for it. A sink that starts at the latest
+   * offset skips existing records.
    */
   boolean isCaughtUp(ConnectorState sink, Set<String> topics) {
-    return after.unread(sink.group(), topics).keySet().stream()
-        .allMatch(
-            partition ->
-                sink.view().is(Keys.OFFSET_RESET, "latest")
-                    && !after.hasOffsets(sink.group(), partition.topic()));
+    return !hasProvidedTopics(sink)
+        && hidden(topics).isEmpty()
+        && after.unread(sink.group(), topics).keySet().stream()
+            .allMatch(
+                partition ->
+                    sink.view().is(Keys.OFFSET_RESET, "latest")
+                        && !after.hasOffsets(sink.group(), partition.topic()));
   }
 
   /** Returns the flow of a sink that has read all committed records. */
   private Flow caughtUp(ConnectorState sink, Set<String> topics) {
-    if (Stream.of(Keys.TOPICS, Keys.TOPICS_REGEX).anyMatch(sink.view()::isUnknown)) {
+    if (hasProvidedTopics(sink)) {
       return Flow.unknown("its topics come from a config provider, which only the worker reads.");
     }
     if (sink.view().is(Keys.ISOLATION, "read_committed")) {
@@ -168,6 +170,10 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
 
   private Optional<Flow> hidden(Set<String> topics) {
     return topics.stream().filter(after::isHidden).findFirst().map(t -> denied("topic " + t));
+  }
+
+  private static boolean hasProvidedTopics(ConnectorState sink) {
+    return Stream.of(Keys.TOPICS, Keys.TOPICS_REGEX).anyMatch(sink.view()::isUnknown);
   }
 
   private static Flow denied(String resource) {
