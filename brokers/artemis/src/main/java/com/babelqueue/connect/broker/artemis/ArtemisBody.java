@@ -70,7 +70,7 @@ public final class ArtemisBody {
   /**
    * Reads a body.
    *
-   * @param message as a connection of {@link ArtemisConnections} delivers it
+   * @param message a message received on a connection from {@link ArtemisConnections}
    */
   public static ArtemisBody of(Message message) {
     ArtemisBody body = new ArtemisBody();
@@ -212,7 +212,7 @@ public final class ArtemisBody {
     return bytes;
   }
 
-  /** The size in bytes that the broker has sent, whether it was loaded or not. */
+  /** The body's size in bytes as the broker sent it, even if the body was not loaded. */
   public long size() {
     return size;
   }
@@ -244,7 +244,7 @@ public final class ArtemisBody {
         : properties.bodyValue(kind, value);
   }
 
-  /** Why {@link #bytes} are not what the producer sent; null when they are. */
+  /** Why the body differs from what the producer sent; null if it is intact. */
   public @Nullable String damage() {
     return damage;
   }

@@ -70,7 +70,7 @@ public final class ArtemisConnections {
       throws BrokerException {
     PortCheck.check(ArtemisSettings.URI.key(), settings.addresses());
     if (wrongProtocol) {
-      // Check the protocol before reconnecting, since the client logs each failed attempt as an
+      // Check the protocol before reconnecting, since Qpid JMS logs each failed attempt as an
       // error.
       protocolCheck().run();
       wrongProtocol = false;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * using {@link AmqpValues}.
  *
  * <p>JMS allows no hyphen in a name, so {@code bq-replay-bypass} travels as {@code
- * bq_replay_bypass} and is renamed back (HDR-11). Other names keep their underscores, which the
- * producer may have written itself. Stateless; for any thread.
+ * bq_replay_bypass} and is renamed back (HDR-11). Other names keep their underscores, since the
+ * producer may have chosen them. Stateless; for any thread.
  */
 public final class ArtemisHeaders {
   /**
@@ -34,7 +34,7 @@ public final class ArtemisHeaders {
   /**
    * Reads a message's properties.
    *
-   * @param message as the client delivers it
+   * @param message a received message
    * @return the headers sorted by name, since AMQP keeps no order
    */
   public static List<NativeHeader> read(Message message) {

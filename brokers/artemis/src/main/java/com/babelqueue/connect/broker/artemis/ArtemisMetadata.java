@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class ArtemisMetadata {
   private static final String PREFIX = ArtemisBinding.BROKER + ".";
 
-  /** The header with the broker's message id. */
   public static final String MESSAGE_ID = PREFIX + "message.id";
 
   /** The header with the message group, the broker's ordering key. */
@@ -33,12 +32,11 @@ public final class ArtemisMetadata {
   /** The header with the message's creation time. */
   public static final String TIMESTAMP = PREFIX + "timestamp";
 
-  /** The header that says whether the message is a redelivery. */
   public static final String REDELIVERED = PREFIX + "redelivered";
 
   private ArtemisMetadata() {}
 
-  /** Lists the metadata of a message as the client delivers it. */
+  /** Lists a received message's metadata. */
   public static List<NativeHeader> of(Message message) {
     MessageSections sections = MessageSections.of(message);
     List<NativeHeader> metadata = new ArrayList<>();

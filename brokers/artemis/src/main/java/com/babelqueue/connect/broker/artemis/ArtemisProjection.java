@@ -122,7 +122,7 @@ public final class ArtemisProjection {
   /**
    * Updates the property from which STOMP consumers read the content type, since a setting or a
    * conversion may have changed the type. Ignores {@code application/octet-stream}, which Qpid JMS
-   * and this sink add to any bytes.
+   * and this sink use as the default for binary bodies.
    */
   private static void updateStompContentType(MessageSections message, MessageProperties properties)
       throws JMSException {

@@ -43,7 +43,7 @@ public final class ArtemisProperties {
   private static final Pattern CORE_ID =
       Pattern.compile("ID:[0-9a-f]{8}-[0-9a-f]{4}-1[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}");
 
-  /** Marks a reply address that is a topic, as ActiveMQ writes it. */
+  /** ActiveMQ's prefix for a reply address that is a topic. */
   private static final String TOPIC = "topic://";
 
   private static final int HIGHEST_PRIORITY = 9;
@@ -227,7 +227,7 @@ public final class ArtemisProperties {
     return (sections.repliesToTopic() ? TOPIC : "") + destination.getAddress();
   }
 
-  /** Parses a reply address in the form that {@link #read} gives it. */
+  /** Parses a reply address in the format that {@link #read} returns. */
   static JmsDestination destination(String address) {
     if (address.startsWith(TOPIC)) {
       return new JmsTopic(address.substring(TOPIC.length()));

@@ -190,11 +190,11 @@ public final class ArtemisSettings {
     factory.setUseDaemonThread(true);
     factory.setUsername(username());
     factory.setPassword(password());
-    // receiveNoWait must read only the local buffer, since the broker pushes messages unasked.
+    // receiveNoWait must read only the local buffer, since the broker pushes messages into it.
     factory.setReceiveNoWaitLocalOnly(true);
     // The broker does not confirm settlements, so waiting until they are flushed gains nothing.
     factory.setForceAsyncAcks(true);
-    // Leave expiry to the broker, since clocks differ.
+    // Let the broker expire messages, since the worker's clock may differ.
     factory.setLocalMessageExpiry(false);
     // Allows property names that are valid in AMQP but not in JMS.
     factory.setValidatePropertyNames(false);

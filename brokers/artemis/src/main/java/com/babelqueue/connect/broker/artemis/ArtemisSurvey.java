@@ -74,7 +74,7 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
     }
     QueueDescription queue = lookup.queue(name.queue()).orElse(null);
     if (!name.isQualified() && (queue == null || !queue.address().equals(name.address()))) {
-      // For an unqualified name, the broker prefers a queue on the address of that name.
+      // For an unqualified name, the broker prefers an address with that name to a queue.
       queue =
           lookup.queuesOf(name.address()).stream()
               .filter(candidate -> candidate.routingType() == RoutingType.ANYCAST)

@@ -149,7 +149,7 @@ final class ArtemisUri {
     return nodes.stream().anyMatch(Node::tls);
   }
 
-  /** Whether one address asks for TLS and another does not. */
+  /** Whether only some addresses have a TLS scheme. */
   boolean mixesTls() {
     return tls() && !nodes.stream().allMatch(Node::tls);
   }
@@ -163,8 +163,8 @@ final class ArtemisUri {
    * Renders the URI for the client.
    *
    * @param tls whether to force TLS on all addresses
-   * @param defaults options that apply unless the URI sets them, without {@code failover.nested.};
-   *     failover options are omitted for a single address
+   * @param defaults options that apply unless the URI sets them, named without the prefix {@code
+   *     failover.nested.}; failover options are omitted for a single address
    */
   String render(boolean tls, Map<String, String> defaults) {
     Map<String, String> all = new LinkedHashMap<>();

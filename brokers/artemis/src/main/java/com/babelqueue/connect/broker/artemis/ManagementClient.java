@@ -94,8 +94,8 @@ public final class ManagementClient implements AutoCloseable {
   }
 
   /**
-   * Describes a failed lookup with the broker's reason, which names a missing permission. The reply
-   * queue's random name is left out, so that a repeated failure gives the same finding.
+   * Describes a failed lookup, quoting the broker's reason, which names any missing permission. The
+   * reply queue's random name is left out, so that a repeated failure gives the same finding.
    */
   public static String explain(JMSException failure) {
     return "a request to "
@@ -128,7 +128,6 @@ public final class ManagementClient implements AutoCloseable {
     return list("listQueues", ALL);
   }
 
-  /** The queues of an address. */
   public JsonNode queuesOf(String address) throws JMSException {
     return list("listQueues", filter("address", address));
   }

@@ -19,9 +19,9 @@ import org.apache.qpid.jms.JmsConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up queues and addresses without auto-creating them, which a producer, consumer or browser
- * would do. Responses are cached, so keep a lookup short-lived. Lookups throw like {@link
- * ManagementClient}'s queries. Use only on the connection's thread.
+ * Looks up queues and addresses through the management API, since a producer, consumer or browser
+ * would auto-create them. Responses are cached, so keep a lookup short-lived. Lookups throw like
+ * {@link ManagementClient}'s queries. Use only on the connection's thread.
  */
 public final class ManagementLookup implements AutoCloseable {
   /**
@@ -239,9 +239,8 @@ public final class ManagementLookup implements AutoCloseable {
   }
 
   /**
-   * Returns the finding for a queue whose name is also the address of another queue. The broker
-   * resolves that name to the address for every client, so the finding must not fail a worker's
-   * validation.
+   * Returns the finding for a queue whose name is also the address of another queue. The finding
+   * must not fail a worker's validation, since every other client also gets the address's queue.
    */
   public static Finding ambiguous(String setting, QueueDescription named, QueueDescription used) {
     return Finding.problem(

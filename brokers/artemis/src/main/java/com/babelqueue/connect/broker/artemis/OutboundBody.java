@@ -34,7 +34,10 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
       Pattern.compile("(?i)charset=(?!\"?(utf-?8|us-ascii)\\b)");
   private static final Pattern TEXT_ENCODING = Pattern.compile("(?i)utf-?8|identity");
 
-  /** The length of a section's descriptor, which {@link ArtemisBody} keeps in the body. */
+  /**
+   * The length of a section's descriptor, which {@link ArtemisBody} includes in an AMQP-encoded
+   * body.
+   */
   private static final int DESCRIPTOR_BYTES = 3;
 
   private static final int LONGEST_SHORT_VALUE = 255;
@@ -44,8 +47,8 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
   private static final byte VALUE = 0x77;
 
   /**
-   * Encodes a body as the {@link BodyKind} in its properties. The default is text, if the content
-   * type, encoding and bytes allow it.
+   * Encodes a body according to the {@link BodyKind} in the properties. The default is text, if the
+   * content type, encoding and bytes allow it.
    */
   static OutboundBody of(byte[] body, MessageProperties properties) {
     BodyKind kind =

@@ -26,7 +26,7 @@ final class PropertyNames {
   /** The property in which the broker keeps STOMP's {@code content-type}. */
   static final String STOMP_CONTENT_TYPE = "_AMQ_CONTENT_TYPE";
 
-  /** Properties that only producers set, although their names look like the broker's. */
+  /** Properties that look like broker-internal ones, but that only producers set. */
   private static final Set<String> SET_BY_PRODUCER =
       Set.of("JMSXAppID", "_AMQ_LVQ_NAME", STOMP_CONTENT_TYPE);
 

@@ -31,7 +31,6 @@ public final class QueueDescription {
         : RoutingType.ANYCAST;
   }
 
-  /** Whether the queue takes only messages that match a filter. */
   public boolean hasFilter() {
     return !filter().isEmpty();
   }

@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class EncryptionKeys implements CryptoKeyReader {
   private static final long serialVersionUID = 1L;
 
-  /** The source's decryption keys. */
   public static final Setting<List<String>> PRIVATE =
       files("pulsar.decryption.keys")
           .medium(
@@ -47,7 +46,6 @@ public final class EncryptionKeys implements CryptoKeyReader {
               "The private keys that decrypt messages, each under the key name that producers use: orders=/etc/keys/orders.pem. A message that no key decrypts is handled"
                   + " according to poison.policy, with the headers needed to decrypt it elsewhere.");
 
-  /** The sink's encryption keys. */
   public static final Setting<List<String>> PUBLIC =
       files("pulsar.encryption.keys")
           .medium(
@@ -127,7 +125,8 @@ public final class EncryptionKeys implements CryptoKeyReader {
   }
 
   /**
-   * Returns a PEM file's content, or null if it is unreadable or has no key of the setting's kind.
+   * Returns a PEM file's content, or null if it is unreadable or lacks the expected private or
+   * public key.
    */
   private byte @Nullable [] read(String file) {
     try {

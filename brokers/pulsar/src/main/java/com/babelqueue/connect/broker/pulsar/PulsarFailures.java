@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Classifies Pulsar's failures as outages or as misconfigurations of a named setting.
  *
- * <p>Once the settings have worked, a failure that may be the cluster's (an expired certificate, a
- * subscription still held by the previous session) is an outage. Error messages quote the broker
- * only about topics and subscriptions. {@link SendRefusal} classifies failures that affect only one
- * message or topic. Thread-safe.
+ * <p>Once the settings have worked, a failure that may be temporary (an expired certificate, a
+ * subscription still held by the previous session) is an outage. Error messages quote only the
+ * broker's errors about topics and subscriptions. {@link SendRefusal} classifies failures that
+ * affect only one message or topic. Thread-safe.
  */
 public final class PulsarFailures {
   /**
@@ -39,7 +39,7 @@ public final class PulsarFailures {
     this.subscriptionTypeKey = subscriptionTypeKey;
   }
 
-  /** Whether the blamed setting is the one that names the topics. */
+  /** Whether this is the setting that names the topics. */
   boolean isTopicsKey(@Nullable String setting) {
     return topicsKey.equals(setting);
   }

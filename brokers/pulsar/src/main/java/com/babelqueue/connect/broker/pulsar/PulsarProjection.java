@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class PulsarProjection {
   /**
    * The properties that Pulsar's clients add when they send to a retry or dead-letter topic. A
-   * consumer would mistake a copied retry count for this message's.
+   * consumer would mistake a copied retry count for the new message's own count.
    */
   private static final Set<String> RETRY =
       Set.of(

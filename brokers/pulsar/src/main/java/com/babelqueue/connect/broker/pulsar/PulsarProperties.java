@@ -57,7 +57,6 @@ public final class PulsarProperties {
     return text == null ? key : text;
   }
 
-  /** The properties of a received message. */
   public static MessageProperties read(Message<?> message) {
     byte[] binaryKey = PulsarBinding.binaryKey(message);
     return MessageProperties.builder()

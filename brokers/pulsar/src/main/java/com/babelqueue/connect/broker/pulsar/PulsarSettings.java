@@ -67,7 +67,6 @@ public final class PulsarSettings {
 
   static final String PROXY_URL = "pulsar.client.proxyServiceUrl";
 
-  /** The {@code pulsar.ssl.*} settings. */
   private static final TlsSettings TLS = new TlsSettings("pulsar.");
 
   /**
@@ -91,9 +90,7 @@ public final class PulsarSettings {
   private final AbstractConfig config;
   private final TlsClient tls;
 
-  /**
-   * Whether the address has responded in the expected protocol; set by any thread that connects.
-   */
+  /** Whether the server has responded in the expected protocol; set by any thread that connects. */
   private volatile boolean protocolFound;
 
   /**

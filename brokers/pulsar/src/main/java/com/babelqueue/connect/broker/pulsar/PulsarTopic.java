@@ -29,7 +29,7 @@ public record PulsarTopic(String name) {
   /**
    * Reads the name of a topic that a message came from.
    *
-   * @param topic as the client gives it, with or without a partition
+   * @param topic the client's topic name, with or without a partition suffix
    */
   public static PulsarTopic of(String topic) {
     return new PulsarTopic(

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class SchemaHeader {
   public static final ReservedHeader HEADER = new ReservedHeader(HeaderFilter.PULSAR_SCHEMA);
 
-  /** The value for a message whose schema the cluster no longer has. */
+  /** The header value for a message whose schema was deleted. */
   public static final String DELETED = "{\"type\":\"DELETED\"}";
 
   private static final String TYPE = "type";

@@ -60,7 +60,7 @@ public final class TopicStats implements AutoCloseable {
     this.authentication = settings.authentication();
   }
 
-  /** How many entries of the subscription are due and unacknowledged; a batch counts as one. */
+  /** The subscription's unacknowledged entries, excluding delayed ones; a batch counts as one. */
   public Optional<Long> backlog(PulsarTopic topic, String subscription) throws BrokerException {
     return read(topic, false)
         .map(
@@ -70,7 +70,7 @@ public final class TopicStats implements AutoCloseable {
         .map(Long::valueOf);
   }
 
-  /** A topic's subscriptions; empty if the cluster has no statistics of it. */
+  /** A topic's subscriptions; empty if the cluster has no statistics for the topic. */
   Optional<List<Subscription>> subscriptions(PulsarTopic topic) throws BrokerException {
     byte[] text = read(topic, true).orElse(null);
     if (text == null) {

@@ -50,7 +50,10 @@ public record Amqp10Value(@Nullable Object value, BodyKind kind) {
     }
   }
 
-  /** Returns text and binary values unchanged, and others as JSON or text; null for AMQP's null. */
+  /**
+   * Returns binary values unchanged, text as UTF-8, and others as JSON or text; null for AMQP's
+   * null.
+   */
   public byte @Nullable [] bytes() {
     if (value == null || value instanceof byte[]) {
       return (byte[]) value;

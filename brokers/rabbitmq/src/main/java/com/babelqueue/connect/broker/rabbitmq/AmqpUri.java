@@ -61,7 +61,7 @@ final class AmqpUri {
     return uri.getScheme().equalsIgnoreCase(TLS_SCHEME);
   }
 
-  /** The host, as the client reads it. */
+  /** The host, as the RabbitMQ client parses it. */
   String host(String setting) {
     ConnectionFactory factory = new ConnectionFactory();
     applyTo(setting, factory);

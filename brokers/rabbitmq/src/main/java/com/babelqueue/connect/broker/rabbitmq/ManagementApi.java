@@ -72,8 +72,9 @@ public final class ManagementApi {
   /**
    * Returns the queues with the policies that may apply to them. For each queue that lacks {@link
    * #POLICY}, one copy is added per matching policy, with that field set. Queue statistics also
-   * have that field, but they lag and may be disabled. Policy priorities are ignored, since a
-   * broker skips a policy with a key that the queue's type does not support.
+   * have that field, but they lag and may be disabled. Policy priorities are ignored, since the
+   * broker skips even the highest-priority policy if the queue's type does not support one of its
+   * keys.
    *
    * @throws BrokerException an outage
    */

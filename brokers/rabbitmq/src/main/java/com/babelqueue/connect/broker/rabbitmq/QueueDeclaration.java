@@ -98,7 +98,7 @@ public final class QueueDeclaration {
         .addWith(Map.of(DECLARE, "active"), TYPE, BINDINGS, DURABLE);
   }
 
-  /** Whether the broker is contacted at all, for a passive or an active declaration. */
+  /** Whether queues are checked or declared: the mode is passive or active. */
   public boolean asks() {
     return mode != Mode.NONE;
   }
@@ -118,7 +118,6 @@ public final class QueueDeclaration {
     return arguments.get(name);
   }
 
-  /** Whether queues are declared as quorum queues. */
   public boolean declaresQuorum() {
     return declares() && type == QueueType.QUORUM;
   }

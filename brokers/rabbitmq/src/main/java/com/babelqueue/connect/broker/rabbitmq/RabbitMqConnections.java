@@ -126,7 +126,7 @@ public final class RabbitMqConnections {
    * Runs a check on a short-lived connection, as validation does.
    *
    * @throws BrokerException the check's failure, or the setting at fault; an unreachable server is
-   *     blamed on the setting with its address
+   *     reported as an error in its address setting
    */
   public void look(Look look) throws BrokerException {
     String blamedKey = RabbitMqSettings.OAUTH2.endpoint.key();

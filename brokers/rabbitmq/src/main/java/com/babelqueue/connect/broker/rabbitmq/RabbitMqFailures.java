@@ -159,7 +159,7 @@ public final class RabbitMqFailures {
 
   /**
    * Adds a hint about undeliverable AMQP 1.0 messages to an internal error of the broker. A
-   * delivery may end the connection at any moment, so any call can see that error.
+   * delivery may end the connection at any moment, so any call can fail with that error.
    */
   public static BrokerException withDeliveryHint(BrokerException judged) {
     if (!judged.isRetriable() || Refusal.orNone(judged).code() != AMQP.INTERNAL_ERROR) {
@@ -174,8 +174,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Classifies a failure to consume from a known stream. The arguments are valid, so a failed
-   * precondition means that the connection's node has no running replica.
+   * Classifies a failure to consume from a queue that is known to be a stream. The arguments are
+   * valid, so a failed precondition means that the connection's node has no running replica.
    *
    * @param streamSetting the key that names the stream
    */
@@ -310,8 +310,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Describes a publish that was refused for lack of permission. The result has the user name's
-   * setting and the broker's reply. The reply names the exchange and any forbidden routing key.
+   * Describes a publish that was refused for lack of permission. The result is the key of the user
+   * name setting and the broker's reply, which names the exchange and any forbidden routing key.
    *
    * @return empty if the channel was closed for another reason
    */
@@ -384,7 +384,7 @@ public final class RabbitMqFailures {
   private record Refusal(int code, String text) {
     static final Refusal NONE = new Refusal(0, "no answer");
 
-    /** A code that Qpid uses and AMQP 0-9-1 does not define. */
+    /** A reply code that Apache Qpid's broker uses and AMQP 0-9-1 does not define. */
     static final int INVALID_ARGUMENT = 542;
 
     /**

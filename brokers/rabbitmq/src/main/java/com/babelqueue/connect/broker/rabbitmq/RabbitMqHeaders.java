@@ -42,7 +42,7 @@ public final class RabbitMqHeaders {
    * Reads a header table.
    *
    * @param table as the client delivers it; null when the message has none
-   * @return its headers sorted by name, since the client does not keep the order of the wire
+   * @return its headers sorted by name, since the client does not keep their order
    */
   public static List<NativeHeader> read(@Nullable Map<String, Object> table) {
     if (table == null || table.isEmpty()) {
@@ -88,7 +88,7 @@ public final class RabbitMqHeaders {
     return value;
   }
 
-  /** Decodes a long string, which AMQP defines as bytes; it stays bytes unless it is text. */
+  /** Returns an AMQP long string as a String if it is text, otherwise as bytes. */
   static Object text(byte[] bytes) {
     return Objects.requireNonNullElse(HeaderText.of(bytes), bytes);
   }

@@ -41,8 +41,8 @@ public final class RabbitMqProjection {
 
   /**
    * Headers that RabbitMQ acts on, which are never taken from a record. CC and BCC route a message
-   * to further queues, and a text value in either closes the channel. In the other headers a broker
-   * recorded the original message's deliveries, dead-lettering, forwarding and delay.
+   * to further queues, and a text value in either closes the channel. The other headers record the
+   * original message's deliveries, dead-lettering, forwarding and delay.
    */
   private static final Set<String> RESERVED_HEADERS =
       Set.of(

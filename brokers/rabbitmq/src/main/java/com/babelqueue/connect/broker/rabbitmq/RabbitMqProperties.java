@@ -71,7 +71,7 @@ public final class RabbitMqProperties {
   public static MessageProperties.Builder read(BasicProperties properties) {
     Integer mode = properties.getDeliveryMode();
     String expiration = properties.getExpiration();
-    // A timestamp too large for a date is a number here, and travels as a header.
+    // A timestamp too large for a Date is read as a number, and carried in a header.
     Object time =
         BinaryStrings.of(
             properties, BinaryStrings.TIMESTAMP, RabbitMqHeaders.plain(properties.getTimestamp()));
@@ -115,7 +115,7 @@ public final class RabbitMqProperties {
    *
    * @param base supplies the properties that the message lacks
    * @param fitted the properties as written by {@link #FIELDS}
-   * @return to be published through {@link BinaryStrings#toPublish}
+   * @return properties to publish through {@link BinaryStrings#toPublish}
    */
   public static BasicProperties write(BasicProperties base, MessageProperties fitted) {
     BasicProperties.Builder written = base.builder();

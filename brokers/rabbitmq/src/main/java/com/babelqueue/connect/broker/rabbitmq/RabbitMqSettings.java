@@ -233,7 +233,7 @@ public final class RabbitMqSettings {
   }
 
   /**
-   * The nodes to try, in this order.
+   * The nodes to try, in order.
    *
    * @param factory from {@link #factory}, which knows the URI's host
    */

@@ -12,7 +12,6 @@ public enum ListEnd {
   LEFT,
   RIGHT;
 
-  /** The setting that says which end producers push to. */
   public static final Setting<ListEnd> PUSH =
       Setting.oneOf("redis.list.push", RIGHT)
           .medium(
@@ -25,7 +24,6 @@ public enum ListEnd {
     return this == LEFT ? RIGHT : LEFT;
   }
 
-  /** The command that pushes to this end. */
   public Command push() {
     return this == LEFT ? Command.LPUSH : Command.RPUSH;
   }

@@ -15,14 +15,15 @@ import redis.clients.jedis.exceptions.JedisException;
 /**
  * Asks the sentinels whether the connected server is still the master. After a planned failover the
  * old master accepts writes for about ten more seconds and then discards them; only the sentinels
- * know. Without sentinels there is nothing to check: cluster nodes redirect at once. Thread-safe.
+ * know of the failover. Without sentinels there is nothing to check: cluster nodes redirect at
+ * once. Thread-safe.
  */
 public final class MasterWatch implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(MasterWatch.class);
 
   /**
-   * How long a check stays valid. A sentinel promotes a replica two timer ticks, at least 100 ms,
-   * after it begins to report the failover.
+   * How long a check stays valid. This is safe because a sentinel reports a failover at least 100
+   * ms (two timer ticks) before it promotes a replica.
    */
   private static final long VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 

@@ -15,7 +15,7 @@ final class RedisAddresses extends AddressList<HostAndPort> {
     int colon = entry.lastIndexOf(':');
     String host = withoutBrackets(entry.substring(0, Math.max(0, colon)));
     int port = Integer.parseInt(entry.substring(colon + 1));
-    // There is no default port, so a negative port is rejected like zero.
+    // Map a negative port to zero, so that it is rejected instead of meaning the default port.
     check(host, Math.max(0, port));
     return new HostAndPort(host, port);
   }

@@ -25,7 +25,7 @@ public final class RedisElement {
       // ENC-3 requires lower-case hex escapes for control characters.
       JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
 
-  /** The initial capacity for the frame's syntax and some escapes. */
+  /** The extra buffer capacity for the frame's JSON syntax and some escapes. */
   private static final int FRAME_SIZE = 128;
 
   private RedisElement() {}
@@ -67,7 +67,7 @@ public final class RedisElement {
   }
 
   private static byte[] frame(String member, String body, Map<String, String> headers) {
-    // Write text, since the byte generator escapes characters beyond the basic plane (ENC-2).
+    // Use a Writer, since Jackson's byte generator escapes characters above U+FFFF (ENC-2).
     StringWriter out = new StringWriter(body.length() + body.length() / 4 + FRAME_SIZE);
     try (JsonGenerator frame = JSON.createGenerator(out)) {
       frame.writeStartObject();

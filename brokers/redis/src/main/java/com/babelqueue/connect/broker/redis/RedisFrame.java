@@ -58,7 +58,8 @@ public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable Stri
   static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(
-              // Lifts the parser's limits: a large body is one long string, and its size is limited
+              // Removes the parser's limits: a large body is one long string, and its size is
+              // limited
               // elsewhere.
               StreamReadConstraints.builder()
                   .maxStringLength(Integer.MAX_VALUE)

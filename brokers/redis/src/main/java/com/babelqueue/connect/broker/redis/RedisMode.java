@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.redis;
 
 /** How the node that holds a key is found. */
 public enum RedisMode {
-  /** The settings name the server. */
+  /** A single server, at the configured address. */
   STANDALONE,
   /** Sentinels say which node is the master now. */
   SENTINEL,

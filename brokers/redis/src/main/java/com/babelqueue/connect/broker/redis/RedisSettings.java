@@ -33,7 +33,6 @@ import redis.clients.jedis.JedisSocketFactory;
  * <p>Error messages name the keys with that prefix. Thread-safe.
  */
 public final class RedisSettings {
-  /** The key of the server's URI. */
   public static final String URI = "redis.uri";
 
   private final AbstractConfig config;
@@ -72,9 +71,9 @@ public final class RedisSettings {
   }
 
   /**
-   * Adds the connection's keys to a definition, each behind a prefix.
+   * Adds the connection's keys to a definition, each with a prefix.
    *
-   * @param prefix with its dot
+   * @param prefix including its dot
    */
   public static void define(ConfigDef def, String prefix) {
     Keys keys = new Keys(prefix);
@@ -186,7 +185,6 @@ public final class RedisSettings {
         : List.of(uri.address());
   }
 
-  /** The master's name; null unless set. */
   @Nullable String sentinelMaster() {
     return keys.sentinelMaster.of(config);
   }
@@ -298,7 +296,7 @@ public final class RedisSettings {
 
   /** The definitions of the connection settings, under a prefix. Immutable; for any thread. */
   static final class Keys {
-    /** The database value that selects the URI's database, or else 0. */
+    /** The value of {@code redis.database} that means: use the URI's database, or else 0. */
     static final int URI_DECIDES = -1;
 
     private static final String CLIENT_NAME = "printable ASCII without spaces";

@@ -31,7 +31,7 @@ final class RedisStore implements IdempotencyStore {
     this.life = life;
   }
 
-  /** Escapes the separator, and braces, which would put all keys on one cluster node. */
+  /** Escapes the separator and braces. Braces would put all keys on one cluster node. */
   private static String escaped(String namespace) {
     return namespace
         .replace("%", "%25")

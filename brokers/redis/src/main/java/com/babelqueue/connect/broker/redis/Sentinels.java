@@ -27,7 +27,10 @@ import redis.clients.jedis.exceptions.JedisException;
 final class Sentinels {
   private static final EscapingLogger LOG = EscapingLogger.of(Sentinels.class);
 
-  /** A failed sentinel is skipped for this multiple of the failed call's duration. */
+  /**
+   * A failed sentinel is skipped for this multiple of the failed call's duration, and for at least
+   * {@link #SHORTEST_PAUSE}.
+   */
   private static final int PAUSE_FACTOR = 20;
 
   private static final long SHORTEST_PAUSE = TimeUnit.SECONDS.toNanos(1);
@@ -44,7 +47,7 @@ final class Sentinels {
   }
 
   /**
-   * Asks the sentinels that have not failed recently, or all sentinels if every one has.
+   * Asks the sentinels that have not failed recently, or all sentinels if all have failed.
    *
    * @param open the connections to reuse; new ones are added and broken ones removed
    * @throws BrokerException if no sentinel knows the master's name
@@ -137,7 +140,8 @@ final class Sentinels {
     }
     String host = text(found.get(0));
     String port = text(found.get(1));
-    // After the promotion the address is the replica's, while the state still names the old master.
+    // Once the replica is promoted, its address is returned, but SENTINEL MASTER still names the
+    // old master. That counts as a finished failover.
     boolean failingOver =
         state.getOrDefault("flags", "").contains("failover_in_progress")
             && host.equals(state.get("ip"))

@@ -37,13 +37,12 @@ public final class ServerRules {
   private ServerRules() {}
 
   /**
-   * Whether the server refuses a command with both keys. A sharded server may refuse even if it has
-   * a single address, and may use a different hash function.
+   * Whether the server refuses a command with both keys. This needs a probe, since a sharded server
+   * may have a single address and its own hash function.
    */
   public static boolean keepsApart(Connection connection, String key, String other) {
-    // LMOVE is the fallback for a user who may not run scripts. This LMOVE is deliberately
-    // malformed, so it
-    // moves nothing.
+    // LMOVE is the fallback for a user who may not run scripts. It is deliberately malformed,
+    // so it moves nothing.
     for (CommandArguments probe :
         List.of(
             new CommandArguments(Command.EVAL).addObjects("return 0", 2, key, other),
@@ -104,7 +103,8 @@ public final class ServerRules {
           .filter(policy -> !policy.equals("noeviction") && !NO_MEMORY_LIMIT.matcher(memory).find())
           .findFirst();
     } catch (JedisException e) {
-      // Some proxies close the connection on an unsupported command, so this probe comes last.
+      // Some proxies close the connection on an unsupported command, so callers run this probe
+      // last.
       return Optional.empty();
     }
   }

@@ -88,14 +88,14 @@ public record StreamEntry(String id, List<byte[]> fields) {
     return escaped;
   }
 
-  /** Whether a name is the body field's, escaped any number of times. */
+  /** Whether a name is the body field's name with zero or more {@link #ESCAPE} prefixes. */
   private static boolean isBodyName(String name, String bodyField) {
     int escapes = name.length() - bodyField.length();
     return name.endsWith(bodyField)
         && name.substring(0, escapes).equals(ESCAPE.repeat(escapes / ESCAPE.length()));
   }
 
-  /** Renames the headers that would hide one of the body's fields, to a name that is not in use. */
+  /** Gives an unused name to each header that has the same name as one of the fields. */
   private static List<NativeHeader> withoutClashes(
       List<byte[]> fields, List<NativeHeader> headers) {
     Set<String> ofBody = new HashSet<>();

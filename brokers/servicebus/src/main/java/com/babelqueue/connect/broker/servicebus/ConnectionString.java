@@ -24,7 +24,6 @@ final class ConnectionString {
   /** Service Bus's AMQP port. */
   static final int PORT = 5671;
 
-  /** The emulator's AMQP port. */
   private static final int EMULATOR_PORT = 5672;
 
   private static final int HTTPS_PORT = 443;

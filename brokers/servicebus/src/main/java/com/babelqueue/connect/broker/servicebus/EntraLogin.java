@@ -79,8 +79,8 @@ final class EntraLogin {
   private @Nullable TokenCredential credential;
 
   /**
-   * The settings' credentials version and the certificate file's modification time when {@link
-   * #credential} was built.
+   * The {@link RotatableConfig#credentialsVersion} and the certificate file's modification time
+   * from when {@link #credential} was built.
    */
   private List<Long> builtFrom = List.of();
 

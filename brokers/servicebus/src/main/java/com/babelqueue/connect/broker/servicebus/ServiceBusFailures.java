@@ -138,7 +138,7 @@ public final class ServiceBusFailures {
   }
 
   /**
-   * Classifies the failure of a receiver's link to an entity that could be peeked. Such an entity
+   * Classifies a receiver's link failure after a peek on the entity has succeeded. Such an entity
    * does not auto-forward, so a "not allowed" error means that the sessions setting is wrong.
    */
   public BrokerException ofReceiver(String attempted, Throwable failure) {

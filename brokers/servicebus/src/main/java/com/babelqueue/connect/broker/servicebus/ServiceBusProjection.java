@@ -237,8 +237,8 @@ public record ServiceBusProjection(
    *
    * @param envelope the envelope to project; null for a raw body (PRJ-3)
    * @param headers the headers that are not envelope fields, sorted
-   * @param properties override the envelope's values; sessionId, partitionKey, to and replyTo
-   *     override these properties
+   * @param properties the message's properties, which override the envelope's values and are
+   *     overridden by sessionId, partitionKey, to and replyTo
    * @param raw whether this is a raw-format message, which gets no default content type and has no
    *     header names reserved for envelope fields
    * @param sessionId null or blank for no session

@@ -77,7 +77,7 @@ public final class ServiceBusSettings {
   private final @Nullable ConnectionString connectionString;
   private final EntraLogin login;
 
-  /** Whether the address has responded in the right protocol; set by any thread that connects. */
+  /** Whether the server has responded in the right protocol; set by any thread that connects. */
   private volatile boolean protocolFound;
 
   /**

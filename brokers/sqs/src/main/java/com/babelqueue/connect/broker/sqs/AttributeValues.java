@@ -63,7 +63,7 @@ final class AttributeValues {
     return value instanceof LabeledValue labeled ? labeled.value() : value;
   }
 
-  /** Whether an SQS attribute can represent a value, other than plain text, with its type. */
+  /** Whether an SQS attribute can keep a value and its type. False for a plain String. */
   static boolean holds(@Nullable Object value) {
     if (!(value instanceof LabeledValue labeled)) {
       return value instanceof byte[];

@@ -25,7 +25,6 @@ final class CredentialProviders {
             : AwsBasicCredentials.create(id, secret));
   }
 
-  /** Returns a provider that assumes the configured role. */
   static AwsCredentialsProvider ofRole(SqsSettings settings, StsClient sts) {
     return StsAssumeRoleCredentialsProvider.builder()
         .stsClient(sts)

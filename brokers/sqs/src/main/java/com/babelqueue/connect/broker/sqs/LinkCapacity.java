@@ -74,8 +74,7 @@ public final class LinkCapacity {
       synchronized (LinkCapacity.this) {
         decay();
         inFlight -= expected;
-        // The bytes were transferred throughout the call, so earlier bytes count less in the moving
-        // average.
+        // Spread the bytes evenly over the call's duration, so that the earlier part has decayed.
         double periods = Math.max(1, updatedAt - startNanos) / periodNanos;
         carried += bytes * -Math.expm1(-periods) / periods;
       }

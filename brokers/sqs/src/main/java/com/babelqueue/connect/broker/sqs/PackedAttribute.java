@@ -31,9 +31,7 @@ import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
  * version} defaults to 1. Stateless.
  */
 public final class PackedAttribute {
-  /**
-   * The attribute's reserved name. A header with this name travels inside the attribute, if at all.
-   */
+  /** The attribute's reserved name. A header with this name is packed or dropped. */
   public static final String NAME = "bq-packed";
 
   private static final String HEADERS = "headers";

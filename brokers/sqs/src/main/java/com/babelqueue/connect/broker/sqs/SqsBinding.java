@@ -31,7 +31,7 @@ public final class SqsBinding {
    */
   public static final ReservedHeader TRACE = new ReservedHeader("sqs.trace.header");
 
-  /** The most entries of one batch call. */
+  /** SQS's limit of entries per batch call. */
   public static final int MAX_BATCH = 10;
 
   /**
@@ -156,7 +156,6 @@ public final class SqsBinding {
     return count instanceof Long known ? (int) Math.min(Integer.MAX_VALUE, Math.max(0, known)) : 0;
   }
 
-  /** The message group id; null if the message has none. */
   public static @Nullable String group(Message message) {
     return system(message, MessageSystemAttributeName.MESSAGE_GROUP_ID);
   }

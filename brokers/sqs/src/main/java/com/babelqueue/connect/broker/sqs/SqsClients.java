@@ -62,7 +62,7 @@ public final class SqsClients implements AutoCloseable {
   /** The retention assumed for a server that reports none: four days. */
   private static final String DEFAULT_RETENTION_SECONDS = "345600";
 
-  /** The region that signs requests to SQS-compatible servers, which accept any region. */
+  /** The signing region for SQS-compatible servers, which accept any region. */
   private static final String REGION_OF_OTHER_SERVERS = "us-east-1";
 
   /** Matches a redrive policy's {@code maxReceiveCount}, which may be a number or a string. */

@@ -36,7 +36,7 @@ public final class SqsFailures {
           "AWS.SimpleQueueService.QueueDeletedRecently");
 
   /**
-   * The error codes that affect only one queue, such as an encrypted queue accessed without TLS.
+   * The error codes that affect only one queue, as when an encrypted queue is accessed without TLS.
    */
   private static final Set<String> UNFIT_QUEUE =
       Set.of(
@@ -129,7 +129,7 @@ public final class SqsFailures {
   }
 
   /**
-   * Whether the error code of a call or batch entry concerns the queue (throttling or its KMS key),
+   * Whether the error code of a call or batch entry concerns the queue's throttling or KMS key,
    * even if SQS calls it the sender's fault.
    */
   public static boolean isOfQueue(String code) {
@@ -307,7 +307,7 @@ public final class SqsFailures {
     return text == null || text.isBlank() ? "" : " (" + text.strip() + ")";
   }
 
-  /** The first cause of a type, the exception itself included; null when there is none. */
+  /** The first cause of the given type, the exception itself included; null when there is none. */
   private static <T extends Throwable> @Nullable T cause(Throwable from, Class<T> type) {
     return Causes.find(from, type).orElse(null);
   }

@@ -93,7 +93,6 @@ public record SqsQueue(
     return new SqsQueue(name, reference, regionOf(uri.getHost()), null);
   }
 
-  /** Whether this is a FIFO queue. */
   public boolean fifo() {
     return name.endsWith(FIFO_SUFFIX);
   }

@@ -104,7 +104,7 @@ public final class SqsSettings {
    */
   public static final int MAX_TIMEOUT_MULTIPLE = 8;
 
-  /** SQS's longest wait for messages. */
+  /** SQS's longest wait in a long poll. */
   private static final Duration MAX_POLL_WAIT = Duration.ofSeconds(20);
 
   /**
@@ -233,7 +233,6 @@ public final class SqsSettings {
     return requestTimeout().multipliedBy(MAX_TIMEOUT_MULTIPLE).plus(MAX_POLL_WAIT);
   }
 
-  /** The most connections that one task opens. */
   public int maxConnections() {
     int set = MAX_CONNECTIONS.of(config);
     return set == UNLIMITED_CONNECTIONS ? Integer.MAX_VALUE : set;

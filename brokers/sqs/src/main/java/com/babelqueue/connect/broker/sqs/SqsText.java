@@ -45,7 +45,7 @@ public final class SqsText {
         || c == '\r';
   }
 
-  /** Returns the UTF-8 size of a text, which is what counts against SQS's limits. */
+  /** Returns a text's UTF-8 size, which counts against SQS's limits. */
   static int size(String text) {
     return text.getBytes(StandardCharsets.UTF_8).length;
   }

@@ -20,7 +20,7 @@ import org.apache.qpid.proton.codec.FastPathDescribedTypeConstructor;
  * many content types and fails on invalid text. Values are not decoded, so nesting depth is
  * unlimited.
  *
- * <p>For the thread of its decoder.
+ * <p>Used only by the decoder's thread.
  */
 public final class BodyReader implements FastPathDescribedTypeConstructor<Section> {
   static final int DATA = 0x75;
@@ -128,8 +128,8 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
   }
 
   /**
-   * Writes the tag over the last byte of the value's prefix, which is not read again, to avoid
-   * copying the value.
+   * Tags a value without copying it, by overwriting the last byte of its prefix. The prefix is not
+   * read again.
    */
   private static Binary tagged(Binary value, int prefix, byte tag) {
     // Throws if the value is truncated within its prefix, since the array ends there.

@@ -21,7 +21,8 @@ public final class ClientFactory extends JmsConnectionFactory {
   }
 
   /**
-   * Supplies the connections' ids. An explicit client id would become part of subscription names.
+   * Supplies the connections' ids through a generator, since an explicitly set client id would
+   * become part of subscription names.
    */
   @Override
   protected IdGenerator getClientIdGenerator() {

@@ -18,7 +18,7 @@ public final class InboundMessage extends JmsMessage {
   private byte @Nullable [] content;
 
   /**
-   * @param decoded a message read by a {@link BodyReader}; its body is moved here
+   * @param decoded a message read by a {@link BodyReader}, whose body this object takes over
    */
   InboundMessage(JmsMessage decoded) {
     super(decoded.getFacade());

@@ -16,8 +16,9 @@ import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of the AMQP sections behind a JMS message. JMS has no content encoding, and cannot
- * distinguish a default from an explicit value. For the thread that owns the message.
+ * A view of the AMQP sections behind a JMS message. It is needed because JMS has no content
+ * encoding, and cannot distinguish a default from an explicit value. For the thread that owns the
+ * message.
  */
 public final class MessageSections {
   private static final Method HEADER = getter(AmqpJmsMessageFacade.class, "getHeader");

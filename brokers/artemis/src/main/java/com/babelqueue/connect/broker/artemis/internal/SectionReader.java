@@ -61,7 +61,7 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
   /**
    * Sets up a decoder to tolerate malformed messages.
    *
-   * @param encoder the decoder's encoder
+   * @param encoder the encoder paired with the decoder
    */
   static void install(DecoderImpl decoder, EncoderImpl encoder) {
     WholeCharacters.install(decoder);

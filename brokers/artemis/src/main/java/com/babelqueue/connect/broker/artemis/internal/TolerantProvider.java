@@ -28,9 +28,9 @@ import org.apache.qpid.proton.engine.impl.TransportImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An AMQP provider that delivers even malformed messages (see {@link SectionReader}), and writes
- * what a {@link WriteBatch} has collected. The client decodes on the connection's single I/O
- * thread, with a thread-local decoder.
+ * An AMQP provider that delivers even malformed messages (see {@link SectionReader}), and performs
+ * the writes of a {@link WriteBatch}. The client decodes on the connection's single I/O thread,
+ * with a thread-local decoder.
  */
 final class TolerantProvider extends AmqpProvider {
   private static final Method SCHEDULER =

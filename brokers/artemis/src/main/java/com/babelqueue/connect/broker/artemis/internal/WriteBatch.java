@@ -24,7 +24,7 @@ public final class WriteBatch {
 
   private List<Runnable> writes = new ArrayList<>();
 
-  /** The connection that {@link #writes} are for. */
+  /** The connection for the pending {@link #writes}. */
   private @Nullable TolerantProvider provider;
 
   private WriteBatch() {}

@@ -16,8 +16,8 @@ public final class AvroBodies {
 
   /**
    * Returns a test of whether a body is exactly one value of the schema. Pulsar's check ignores
-   * trailing bytes, so it accepts a body of a version with more fields, whose values are then read
-   * into the wrong fields.
+   * trailing bytes, so it accepts a body written with a schema version that has more fields. The
+   * values are then read into the wrong fields.
    */
   public static Predicate<byte[]> matching(SchemaInfo info) {
     Schema schema =

@@ -43,17 +43,17 @@ public final class ClientQueue {
     consumer = by;
   }
 
-  /** See {@link ReceiverQueues#size}. */
+  /** The receiver queue size of each partition or unpartitioned topic. */
   public int size() {
     return sizes.size();
   }
 
-  /** See {@link ReceiverQueues#reserve}. */
+  /** The most messages that all receiver queues hold together. */
   public int reserve() {
     return sizes.reserve();
   }
 
-  /** Returns how many messages of {@link #reserve} exceed the client's minimum capacity. */
+  /** Returns {@link #reserve} minus the client's minimum capacity, in messages. */
   public int extra() {
     return sizes.reserve() - ReceiverQueues.least(partitions);
   }

@@ -14,9 +14,9 @@ import org.apache.pulsar.shade.io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the entries (stored messages, batches or chunks) that Pulsar's client would discard and
- * acknowledge, or disconnect on. It rewrites them as ordinary messages with an {@link EntryNote}.
- * Stateless.
+ * Finds the entries (stored messages, batches or chunks) that would make Pulsar's client
+ * disconnect, or that it would acknowledge and discard. Rewrites them as ordinary messages with an
+ * {@link EntryNote}. Stateless.
  */
 public final class EntryCheck {
 

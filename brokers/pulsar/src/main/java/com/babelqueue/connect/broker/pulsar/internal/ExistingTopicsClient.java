@@ -93,8 +93,8 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
   }
 
   /**
-   * Creates a producer. A new producer skips the wait for a topic deletion that may have closed its
-   * predecessor.
+   * Creates a producer. Only reconnecting producers wait for a possible topic deletion; a new
+   * producer does not.
    */
   @Override
   protected <T> ProducerImpl<T> newProducerImpl(

@@ -26,7 +26,7 @@ public final class PermitRotation {
    * @param queues the queues of all subscriptions
    * @param capacity how many more messages the client may hold
    * @param now the ticker's value, in nanoseconds
-   * @return whether the capacity is used up, so that other consumers may still wait for their turn
+   * @return whether the capacity is used up, in which case some consumers may still be waiting
    */
   public boolean grant(List<ClientQueue> queues, int capacity, long now) {
     List<ConsumerImpl<?>> consumers = queues.stream().flatMap(ClientQueue::consumers).toList();

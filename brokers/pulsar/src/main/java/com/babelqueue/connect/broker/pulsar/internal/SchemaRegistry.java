@@ -10,7 +10,7 @@ import org.apache.pulsar.common.schema.SchemaInfo;
 
 /**
  * Reads and registers topic schemas, with only a consumer's or producer's permissions. The client's
- * API offers schemas only together with decoding and encoding. Stateless.
+ * public API does so only while decoding or encoding messages. Stateless.
  */
 public final class SchemaRegistry {
   private SchemaRegistry() {}
@@ -24,7 +24,6 @@ public final class SchemaRegistry {
         : ((PulsarClientImpl) client).getLookup().getSchema(TopicName.get(topic), version);
   }
 
-  /** The newest schema of a topic. */
   public static CompletableFuture<Optional<SchemaInfo>> latest(PulsarClient client, String topic) {
     return ((PulsarClientImpl) client).getLookup().getSchema(TopicName.get(topic));
   }

@@ -44,10 +44,7 @@ public final class BinaryStrings {
   public static final String TYPE = "type";
   public static final String APP_ID = "app.id";
 
-  /**
-   * The field for a timestamp property, as a number, that is too large for the client's {@code
-   * Date}.
-   */
+  /** The field that holds the timestamp property as a number if it overflows a {@code Date}. */
   public static final String TIMESTAMP = "timestamp";
 
   /** The header for a timestamp property that is too large for the broker-neutral timestamp. */
@@ -138,7 +135,7 @@ public final class BinaryStrings {
     return headers != null && headers.get(HEADER) instanceof Map<?, ?> fields ? fields : Map.of();
   }
 
-  /** Returns the properties with a binary message id or correlation id of up to 255 bytes. */
+  /** Copies the properties and sets a binary message id or correlation id, up to 255 bytes. */
   public static BasicProperties with(BasicProperties properties, String field, byte[] bytes) {
     Map<Object, Object> fields = new HashMap<>(all(properties));
     fields.put(field, bytes);

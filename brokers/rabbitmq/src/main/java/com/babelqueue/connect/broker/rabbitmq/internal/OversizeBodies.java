@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Skips bodies that are too large to load, frame by frame. The client gets a placeholder that holds
- * the true size instead, so the message keeps its delivery tag and stays with the broker.
+ * Skips bodies that are too large to load, frame by frame. The client instead gets a placeholder
+ * with the true size, so the message keeps its delivery tag and remains in its queue.
  *
  * <p>One for each connection, owned by the client's reading thread.
  */

@@ -10,10 +10,10 @@ import java.nio.ByteBuffer;
 /**
  * Repairs a message's headers before the client decodes them.
  *
- * <p>The client closes the connection on deeply nested tables, and on an integer type that RabbitMQ
- * accepts and other clients write. The broker would then redeliver that message, and all others in
- * flight, forever. The repair changes that integer's type code from {@code L} to {@code l}, and a
- * table or list that is too deep arrives as its encoded bytes. Lengths do not change. Stateless.
+ * <p>The client closes the connection on deeply nested tables, and on the integer type {@code L},
+ * which RabbitMQ accepts and other clients write. The broker would then redeliver that message, and
+ * all others in flight, forever. The repair changes {@code L} to {@code l}, and a table or list
+ * that is too deep arrives as its encoded bytes. Lengths do not change. Stateless.
  */
 public final class ReadableHeaders {
   /** The deepest nesting of tables and lists that the client reads. */

@@ -28,7 +28,7 @@ import redis.clients.jedis.util.RedisOutputStream;
  * at a time.
  */
 public class BoundedConnection extends Connection {
-  /** The size in bytes up to which values, such as ids, are read whatever the limit. */
+  /** Values up to this many bytes, such as ids, are read regardless of the limit. */
   private static final int ALWAYS_READ = 128;
 
   private static final int SKIP_BUFFER = 64 * 1024;
@@ -44,13 +44,10 @@ public class BoundedConnection extends Connection {
   /** The source of the socket; null while the superclass's constructor authenticates. */
   private final @Nullable LatestSocket sockets;
 
-  /**
-   * The large write buffer, used until the next flush once requests exceed its size; otherwise
-   * null.
-   */
+  /** The write buffer for large requests, kept until the next flush; null when not in use. */
   private @Nullable RedisOutputStream large;
 
-  /** Bytes of the requests since the last read. */
+  /** The request bytes written since the last read. */
   private long written;
 
   /** The time currently added to the socket timeout for the latest requests. */

@@ -5,8 +5,8 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
- * The placeholder for a value too large to read: its size after a random prefix. The prefix never
- * leaves this process, so no real value can match it. Placeholders of one size are equal.
+ * The placeholder for a value too large to read: a random prefix, then the value's size. The prefix
+ * never leaves this process, so no real value can match it. Placeholders of one size are equal.
  * Stateless.
  */
 public final class SkippedValue {
@@ -23,7 +23,6 @@ public final class SkippedValue {
     return ByteBuffer.allocate(PREFIX.length + Long.BYTES).put(PREFIX).putLong(size).array();
   }
 
-  /** Whether a value is a placeholder. */
   public static boolean is(byte[] value) {
     return value.length == PREFIX.length + Long.BYTES
         && Arrays.equals(value, 0, PREFIX.length, PREFIX, 0, PREFIX.length);

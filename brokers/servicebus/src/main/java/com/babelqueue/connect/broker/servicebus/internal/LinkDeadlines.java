@@ -74,8 +74,8 @@ public final class LinkDeadlines {
   }
 
   /**
-   * Adds a timeout to each link attach of a client. The client must have no sessions, and must not
-   * have begun to receive.
+   * Adds a timeout to each link attach of a client. The client must not be a session receiver, and
+   * must not have begun to receive.
    *
    * @param overdue called on an SDK thread if an attach times out
    */

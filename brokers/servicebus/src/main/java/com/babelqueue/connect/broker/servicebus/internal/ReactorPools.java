@@ -9,7 +9,7 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Limits the SDK's thread pools, which would keep a thread for each link, up to twenty for each
  * core. The SDK's own limit is a system property, which would affect other plugins. This factory
- * does not, since each plugin loads its own Reactor classes. Stateless.
+ * affects only this plugin, since each plugin loads its own Reactor classes. Stateless.
  */
 final class ReactorPools implements Schedulers.Factory {
   /**

@@ -87,8 +87,8 @@ public final class SdkInternals {
 
   /**
    * Accepts the next session, or completes empty when Service Bus ends the wait without one. The
-   * SDK would ask again for ever, also when the caller no longer wants a session. The caller must
-   * apply a timeout, since disabling the SDK's retries also disables its timeout.
+   * SDK would retry for ever, even when the caller no longer wants a session. The caller must apply
+   * a timeout, since disabling the SDK's retries also disables its timeout.
    */
   public static Mono<ServiceBusReceiverAsyncClient> acceptOnce(
       ServiceBusSessionReceiverAsyncClient client) {

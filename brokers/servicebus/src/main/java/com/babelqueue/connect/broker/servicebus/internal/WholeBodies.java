@@ -53,7 +53,7 @@ public final class WholeBodies {
    */
   private static final String UNREADABLE_PROPERTIES = "servicebus.unreadable.properties";
 
-  /** Whether the thread's decoder is prepared. */
+  /** Whether this thread's decoder has the new section readers. */
   private static final ThreadLocal<Boolean> PREPARED = ThreadLocal.withInitial(() -> false);
 
   private WholeBodies() {}

@@ -42,8 +42,8 @@ import software.amazon.awssdk.http.SystemPropertyTlsKeyManagersProvider;
 
 /**
  * Sends requests to one server over persistent connections of Apache HttpCore. Apache's full client
- * plans a route and handles cookies, redirects and authentication for each request, which takes two
- * fifths of a call's processor time. This class cannot use a proxy. Thread-safe.
+ * is avoided because its routing, cookies, redirects and authentication take 40% of a call's CPU
+ * time. This class cannot use a proxy. Thread-safe.
  */
 public final class KeepAliveClient implements SdkHttpClient {
   /**

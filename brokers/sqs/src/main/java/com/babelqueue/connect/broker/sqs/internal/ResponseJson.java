@@ -50,7 +50,6 @@ final class ResponseJson {
     return read(body, ResponseJson::messageList);
   }
 
-  /** Parses the response to any batch call. */
   static BatchResult batchResult(InputStream body) throws IOException {
     return read(body, ResponseJson::entryLists);
   }
@@ -111,7 +110,7 @@ final class ResponseJson {
     }
   }
 
-  /** Moves to the value of the current object's next member; null at the object's end. */
+  /** Moves to the next member's value and returns the member's name; null at the object's end. */
   private @Nullable String nextMember() throws IOException {
     String name = json.nextFieldName();
     while (name != null && json.nextToken() == JsonToken.VALUE_NULL) {
