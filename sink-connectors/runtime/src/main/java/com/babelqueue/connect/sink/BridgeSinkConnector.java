@@ -62,7 +62,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   protected abstract void tryConnection(SinkConfig parsed)
       throws BrokerException, InterruptedException;
 
-  /** The key that holds the broker's address, blamed when the broker cannot be reached. */
+  /** Returns the key of the broker's address, which errors name if the broker is unreachable. */
   protected abstract String addressSetting();
 
   /** Returns the key of the address setting in use, for connectors that have several. */
@@ -82,10 +82,10 @@ public abstract class BridgeSinkConnector extends SinkConnector {
 
   /**
    * Reads the destinations' state from the broker for the report of the commands {@code check} and
-   * {@code apply}. It changes nothing, and a failure only leaves that report incomplete. Any
+   * {@code apply}. Must not modify the broker. A failure only leaves the report incomplete. Any
    * thread.
    *
-   * @param names the destinations that the settings determine; at least one
+   * @param names the destinations known from the settings alone; at least one
    */
   protected void describeQueues(SinkConfig parsed, List<String> names, QueueSurvey survey)
       throws BrokerException {

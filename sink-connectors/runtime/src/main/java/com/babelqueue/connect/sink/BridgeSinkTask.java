@@ -42,8 +42,7 @@ public abstract class BridgeSinkTask extends SinkTask {
   private ErrorCounter skipped;
 
   /**
-   * Connect's count of records read; null without transforms, or once a record has passed the
-   * transforms.
+   * Connect's count of records read, used to detect transforms that drop every record. Null without transforms, or once a record has arrived.
    */
   private @Nullable ErrorCounter read;
 
@@ -52,7 +51,6 @@ public abstract class BridgeSinkTask extends SinkTask {
   private boolean tolerant;
   private boolean keepsErrantRecords;
 
-  /** Parses this task's settings. */
   protected abstract SinkConfig configure(Map<String, String> props);
 
   /**
@@ -166,7 +164,7 @@ public abstract class BridgeSinkTask extends SinkTask {
   }
 
   /**
-   * Closes the producer on another thread, which ends within 3 s. Closing the producer and the
+   * Closes the Kafka producer on another thread, within 3 s. Closing the producer and the
    * sender in sequence could take longer than Connect waits for a stop.
    */
   private void closeKafka() {

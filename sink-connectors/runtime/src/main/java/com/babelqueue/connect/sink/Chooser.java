@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink;
 
 /**
- * How a message's destination is chosen. This decides whether a lasting refusal counts as a
+ * How a message's destination is chosen. This decides whether a persistent refusal counts as a
  * misconfiguration or as the record's fault.
  */
 public enum Chooser {

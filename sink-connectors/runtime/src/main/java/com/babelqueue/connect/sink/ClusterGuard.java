@@ -11,7 +11,7 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
  * Fails the task if {@code kafka.bootstrap.servers} is not the Kafka cluster that the sink
- * consumes. Deduplication would combine one cluster's topic ids with another's offsets, and mistake
+ * consumes. Otherwise deduplication would combine one cluster's topic ids with another's offsets, and mistake
  * new records for duplicates (SINK-7). Owned by the task thread.
  */
 final class ClusterGuard {

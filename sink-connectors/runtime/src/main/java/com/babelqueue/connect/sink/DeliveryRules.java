@@ -66,7 +66,7 @@ final class DeliveryRules {
   /**
    * Checks an operator's change of offsets.
    *
-   * @param offsets null for a partition that is reset
+   * @param offsets the new offsets; a null value resets its partition
    * @throws org.apache.kafka.connect.errors.ConnectException if records would be read again and
    *     then dropped as duplicates
    */

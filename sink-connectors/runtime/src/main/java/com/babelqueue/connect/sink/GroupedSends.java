@@ -24,14 +24,12 @@ import org.jspecify.annotations.Nullable;
  * <p>This class resends nothing. After a failure, the messages behind the failed message return to
  * the engine, which resends them in order.
  *
- * <p>Thread-safe. Failures are reported under the lock, so at most one more {@link Sender#send}
- * call can come before the engine sees a failure. That call is <em>fenced</em>: its messages are
- * returned too if they would overtake the failed message.
+ * <p>Thread-safe. Failures are reported under the lock, so the engine makes at most one more {@link Sender#send} call before it sees a failure. A <em>fence</em> returns that call's messages to the engine too, if they would overtake the failed message.
  *
- * @param <M> a send in the broker's form
+ * @param <M> the broker-specific message type
  */
 public final class GroupedSends<M extends GroupedSends.Entry> {
-  /** The reason for retrying a message that the broker has not seen. */
+  /** The retry reason of an unsent message that is queued behind a failed message. */
   public static final String FOLLOWS = "it follows a message that has to be sent again";
 
   /** The destinations with a waiting message or a claimed group, by name. */
@@ -107,8 +105,7 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   }
 
   /**
-   * Returns how many batches of this size the waiting messages would fill. Only destinations with
-   * an unclaimed group count.
+   * Returns how many batches of this size the waiting messages would fill. It counts only destinations that have an unclaimed group.
    */
   public synchronized int batches(int size) {
     int batches = 0;
@@ -194,7 +191,7 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
     return drained;
   }
 
-  /** A send in its broker's form. */
+  /** A send, converted to the broker's message format. */
   public interface Entry {
     Send send();
 
@@ -279,7 +276,7 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
     private final String name;
     private final Map<Object, Group> groups = new HashMap<>();
 
-    /** The groups that are not claimed. Each has a message. */
+    /** The unclaimed groups; none is empty. */
     private final Deque<Group> ready = new ArrayDeque<>();
 
     private int waiting;

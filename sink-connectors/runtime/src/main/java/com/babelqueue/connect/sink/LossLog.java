@@ -42,7 +42,6 @@ final class LossLog {
     }
   }
 
-  /** Logs the final numbers. */
   void close() {
     update();
     warnings.close();

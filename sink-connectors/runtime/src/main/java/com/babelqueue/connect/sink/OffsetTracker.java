@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks which accepted records of each partition are done, and so which offset may be committed
  * (SINK-1).
  *
- * <p>Owned by the task thread. Taking and finishing a record is O(1), amortised over the records.
+ * <p>Owned by the task thread. Adding or completing a record takes amortised constant time.
  */
 public final class OffsetTracker {
   private static final EscapingLogger LOG = EscapingLogger.of(OffsetTracker.class);
@@ -33,8 +33,7 @@ public final class OffsetTracker {
   }
 
   /**
-   * Starts tracking a record, even if its offset was seen before. This task never asks Connect to
-   * redeliver a record that it still tracks (CONNECT-7), so a repeated offset is a new record: the
+   * Starts tracking a record, even if its offset was seen before. The task never asks Connect to redeliver a tracked record (CONNECT-7), so a repeated offset means a new record: the
    * log was truncated or the topic recreated.
    */
   Entry take(RecordOrigin origin) {
@@ -86,8 +85,7 @@ public final class OffsetTracker {
 
   /**
    * Returns the offsets to commit: each partition's first record that is not done, but never beyond
-   * Connect's position. The metadata is the plugin version, since Connect does not commit the
-   * initial offset without metadata (CONNECT-24).
+   * Connect's position. Each offset carries the plugin version as metadata, since Connect would otherwise not commit a partition's initial offset (CONNECT-24).
    *
    * @param current Connect's position in each partition
    */
@@ -108,7 +106,7 @@ public final class OffsetTracker {
     return offsets;
   }
 
-  /** Whether a partition has records that are not done. */
+  /** Whether a partition has unfinished records. */
   boolean hasOpen(TopicPartition name) {
     Partition partition = partitions.get(name);
     return partition != null && !partition.open.isEmpty();
@@ -193,7 +191,7 @@ public final class OffsetTracker {
     /** The highest offset accepted; -1 before the first. */
     private long highest = -1;
 
-    /** The offset of a pending rewind until a record arrives; otherwise {@code Long.MAX_VALUE}. */
+    /** The target offset of a rewind; {@code Long.MAX_VALUE} without a rewind, or once the next record arrives. */
     private long rewoundTo = Long.MAX_VALUE;
 
     /** The first unfinished offset when {@link #stalled} last checked; -1 for none. */
@@ -227,7 +225,7 @@ public final class OffsetTracker {
     }
   }
 
-  /** One record that was accepted. */
+  /** One tracked record. */
   public static final class Entry {
     private final Partition partition;
     private final long offset;

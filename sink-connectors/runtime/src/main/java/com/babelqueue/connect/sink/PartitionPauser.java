@@ -19,8 +19,7 @@ final class PartitionPauser {
   private static final int BLOCKED_FACTOR = 10;
 
   /**
-   * The cap on messages for blocked destinations. Each takes about a kilobyte beyond its counted
-   * bytes.
+   * The limit of messages that wait for blocked destinations. Each uses about 1 KB of heap beyond its counted size.
    */
   private static final int MAX_BLOCKED = 20_000;
 
@@ -90,8 +89,7 @@ final class PartitionPauser {
   }
 
   /**
-   * Pauses a partition and rewinds it to a record, until that record's destination accepts messages
-   * or capacity is free.
+   * Pauses a partition and rewinds it to a record. The pause lasts until that record's destination accepts messages or the blocked backlog shrinks.
    */
   void defer(RecordOrigin next, String destination) {
     deferred.put(next.partition(), destination);
@@ -136,8 +134,7 @@ final class PartitionPauser {
   }
 
   /**
-   * Reapplies the task's pause state to a partition that was resumed while the connector was
-   * paused.
+   * Reapplies the backlog's pause state to a partition that was resumed during a connector pause.
    */
   void restore(TopicPartition partition) {
     opened(List.of(partition));

@@ -31,7 +31,7 @@ public final class PreviewedSend implements Send {
     outcome.put("destination", message.destination());
   }
 
-  /** Adds a field that only this broker has, or replaces the destination. Null adds nothing. */
+  /** Sets a field of the preview, such as a broker-specific field or the destination. A null value is ignored. */
   public PreviewedSend with(String field, @Nullable Object value) {
     Preview.put(outcome, field, value);
     return this;

@@ -38,7 +38,7 @@ final class RecordProcessor {
   private final ErrantRecords errant;
   private final SinkMetrics metrics;
 
-  /** The sink's own retry or dead-letter topics whose skipped records were already warned about. */
+  /** The sink's own retry or dead-letter topics for which the skip warning was logged. */
   private final Set<String> loggedOwnTopics = new HashSet<>();
 
   /** The accepted records that await {@link #admit}. */
@@ -92,7 +92,7 @@ final class RecordProcessor {
    * Passes accepted records to the send pipeline or the error handling. While the idempotency store
    * is unavailable, the records wait for the next call.
    *
-   * @throws BrokerException if that store fails the task
+   * @throws BrokerException if the idempotency store fails fatally
    * @throws ConnectException if a record fails the task; earlier records are passed on, while that
    *     record and later records stay unfinished
    */
@@ -137,7 +137,7 @@ final class RecordProcessor {
     return arrived.isEmpty();
   }
 
-  /** Drops the waiting records of revoked partitions. */
+  /** Drops the waiting records of revoked or rewound partitions. */
   void forget(Collection<TopicPartition> closed) {
     arrived.removeIf(arrival -> closed.contains(arrival.origin().partition()));
   }
@@ -204,7 +204,6 @@ final class RecordProcessor {
     }
   }
 
-  /** An accepted record and its mapping. */
   private record Arrival(
       SinkRecord record,
       RecordOrigin origin,

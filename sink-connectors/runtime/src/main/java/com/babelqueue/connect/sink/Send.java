@@ -5,7 +5,6 @@ package com.babelqueue.connect.sink;
  * later ones are ignored. Any thread may report.
  */
 public interface Send {
-  /** Returns the message to send. */
   OutboundMessage message();
 
   /** Returns the record's position in Kafka, for brokers that deduplicate by offset. */
@@ -53,8 +52,7 @@ public interface Send {
   void refused(String reason, String detail);
 
   /**
-   * Reports a missing destination, route or permission, which an operator may fix. It is handled
-   * like {@link #refused}, but that timeout applies to every destination. With a fixed destination
+   * Reports a missing destination, route or permission, which an operator may fix. It is handled like {@link #refused}, but {@link SinkConfig#REFUSED_TIMEOUT} applies however the destination was chosen. With a fixed destination
    * and no retry tiers, the task fails after the timeout.
    *
    * @param reason a short stable code, such as {@code no_route}

@@ -9,8 +9,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Postpones reading a send's responses ({@link Sender#readAnswers}) while they are probably in
- * transit. Records for the next send are gathered meanwhile, which hides the round trip. A single
- * message after an idle period has its response read immediately. Owned by the task thread.
+ * transit. Records for the next send are gathered meanwhile, which hides the round trip. After an idle period, the response to a single message is read immediately. Owned by the task thread.
  */
 final class SendLinger {
 
@@ -55,10 +54,9 @@ final class SendLinger {
   }
 
   /**
-   * Reads pending responses, unless the time is better spent gathering records.
+   * Reads pending responses, unless they are probably still in transit and more records can be accepted.
    *
-   * @param gathers whether there is capacity for more records; an empty list from Connect may be
-   *     only the gap between two fetches
+   * @param gathers whether there is capacity for more records; even after an empty put, the next fetch may bring some
    * @return whether all responses are read
    */
   boolean readAnswers(BooleanSupplier gathers) throws BrokerException {

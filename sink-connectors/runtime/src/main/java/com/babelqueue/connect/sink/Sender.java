@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Failures.</b> After a retriable {@link BrokerException}, the engine calls {@link #close()},
  * then {@link #open} with backoff, and resends the unconfirmed messages in order. A non-retriable
- * exception fails the task. One message's failure is an outcome and not an exception, so that other
- * messages continue, unless it breaks the connection.
+ * exception fails the task. Unless it breaks the connection, one message's failure is reported through {@link Send} and not thrown, so that other messages continue.
  */
 public interface Sender extends AutoCloseable {
   /**
@@ -31,10 +30,10 @@ public interface Sender extends AutoCloseable {
   void open(Consumer<BrokerException> lost) throws BrokerException;
 
   /**
-   * Sends messages in order, in as few broker calls as its count and byte limits allow, without
+   * Sends messages in order, in as few calls as the broker's count and byte limits allow, without
    * waiting between messages. No timer holds a message back for a fuller batch.
    *
-   * @param sends at most as many as may be in flight, to any destinations
+   * @param sends messages for any destinations, within the in-flight limits
    * @throws BrokerException on an outage or a misconfiguration; sends without an outcome are then
    *     repeated after the next {@link #open}
    * @throws InterruptedException if the task is being stopped
@@ -58,8 +57,7 @@ public interface Sender extends AutoCloseable {
   default void readAnswers() throws BrokerException {}
 
   /**
-   * Whether the broker or the sender keeps later messages from overtaking a failed message, and
-   * reports them for retry. Otherwise the engine sends one message at a time after a failure. True
+   * Whether the broker or the sender keeps later messages from overtaking a failed message, and reports those messages for retry. Otherwise the engine sends one message at a time after a failure. True
    * for a sender that uses {@link GroupedSends}.
    */
   default boolean holdsBack() {

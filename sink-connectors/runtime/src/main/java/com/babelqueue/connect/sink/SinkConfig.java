@@ -176,12 +176,11 @@ public abstract class SinkConfig extends BridgeConfig {
   /** All variables that a sink's templates may use. */
   public static final Set<String> VARIABLES = TemplateVariables.ALL;
 
-  /** The variables whose values come from the connector's topics, not from a record's content. */
+  /** The variables that depend only on a record's topic, not on its content. */
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_TOPIC);
 
   /**
-   * The minimum of each byte limit derived from {@code max.in.flight.bytes}. A heap easily holds
-   * several times this size, and a lower limit would allow few messages.
+   * The minimum of each byte limit derived from {@code max.in.flight.bytes}. This size is harmless for the heap, and less would allow too few messages.
    */
   private static final long MIN_PART_BYTES = 4L << 20;
 
@@ -208,8 +207,7 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /**
-   * Adds the common keys with another in-flight default, for fast brokers that the usual default
-   * would throttle across a network.
+   * Adds the common keys with another in-flight default, for fast brokers, where network latency would otherwise limit throughput.
    *
    * @param inFlight the default of {@code max.in.flight.messages}
    */
@@ -255,8 +253,7 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /**
-   * Returns the destination's template, which may use {@link #VARIABLES}. One destination's
-   * messages reach the sender in order.
+   * Returns the destination's template, which may use {@link #VARIABLES}. Each destination's messages reach the sender in order.
    */
   public abstract NameTemplate destination();
 
@@ -299,7 +296,6 @@ public abstract class SinkConfig extends BridgeConfig {
     return destination().takesMoreThan(OWN_VARIABLES);
   }
 
-  /** Returns what determines the messages' destinations. */
   public final Chooser chooser() {
     NameTemplate route = route();
     if (recordsChoose() || (route != null && route.takesMoreThan(OWN_VARIABLES))) {
@@ -395,7 +391,7 @@ public abstract class SinkConfig extends BridgeConfig {
     return topics;
   }
 
-  /** Returns the address for this sink's retries and redrives of a work topic. */
+  /** Returns the address by which a work topic's retried and redriven records return to this sink. */
   public final ReturnAddress returnAddress(String work) {
     return ReturnAddress.of(work, topics, group);
   }

@@ -233,8 +233,8 @@ final class SinkEngine {
     duplicates.flush();
     Map<TopicPartition, OffsetAndMetadata> committable = offsets.committable(pause.limit(current));
     stalls.addTo(committable, obstacle());
-    // Request a put again: a connector pause may have caused this commit and discarded the last
-    // request (CONNECT-32).
+    // Schedule a put again: if a connector pause caused this commit, Connect discarded the last
+    // timeout (CONNECT-32).
     nextCall.atOnce();
     return withCheckpoints(committable);
   }
@@ -247,7 +247,8 @@ final class SinkEngine {
     for (Map.Entry<TopicPartition, OffsetAndMetadata> partition : committable.entrySet()) {
       String checkpoint = losses.checkpoint(partition.getKey());
       if (checkpoint == null) {
-        // Commit nothing: Connect would commit an omitted partition too, without its metadata.
+        // Commit nothing: if only this partition were omitted, Connect would still commit it,
+        // without its metadata.
         return Map.of();
       }
       OffsetAndMetadata offset = partition.getValue();
@@ -321,7 +322,7 @@ final class SinkEngine {
   }
 
   /**
-   * Passes accepted records to the pipeline, and keeps a fatal failure for the next put.
+   * Passes accepted records to the pipeline. A fatal failure is thrown by the next put.
    * Unprocessed records keep waiting.
    */
   private void admit() {
@@ -340,7 +341,7 @@ final class SinkEngine {
    * @param more whether Connect may have more records. If so, this method waits for outcomes only
    *     once the backlog is full. Brokers confirm in bursts, so enough messages must be queued to
    *     refill the send window
-   * @return whether the time ran out while sending. Connect can pause only between puts
+   * @return whether the time ran out while sending. The limit lets Connect pause the task, which it does only between puts
    */
   private boolean send(boolean more) throws BrokerException {
     long begin = ticker.getAsLong();
@@ -423,7 +424,7 @@ final class SinkEngine {
   }
 
   private void disconnect(BrokerException cause) {
-    // This count remains if connectionLost throws while dead-lettering the one message at fault.
+    // Start at 1: connectionLost throws only while dead-lettering the single unconfirmed message.
     int unconfirmed = 1;
     try {
       unconfirmed = pipeline.connectionLost(cause);
@@ -437,8 +438,7 @@ final class SinkEngine {
    * Schedules the next put, since Connect otherwise calls only when it has records.
    *
    * @param gathering whether this call skipped waiting for confirmations, in case Connect has more
-   *     records. The next put then follows at once and does the waiting, so that a message behind
-   *     an unconfirmed one is sent promptly. A full send window also causes an immediate put, since
+   *     records. The next put then follows at once and waits for the confirmations, so that queued messages are sent promptly. A full send window also causes an immediate put, since
    *     each put waits only briefly
    */
   private void callAgain(boolean gathering, boolean paused) {

@@ -68,8 +68,8 @@ final class SinkKafkaRules {
           .equals(TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)) {
         needing.add(SinkConfig.DEAD_LETTER_TOPIC.key());
       }
-      // Refuse kafka.bootstrap.servers if it would serve only for dead letters, or if dynamic
-      // routing relies on it for dead letters.
+      // Refuse kafka.bootstrap.servers if dead letters are its only use, or if dynamic routing
+      // relies on those dead letters.
       if (needing.isEmpty()
           && (parsed.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE
               || parsed.chooser() == Chooser.RECORD)
@@ -122,8 +122,8 @@ final class SinkKafkaRules {
       if (ConverterRules.firstDecoding(ConnectorSettings.of(parsed)).isPresent()) {
         return;
       }
-      // A worker's validation refuses only missing topics, so existing topics need not be
-      // described.
+      // Unless topic checks are requested, only missing topics are refused, so skip describing
+      // existing topics.
       TopicRules.ofSink(ConnectorSettings.of(parsed), parsed.topics())
           .validate(
               topic ->
@@ -142,8 +142,7 @@ final class SinkKafkaRules {
   }
 
   /**
-   * Logs the findings of the topic rules. Returns at once, so that Kafka cannot delay the
-   * connector's start.
+   * Logs the findings of {@link TopicRules} on another thread, so that Kafka cannot delay the connector's start.
    */
   static void warnOfTopics(SinkConfig config) {
     if (config.kafka().isPresent()) {

@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The state and the counters of one task, as an operator reads them over JMX. Written by the task's
+ * The state and counters of one task, exposed over JMX. Written by the task's
  * thread, read by any; counters never decrease.
  */
 public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {

@@ -5,9 +5,7 @@ import java.util.Map;
 
 /**
  * A sink task's JMX metrics, under {@code
- * babelqueue.connect:type=sink-task,connector=NAME,task=NUMBER}. The counters begin with the start
- * of the task. In the inherited metrics, a record is "here" from its arrival until the broker
- * confirms its message, and is then "settled".
+ * babelqueue.connect:type=sink-task,connector=NAME,task=NUMBER}. The counters start at zero with the task. In the inherited metrics, a record is "settled" once the broker confirms its message.
  */
 public interface SinkMetricsMXBean extends TaskStateMXBean {
   /** Records received from Kafka. */
@@ -66,14 +64,14 @@ public interface SinkMetricsMXBean extends TaskStateMXBean {
   /** How often the connection was lost. */
   long getConnectionsLost();
 
-  /** Messages sent and not confirmed, now. */
+  /** Messages currently sent but unconfirmed. */
   long getInFlightMessages();
 
-  /** Bytes of messages sent and not confirmed, now. */
+  /** Bytes of the messages currently sent but unconfirmed. */
   long getInFlightBytes();
 
   /**
-   * Records read from Kafka and not yet delivered or dead-lettered, now. A sink's lag is this plus
+   * Records read from Kafka and not yet delivered or dead-lettered. A sink's lag is this plus
    * the lag of its consumer.
    */
   long getBufferedRecords();

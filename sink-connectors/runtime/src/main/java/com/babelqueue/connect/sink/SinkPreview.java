@@ -14,8 +14,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
 /**
  * Implements the {@code preview} command inside the plugin: maps a record as a task does, without
  * any I/O. The command line calls {@link #open} by reflection, so that signature must not change
- * (see {@link Preview}). The command line prefers a subclass that is named like the connector, with
- * Preview in place of Connector. This class is not part of the promised API. Not thread-safe.
+ * (see {@link Preview}). For a connector XSinkConnector, the command line uses the subclass XSinkPreview if it exists. This class is not stable API. Not thread-safe.
  */
 public class SinkPreview {
 
@@ -32,8 +31,7 @@ public class SinkPreview {
   }
 
   /**
-   * Returns the function from a converted and transformed record to its outcome. The outcome {@code
-   * refused} leaves the record to Connect's error reporter.
+   * Returns the function from a converted and transformed record to its outcome. The outcome {@code refused} means that Connect's error reporter would get the record.
    *
    * @param unknown takes a sentence for each thing that a preview cannot know
    */

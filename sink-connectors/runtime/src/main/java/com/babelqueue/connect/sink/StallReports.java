@@ -15,8 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Reports which partitions stall and why: in the task's metrics, and with the committed offsets,
- * which {@code status} can read without reaching the task's worker. Owned by the task's thread.
+ * Reports which partitions stall and why: in the task's metrics, and in the committed offsets' metadata, which {@code status} can read without reaching the task's worker. Owned by the task's thread.
  */
 final class StallReports {
   private final SinkTaskContext context;
@@ -58,7 +57,7 @@ final class StallReports {
   }
 
   /**
-   * Adds a report to each offset that stalls.
+   * Appends a report to each stalled partition's offset metadata.
    *
    * @param obstacle as for {@link #update}
    */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Credit.</b> The broker grants credit for sends, a thousand at a time by default, and stops
  * when an address (policy BLOCK) or its disk is full. A message without credit blocks {@link #send}
- * for at most {@code send.timeout.ms} times the timeout factor; that message and later ones to its
+ * for at most {@code send.timeout.ms} times the {@link #patience} multiplier; that message and later ones to its
  * destination are then retried. Other destinations have separate credit.
  *
  * <p><b>Failover.</b> The configured nodes are tried in turn when connecting. The client does not

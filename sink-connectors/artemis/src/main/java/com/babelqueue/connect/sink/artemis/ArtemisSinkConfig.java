@@ -165,7 +165,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
     return ROUTING_TYPE.of(this);
   }
 
-  /** Whether the destination is a template, and this name is internal to the broker. */
+  /** Whether a name is internal to the broker; always false for a fixed destination. */
   boolean isReserved(String name) {
     return !destination.isFixed() && !AllowedNames.allBut(reservedNames()).allow(name);
   }

@@ -19,8 +19,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
 /**
- * Moves records of Kafka topics into queues of ActiveMQ Artemis, at least once and in each
- * partition's order. {@link ArtemisSinkConfig} lists the settings.
+ * Moves records of Kafka topics into queues of ActiveMQ Artemis, in each partition's order. {@link ArtemisSinkConfig} lists the settings.
  */
 public final class ArtemisSinkConnector extends BridgeSinkConnector {
   @Override
@@ -68,7 +67,7 @@ public final class ArtemisSinkConnector extends BridgeSinkConnector {
         trial.checkLookups();
       }
     } catch (BrokerException e) {
-      // A task waits for a disabled queue, so validation must not refuse it.
+      // A task waits until a disabled queue is enabled, so validation only warns.
       if (!e.isRetriable() || !e.isOfPlace() || e.getCause() != null) {
         throw e;
       }

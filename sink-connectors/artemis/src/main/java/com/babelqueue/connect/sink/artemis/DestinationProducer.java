@@ -110,8 +110,7 @@ final class DestinationProducer {
   }
 
   /**
-   * Checks that an address has an anycast queue. If the address is a topic with subscriptions,
-   * Artemis accepts and discards messages sent to a queue of that name.
+   * Checks that an address has an anycast queue. If the address is only a topic with subscriptions, Artemis confirms anycast messages and discards them.
    *
    * @throws JMSException if there is no queue; other failures, such as a missing browse permission,
    *     are ignored here
@@ -151,7 +150,7 @@ final class DestinationProducer {
   }
 
   /**
-   * Passes a message to the client, which writes it with its batch once there is credit.
+   * Passes a message to the client once there is credit. The client buffers it until the write batch is flushed.
    *
    * @return false if no credit came in time; the send is then marked for retry
    * @throws JMSException if the connection has failed
@@ -172,8 +171,7 @@ final class DestinationProducer {
               : DeliveryMode.PERSISTENT,
           config.priority(own),
           // Add the delay: JMS counts the time to live from the send, so the message could expire
-          // before it is
-          // due.
+          // before it is due.
           timeToLive == 0 ? 0 : timeToLive + delayMs,
           new Completion(send));
       handedOver = true;

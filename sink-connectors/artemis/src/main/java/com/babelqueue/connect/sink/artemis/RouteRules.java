@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the route to a destination from the broker's addresses and queues. A producer sends to an
  * address with a routing type, and Artemis confirms a message even if that address has no queue of
- * that type. A name is used unchanged if messages to it can reach a queue. Used on the lookup's
+ * that type. The configured name is used unchanged if messages sent to it can reach a queue. Used on the lookup's
  * thread.
  */
 final class RouteRules {
@@ -94,7 +94,8 @@ final class RouteRules {
       throws JMSException, BrokerException {
     if (named != null && named.routingType() == ANYCAST) {
       Route direct = toQueues(named.qualifiedName(), List.of(named));
-      // Only a message to the address passes its diverts and reaches the cluster's other nodes.
+      // Prefer the address if it has no other anycast queue: address::queue bypasses diverts and
+      // the cluster's other nodes.
       return lookup.queuesOf(named.address()).stream()
               .allMatch(
                   queue -> queue.routingType() != ANYCAST || queue.name().equals(named.name()))
@@ -155,7 +156,7 @@ final class RouteRules {
       if (!isTopic) {
         throw refusal(name.name() + " is a queue, not a topic; " + remedy);
       }
-      // The address is both a queue and a topic, as happens after a sink sent multicast to it.
+      // The address is both a queue and a topic, as after a multicast send to a queue's address.
       findings.accept(
           Finding.problem(SETTING, cause, "for the queue of that name, " + remedy)
               .warningIf(name.type() != null));

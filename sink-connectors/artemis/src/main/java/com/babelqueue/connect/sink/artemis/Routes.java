@@ -79,7 +79,8 @@ final class Routes {
     if (route == null) {
       route = before == null ? guess(written) : before.route();
     }
-    // The engine checked only the unresolved name against the reserved names.
+    // The lookup changed the name, and the engine checked only the original against the reserved
+    // names.
     if (!route.name().equals(written) && config.isReserved(route.name())) {
       throw BrokerException.unusable(SETTING, route.name() + " is reserved by the broker", null);
     }
@@ -92,8 +93,7 @@ final class Routes {
   }
 
   /**
-   * Renews the cached routes whose target is unchanged. One lookup serves all routes, since opening
-   * a lookup takes about ten round trips in which nothing is sent. Changed routes are looked up
+   * Renews the cached routes whose target is unchanged. All routes share one {@link ManagementLookup}, since opening it stalls sending for about ten round trips. Changed routes are looked up
    * when they are next used.
    */
   private void renewAll(long now) throws JMSException {

@@ -134,7 +134,7 @@ final class SendingConnection {
   /**
    * Opens the destination's producer, unless the destination is a template.
    *
-   * @param mayCreate false for a validation, which then skips a missing destination
+   * @param mayCreate false for a validation, which must not make the broker create the destination
    * @param now the ticker's value
    */
   void attachFixed(boolean mayCreate, long now) throws BrokerException {
@@ -175,7 +175,8 @@ final class SendingConnection {
     try {
       sendEach(sends, now);
     } finally {
-      // Flush the batch before ending the lookups, since it also buffers their acknowledgements.
+      // Flush before ending the lookups: the batch also holds the acknowledgements of management
+      // replies.
       batch.close();
       routes.endLookups();
     }
@@ -362,8 +363,8 @@ final class SendingConnection {
     if (ArtemisSinkConfig.CORE_IDS.of(config)) {
       head = ArtemisProperties.withCoreId(head);
     }
-    // A body kind header shows that the message came over AMQP 1.0. Its consumers support all AMQP
-    // types, so it needs no conversion for Core.
+    // A body kind header shows that the message came over AMQP 1.0. Its consumers therefore support
+    // all AMQP types, so skip the conversion for Core consumers.
     return message.header(MessageProperty.BODY_KIND.header()) == null
         ? ArtemisProperties.forCore(head)
         : head;

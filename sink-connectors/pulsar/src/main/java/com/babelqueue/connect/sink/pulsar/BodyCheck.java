@@ -20,7 +20,7 @@ interface BodyCheck {
         default -> NONE;
       };
     } catch (RuntimeException e) {
-      // The broker accepts this schema definition, but the client cannot parse it.
+      // The client cannot parse this schema, although the broker accepted it; refuse every body.
       return body -> false;
     }
   }

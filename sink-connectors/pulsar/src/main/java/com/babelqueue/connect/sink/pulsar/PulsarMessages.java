@@ -16,7 +16,7 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.SchemaSerializationException;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
 
-/** Maps messages to Pulsar messages (PRJ-5) and passes them to the client. Stateless. */
+/** Converts outbound messages to Pulsar's format (PRJ-5) and passes them to the client. Stateless. */
 final class PulsarMessages {
   static final String MALFORMED =
       "a message property holds half a surrogate pair, which UTF-8 cannot encode";
@@ -55,11 +55,11 @@ final class PulsarMessages {
   /**
    * Returns a message's Pulsar properties.
    *
-   * @param hasSchema whether it is sent under the schema that its header describes
+   * @param hasSchema whether the message is sent with the schema in its schema header
    */
   static Map<String, String> properties(OutboundMessage from, boolean hasSchema) {
-    // Keep the schema header if the message is not sent under that schema, since a consumer may
-    // need it to decode the body.
+    // Keep the schema header if the message is not sent with that schema, since a consumer may need
+    // the header to decode the body.
     List<NativeHeader> headers =
         !hasSchema && NativeHeader.valueOf(from.headers(), SchemaHeader.HEADER.name()) != null
             ? from.headers()

@@ -79,7 +79,7 @@ public final class PulsarSinkConfig extends SinkConfig {
 
   static final int BATCH_MESSAGES = 1_000;
 
-  /** A batching delay in ms that is so long that only a flush ends a batch. */
+  /** A batching delay in ms long enough that the timer never ends a batch. */
   private static final int UNTIL_FLUSH_MS = 60_000;
 
   /**
@@ -204,14 +204,14 @@ public final class PulsarSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns a new client factory, which classifies failures as if no connection had succeeded yet.
+   * Returns a new client factory, with no record of earlier successful connections to influence its failure classification.
    */
   PulsarClients clients() {
     return new PulsarClients(settings, TOPIC.key(), null);
   }
 
   /**
-   * Probes the topics' namespace.
+   * Checks the connection by probing the destination's namespace.
    *
    * @return false, without a probe, if the namespace depends on the record
    * @throws BrokerException if the cluster is unreachable or authentication fails

@@ -20,8 +20,7 @@ import org.apache.kafka.connect.connector.Task;
 import org.apache.pulsar.client.api.PulsarClient;
 
 /**
- * Brings the records of Kafka topics into Apache Pulsar topics, at least once and in the order of
- * each partition.
+ * Writes Kafka records to Apache Pulsar topics, at least once or exactly once, in each partition's order.
  */
 public final class PulsarSinkConnector extends BridgeSinkConnector {
   @Override

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends to one topic and reports each message's outcome.
  *
- * <p>The cluster and the client refuse a batch as a whole. A refused message that may have shared a
+ * <p>A refusal by the cluster or the client fails a whole batch. A refused message that may have shared a
  * batch is therefore retried, and batching is turned off for the topic, so that only the faulty
  * message is rejected.
  *
@@ -90,7 +90,7 @@ final class TopicProducer {
 
   /**
    * Starts creating a producer. Unless topics may be created, it first checks that the topic
-   * exists, since the cluster may create topics for any producer.
+   * exists, since the cluster may otherwise auto-create it.
    *
    * @param free completes when the producer's name is no longer in use
    */
@@ -118,7 +118,7 @@ final class TopicProducer {
     return new TopicProducer(session, key, batched, schemas, creation);
   }
 
-  /** Whether the producer's creation has succeeded or failed. */
+  /** Whether the producer's creation has finished, successfully or not. */
   boolean isReady() {
     return creation.isDone();
   }
@@ -225,8 +225,8 @@ final class TopicProducer {
       send.retry("an earlier message of topic " + topic + " failed");
       return;
     }
-    // Flush around a large message: the client counts only bodies, so large headers could overfill
-    // a batch.
+    // Flush before and after a large message: the client counts only bodies, so large headers could
+    // overfill a batch.
     boolean alone = batched && isLarge(send.message());
     if (alone) {
       flush();
@@ -249,7 +249,7 @@ final class TopicProducer {
 
   /**
    * Waits for all outcomes if the message starts a new batch. If Pulsar refused a batch and stored
-   * the next, it would drop the resent batch as a duplicate, because of its lower sequence ids.
+   * the next, it would drop the first batch's resend as a duplicate, because of its lower sequence ids.
    */
   private void awaitPreviousBatch(OutboundMessage next, @Nullable EncodedSchema schema)
       throws BrokerException, InterruptedException {

@@ -60,7 +60,6 @@ final class TopicSchemas {
     this.ofProducer = validates ? Schema.AUTO_PRODUCE_BYTES() : Schema.BYTES;
   }
 
-  /** Returns the schema to create the producer with. */
   Schema<byte[]> ofProducer() {
     return ofProducer;
   }
@@ -97,7 +96,7 @@ final class TopicSchemas {
 
   private Choice plain() {
     if (plain == null) {
-      // Only Avro is checked here; the client checks other schema types well enough.
+      // Only Avro is checked here; other schema types are left to the client's validation.
       SchemaInfo info = ofProducer.getSchemaInfo();
       boolean avro = info != null && info.getType() == SchemaType.AVRO;
       plain = new Choice(null, avro ? BodyCheck.of(info) : BodyCheck.NONE, null);

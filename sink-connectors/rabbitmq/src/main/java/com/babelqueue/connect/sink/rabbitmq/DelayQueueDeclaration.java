@@ -17,8 +17,7 @@ import java.util.concurrent.TimeoutException;
  * Declares the queue that holds messages of one delay until they expire into their destination
  * queue (DLY-3).
  *
- * <p>A delay queue with {@code x-expires} has to be classic, because a declaration restarts only a
- * classic queue's expiry. A quorum queue is renewed only by a fetch, which lets later messages
+ * <p>A delay queue with {@code x-expires} has to be classic, because redeclaring restarts the expiry timer only of a classic queue. A quorum queue's timer is restarted only by a fetch, which lets later messages
  * overtake the fetched one. Releases up to 1.4.0 left the type to the virtual host, so an existing
  * delay queue may be a quorum queue. New messages then go to a <em>substitute</em>: a classic queue
  * with another name. Owned by the task's thread.
@@ -79,15 +78,14 @@ final class DelayQueueDeclaration {
     if (acceptsType(name, CLASSIC) && refusesQuorumType(name)) {
       return new Target(name, true);
     }
-    // The substitute's name only adds a leading zero, so permissions and wildcard rules for delay
-    // queues cover it.
+    // The substitute's name only adds a leading zero to the delay, so permissions and wildcard
+    // rules for delay queues cover it.
     String substitute = queue + ".delay.0" + delayMs;
     if (RabbitMqProjection.isTooLong(substitute)) {
       return keepQuorumQueue(name, false, "the name " + substitute + " is too long");
     }
     // Renew the quorum queue once, so that it lasts until its messages are due. If the substitute
-    // exists,
-    // an earlier task has done that renewal.
+    // exists, an earlier task has done that renewal.
     boolean isFirstTask = !exists(substitute);
     if (isFirstTask) {
       renewByFetch(name);
@@ -149,8 +147,8 @@ final class DelayQueueDeclaration {
     try {
       return !acceptsType(name, QUORUM);
     } catch (BrokerException e) {
-      // If another argument differs, the queue is a quorum queue: only
-      // quorum_relaxed_checks_on_redeclaration could have accepted the classic declaration.
+      // The error names an argument other than the type, so this is a quorum queue. It accepted the
+      // classic declaration through quorum_relaxed_checks_on_redeclaration.
       if (RabbitMqFailures.differsElsewhere(e, TYPE)) {
         return false;
       }
@@ -159,8 +157,7 @@ final class DelayQueueDeclaration {
   }
 
   /**
-   * Whether a queue exists. Any failure counts as false; an outage shows in the renewal that
-   * follows.
+   * Whether a queue exists. Any failure counts as false; after an outage, the following renewal throws.
    */
   private boolean exists(String name) throws BrokerException {
     try (Channel channel = channels.open()) {

@@ -43,7 +43,7 @@ final class DelayQueues {
     this.millis = millis;
   }
 
-  /** Returns the {@code x-expires} of the queue for this delay. */
+  /** Returns the delay queue's {@code x-expires} in ms. */
   static long expiresAfter(long delayMs) {
     return delayMs + EXPIRY_MARGIN_MS;
   }
@@ -90,7 +90,7 @@ final class DelayQueues {
   /**
    * The queue that a delay's messages are published to.
    *
-   * @param isClassic whether it is known to be a classic queue, which a declaration renews
+   * @param isClassic whether it is known to be classic, so that redeclaring restarts its expiry timer
    */
   record Target(String queue, boolean isClassic) {}
 

@@ -132,7 +132,7 @@ final class PublishSession {
         unavailable.put(destination, e.getMessage());
       }
     }
-    // Uses the reason code that a publish to the unavailable queue would get.
+    // Use the same reason code as for a negative confirm from an unavailable queue.
     send.refused("nacked", Objects.requireNonNull(unavailable.get(destination)));
   }
 
@@ -184,7 +184,7 @@ final class PublishSession {
             .propertySettings()
             .addTo(RabbitMqProperties.write(projected, message.properties()), message);
     if (message.delay() != null && config.delayMode().usesQueues()) {
-      // An expiration would end the delay early, and RabbitMQ removes it in the delay queue anyway.
+      // An expiration would end the delay early, and RabbitMQ removes it on dead-lettering anyway.
       return properties.builder().expiration(null).build();
     }
     if (route.delayMs() == null) {
@@ -203,7 +203,7 @@ final class PublishSession {
     Optional<String> refusal = failures.forbidden(failure).filter(this::isChosenByRecords);
     refusal.ifPresent(forbidden::add);
     // The task thread and the client's thread may both see the shutdown, but only the first finds
-    // the forbidden messages.
+    // the forbidden messages, so never clear the flag.
     closedByForbiddenRoute |= refusal.isPresent() && channel.unconfirmed().forbidden(refusal.get());
     if (closedByForbiddenRoute) {
       return failures.inUse(

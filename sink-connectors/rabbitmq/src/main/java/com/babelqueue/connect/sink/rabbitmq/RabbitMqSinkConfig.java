@@ -88,8 +88,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
                   + "delay plus about two hours, except with rabbitmq.delay=quorum.");
 
   /**
-   * The largest body to send. The default is RabbitMQ's limit before version 4, which lowered the
-   * limit to 16 MiB.
+   * The largest body to send. The default is the limit before RabbitMQ 4; later versions default to 16 MiB.
    */
   private static final Setting<Integer> MAX_MESSAGE_BYTES =
       Setting.integer(
@@ -172,8 +171,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns the routing key's template, or null without an exchange. Each key is blocked
-   * separately, since only some keys may lack a binding.
+   * Returns the routing key's template, or null without an exchange. A key without a binding blocks only its own messages.
    */
   @Override
   public @Nullable NameTemplate route() {

@@ -38,7 +38,6 @@ record Route(
     return refusal.contains(TOPIC);
   }
 
-  /** Describes the route for error messages. */
   String describe() {
     return exchange.isEmpty()
         ? "queue " + routingKey

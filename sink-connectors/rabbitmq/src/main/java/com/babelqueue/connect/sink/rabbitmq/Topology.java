@@ -20,8 +20,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that queues and exchanges exist, and declares them if configured. A fixed one is handled
- * on connecting, and any other when a message first needs it. It uses separate channels, since a
+ * Checks that queues and exchanges exist, and declares them if configured. A fixed destination is handled on connecting, and any other when a message first needs it. Each request uses a separate channel, since a
  * refusal closes its channel and fails every unconfirmed publish there.
  *
  * <p>Owned by the task thread, or by the validating thread.
@@ -204,8 +203,7 @@ final class Topology {
       return declaration.declareWithoutClassic(name);
     }
     try {
-      // Stay with a classic queue that has replaced a quorum delay queue, since messages in two
-      // queues could
+      // Keep using a substitute classic queue once it is chosen, since messages in two queues could
       // overtake each other.
       if (!target.queue().equals(name) || (!wasDeleted && queues.isKnownAsClassic(name))) {
         declaration.declareClassic(target.queue());
@@ -248,7 +246,7 @@ final class Topology {
   }
 
   /**
-   * Attributes a failure to the record instead of a setting.
+   * Converts a failure that names the given setting into the record's failure.
    *
    * @param setting the setting whose failures are blamed on the record
    * @return the failure, if it names another setting or none
@@ -263,7 +261,7 @@ final class Topology {
   }
 
   /**
-   * Works like {@link #blameRecord}, and also blames the record for a lasting failure of its
+   * Works like {@link #blameRecord}, and also blames the record for a non-retriable failure of its
    * destination, such as a missing permission.
    */
   private static BrokerException blameDestination(
@@ -291,7 +289,7 @@ final class Topology {
   }
 
   /**
-   * Checks that an existing exchange delays messages, since any other type would deliver
+   * Checks that an exchange has the type x-delayed-message, since any other type would deliver
    * immediately (DLY-2). Only a declaration reveals the type. The broker compares the type first,
    * so an error about another attribute means that the type is right.
    */

@@ -34,7 +34,7 @@ class ListPush {
   private final List<Send> sends = new ArrayList<>();
   private final List<byte[]> elements = new ArrayList<>();
 
-  /** The connection that awaits the reply, or null until the command is written. */
+  /** The connection on which the reply will arrive, or null until the command is written. */
   private @Nullable Connection connection;
 
   private boolean accepted;
@@ -60,7 +60,7 @@ class ListPush {
     elements.add(element);
   }
 
-  /** Returns how many of the command's arguments the messages take so far. */
+  /** Returns the number of command arguments that the added messages need. */
   int arguments() {
     return elements.size();
   }
@@ -76,7 +76,7 @@ class ListPush {
   }
 
   /**
-   * Returns the push to write after the reply: the next push, or this push if it must be rewritten.
+   * Returns the push to write after the reply: the next push, or this push if it must be sent again in another form.
    * After a refusal, returns empty and marks the later pushes' messages for retry.
    */
   Optional<ListPush> following() {
@@ -152,7 +152,7 @@ class ListPush {
   /**
    * Reads the reply.
    *
-   * @return false if the server did nothing, and this push must be rewritten in another form
+   * @return false if the server did nothing, and this push must be sent again in another form (a script instead of a transaction)
    * @throws JedisDataException if the server refuses it
    */
   boolean read(Connection from) {

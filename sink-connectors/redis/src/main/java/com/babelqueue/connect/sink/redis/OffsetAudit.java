@@ -93,8 +93,7 @@ final class OffsetAudit implements LossDetection {
   }
 
   /**
-   * Reads the checkpoints of new partitions. Must run before a send, since a send could move the
-   * stored offsets past an undetected gap.
+   * Reads the checkpoints of new partitions. Must run before a send, which could advance the stored offsets and hide a loss.
    */
   void readCheckpoints() throws BrokerException, InterruptedException {
     if (unread.isEmpty()) {

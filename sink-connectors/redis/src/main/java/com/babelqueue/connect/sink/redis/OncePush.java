@@ -19,8 +19,7 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /**
- * Pushes all elements in one atomic script, optionally exactly once. For exactly-once, a hash
- * beside the list holds each partition's last pushed offset; the script pushes only later records
+ * Pushes all elements in one atomic script, optionally exactly once. For exactly-once, a separate hash holds each partition's last pushed offset; the script pushes only later records
  * and advances that offset. So neither a crash, a retry nor a zombie task duplicates an element.
  * Used by the task thread.
  */
@@ -154,8 +153,8 @@ class OncePush extends ListPush {
 
   @Override
   boolean read(Connection from) {
-    // The reply is QUEUED, for example, if a proxy has refused an EXEC and left the transaction
-    // open.
+    // Any other reply means that the script did not run, such as QUEUED after a proxy refused an
+    // EXEC.
     if (!(from.getOne() instanceof Long skipped)) {
       throw new JedisConnectionException("the server did not run the script");
     }

@@ -18,8 +18,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
 /**
- * Brings the records of Kafka topics into Redis lists and streams, at least once and in the order
- * of each partition.
+ * Writes Kafka records to Redis lists and streams, at least once or exactly once, in each partition's order.
  */
 public final class RedisSinkConnector extends BridgeSinkConnector {
   @Override

@@ -14,8 +14,7 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.Protocol.Command;
 
 /**
- * Adds entries to a stream, with the headers as fields beside the body: in a {@link
- * StreamTransaction} where that is possible, and otherwise with {@link OncePush}'s Lua script.
+ * Adds entries to a stream, with the body and headers as fields. It uses a {@link StreamTransaction} if possible, and otherwise {@link OncePush}'s Lua script.
  */
 final class StreamPush extends OncePush {
   /** The maximum number of headers per entry that a Lua script can pass to XADD. */

@@ -36,7 +36,7 @@ final class TransactionSupport {
   /** The bytes of the largest transaction that a server has run. */
   private long largest;
 
-  /** Whether the connection was lost during a transaction above {@link #largest}. */
+  /** Whether the connection was lost during a transaction larger than {@link #largest}. */
   private boolean limited;
 
   /**
@@ -81,7 +81,7 @@ final class TransactionSupport {
       // Some proxies close the connection on an unsupported command.
       refused();
     }
-    // Reconnect, since the transaction is still open if the server has renamed EXEC.
+    // Reconnect, since the transaction stays open if EXEC is renamed or disabled.
     nodes.discard(connection);
     return nodes.holding(key);
   }

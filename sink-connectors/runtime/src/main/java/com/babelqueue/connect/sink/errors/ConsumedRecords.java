@@ -14,8 +14,7 @@ import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Passes each record to a retry or dead-letter topic as it was before the transforms. A returning
- * record is transformed again, so an already transformed record could be filtered or changed twice.
+ * Passes each record to a retry or dead-letter topic as it was before the transforms. A retried or redriven record passes the transforms again, which could otherwise filter it or change it twice.
  * Owned by the task thread.
  */
 final class ConsumedRecords implements ErrantRecordHandler {

@@ -21,9 +21,8 @@ import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Writes records that will not be sent to their dead-letter topic (DLQ-1). An acceptable envelope
- * gets the {@code dead_letter} block (DL-1 to DL-3); anything else keeps its key and value, and
- * only headers say what happened (DL-5, POI-2), except with {@code poison.sdk.format}. Owned by the
+ * Writes records that will not be sent to their dead-letter topic (DLQ-1). A valid envelope
+ * gets the {@code dead_letter} block (DL-1 to DL-3); any other record gets error headers, and keeps its key and value (DL-5, POI-2) unless {@code poison.sdk.format} wraps the value. Owned by the
  * task's thread.
  */
 final class DeadLetterTopic implements ErrantRecordHandler {
@@ -51,7 +50,6 @@ final class DeadLetterTopic implements ErrantRecordHandler {
     this.clock = clock;
   }
 
-  /** Dead-letters a record that no retry can help. */
   @Override
   public Future<?> take(ErrantRecord errant) {
     return take(errant, Reason.POISON);
@@ -135,7 +133,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
     int attempts = ErrantRecord.attemptsAfter(errant.attempts());
     DeadLetter block =
         new DeadLetter(reason, errant.error().toString(), null, clock.millis(), work, attempts);
-    // FORB-6: a republished envelope loses its forbidden keys, as in a retry or a redrive.
+    // FORB-6: remove the keys that the envelope contract forbids, as a retry or redrive does.
     byte[] body = envelope.edit().deadLetter(block).removeForbiddenKeys().urnToJob().toBytes();
     return new RepublishedRecord(carried, envelope, attempts)
         .with(ContractHeaders.ORIGINAL_TOPIC, work)

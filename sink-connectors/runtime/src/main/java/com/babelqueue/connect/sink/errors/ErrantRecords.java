@@ -31,8 +31,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks errant or refused records until they are written to a retry or dead-letter topic. Only
- * then are their offsets done. Owned by the task thread.
+ * Tracks errant or refused records until they are written to a retry or dead-letter topic. Only then may their offsets be committed. Owned by the task thread.
  */
 public final class ErrantRecords {
   private static final EscapingLogger LOG = EscapingLogger.of(ErrantRecords.class);
@@ -67,7 +66,7 @@ public final class ErrantRecords {
    * error reporter, as configured.
    *
    * @param reporter Connect's reporter; null if none is configured
-   * @param writes writes to Kafka, if that is possible
+   * @param writes the sink's own writes to Kafka
    * @param clock gives the time of dead-lettering
    * @param ticker a monotonic clock in nanoseconds
    */
@@ -203,6 +202,6 @@ public final class ErrantRecords {
     }
   }
 
-  /** A record the handler has not confirmed yet. */
+  /** A record whose write is pending. */
   private record Reported(RecordOrigin origin, OffsetTracker.Entry entry, Future<?> outcome) {}
 }

@@ -26,8 +26,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes retries and dead letters to Kafka until all in-sync replicas have them: a retriable
- * failure is retried with a backoff for each topic, and nothing is skipped (SET-1). Owned by the
+ * Writes retries and dead letters to Kafka, acknowledged by all in-sync replicas. A retriable failure is retried with a backoff for each topic, and nothing is skipped (SET-1). Owned by the
  * task's thread; results come from the producer's thread through {@link OutcomeQueue}.
  */
 public final class KafkaWrites {
@@ -43,7 +42,7 @@ public final class KafkaWrites {
   private final LongSupplier ticker;
   private final Map<String, TopicWrites> topics = new HashMap<>();
 
-  /** The unacknowledged writes of assigned partitions. */
+  /** The unacknowledged writes for records of assigned partitions. */
   private final Set<Write> open = new LinkedHashSet<>();
 
   private long bytes;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the connector's own retry and dead-letter topics among those that {@code topics.regex}
- * matches. Their records would fail again, in an endless loop. Immutable.
+ * matches. Consuming those topics would make failed records loop endlessly. Immutable.
  */
 public final class OwnTopics {
   /**

@@ -33,7 +33,7 @@ final class RepublishedRecord {
    * Derives the BabelQueue contract's headers from the envelope.
    *
    * @param carried the source of the key and other headers
-   * @param attempts the attempts count for the header, which {@code body} holds too (RTY-2, DL-2)
+   * @param attempts the attempts count for the header, equal to the count in the body (RTY-2, DL-2)
    */
   RepublishedRecord(CarriedRecord carried, Envelope envelope, int attempts) {
     this.carried = carried;
@@ -68,7 +68,7 @@ final class RepublishedRecord {
   }
 
   /**
-   * Appends the consumed record's own headers, keeping their order, repetitions and bytes.
+   * Appends the consumed record's application headers, keeping their order, repetitions and bytes.
    *
    * @param wanted selects them by name; contract headers are always omitted (HDR-3)
    */

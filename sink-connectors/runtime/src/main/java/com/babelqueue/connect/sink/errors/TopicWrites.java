@@ -57,7 +57,6 @@ final class TopicWrites {
     return waiting.remove();
   }
 
-  /** Records an acknowledged write. */
   void written() {
     inFlight--;
     if (!held && backoff.failures() > 0) {

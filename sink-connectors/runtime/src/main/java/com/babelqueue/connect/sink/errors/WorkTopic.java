@@ -16,7 +16,7 @@ import org.apache.kafka.connect.errors.ConnectException;
  *
  * @param name the record's {@code bq-original-topic} if the settings allow it (RTY-3, DL-3), else
  *     the consumed topic without any retry, dead-letter or return suffix. The header is untrusted
- *     input, and must not let a producer reach others' topics
+ *     input, and must not let a producer write to arbitrary topics
  * @param consumed the topic it was read from
  */
 public record WorkTopic(String name, String consumed) {

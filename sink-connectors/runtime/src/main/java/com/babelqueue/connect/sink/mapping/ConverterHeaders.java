@@ -8,8 +8,7 @@ import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * The headers in which a schema registry's serializer names the schema of a key or value. They are
- * stale once a converter has decoded the data, and needed if the bytes are passed on. Immutable.
+ * The headers in which a schema registry's serializer names the schema of a key or value. These headers are dropped once a converter has decoded the data, and kept if the bytes pass unchanged. Immutable.
  */
 final class ConverterHeaders {
 

@@ -50,7 +50,7 @@ final class HeadMapper {
   /**
    * Adds properties and headers to a message.
    *
-   * @param noGroup receives the template of a group or partition key that has no value
+   * @param noGroup receives a group or partition key template that has no value for this record
    * @return why the record cannot become a message, or null
    */
   @Nullable RecordError addTo(
@@ -117,8 +117,7 @@ final class HeadMapper {
   }
 
   /**
-   * Builds the properties and headers for the format babelqueue, in which the record's headers stay
-   * unchanged, whatever the broker supports.
+   * Builds the properties and headers for the format babelqueue, which never adapts the record's headers to the broker.
    */
   private MessageHead withUnchangedHeaders(MessageProperties properties, List<NativeHeader> own) {
     if (overrides.isEmpty()) {

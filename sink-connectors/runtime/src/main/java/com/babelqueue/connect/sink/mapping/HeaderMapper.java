@@ -94,7 +94,7 @@ public final class HeaderMapper {
   }
 
   /**
-   * Whether a header is copied. A renamed header is copied even if it is a broker's bookkeeping.
+   * Whether a header is copied. A renamed header is copied even if {@link BookkeepingHeaders} lists it.
    */
   private boolean isWanted(String name, SinkRecord record) {
     return (travels(name) && !ofConverters.isStale(name, record))
@@ -109,7 +109,7 @@ public final class HeaderMapper {
   /**
    * Returns the properties and typed headers of a record.
    *
-   * @param raw false for an envelope, which determines some properties and has no blank headers
+   * @param raw false for an envelope; blank headers and the properties that the envelope supplies are then dropped
    * @throws IllegalArgumentException if a property's header has an invalid value
    */
   MessageHead typed(SinkRecord record, boolean raw) {
@@ -117,7 +117,8 @@ public final class HeaderMapper {
     for (Header header : record.headers()) {
       String name = header.key();
       if (bookkeeping.contains(name) && filter.carries(name) && isOfSender(name, record)) {
-        // Keep the first value: the source appends its own metadata header of that name later.
+        // The producer set this header, so keep the first value: the source appends its metadata
+        // header after the producer's.
         last.putIfAbsent(name, new NativeHeader(name, plain(header.value(), false)));
         continue;
       }

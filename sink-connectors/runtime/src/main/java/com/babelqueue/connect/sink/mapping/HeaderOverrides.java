@@ -27,7 +27,7 @@ final class HeaderOverrides {
   /**
    * Changes a message's headers, which stay sorted.
    *
-   * @param typed whether a header may be more than text or bytes
+   * @param typed whether header values may have types besides text and bytes
    */
   void apply(
       List<NativeHeader> headers,

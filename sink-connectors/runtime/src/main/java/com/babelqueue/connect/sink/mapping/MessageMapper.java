@@ -126,8 +126,8 @@ public final class MessageMapper {
       return withoutValue(record, origin);
     }
     if (PutAsideHeaders.areOf(record) && !routesByTopic) {
-      // A transform rerouted this record to a dead-letter topic, but this sink's destination
-      // ignores the topic, so dead-letter it here.
+      // A transform dead-lettered this record by changing its topic. This sink's destination
+      // ignores the topic, so dead-letter the record here.
       return new MessageMappingResult.Errant(
           new RecordError(
               header(record, DeadLetterHeaders.REASON), header(record, DeadLetterHeaders.DETAIL)));
@@ -147,7 +147,7 @@ public final class MessageMapper {
     } catch (DataException e) {
       metrics.poison.increment();
       RecordError error = new RecordError(RecordError.VALUE_TYPE, String.valueOf(e.getMessage()));
-      // There are no bytes that could be forwarded.
+      // Without bytes, poison.policy=forward acts like dead-letter.
       return poisonPolicy == PoisonPolicy.FAIL
           ? fatal(error)
           : new MessageMappingResult.Errant(error);
@@ -159,7 +159,7 @@ public final class MessageMapper {
     if (scanned == null) {
       return message(record, origin, body, null, 0);
     }
-    // An envelope's members have a prescribed order (ENV-1).
+    // Serialize Connect data again, in the member order that envelopes require (ENV-1).
     boolean reorder = format == MessageFormat.AUTO && RawBody.isData(record.value());
     return envelope(
         record, origin, reorder ? scanner.scan(RecordBody.of(record).bytes()) : scanned);

@@ -19,12 +19,12 @@ public sealed interface MessageMappingResult {
   /**
    * The record can never be sent, and goes to the error handling.
    *
-   * @param envelope its acceptable envelope; null if there is none
-   * @param attempts the envelope's reconciled counter; 0 without one
+   * @param envelope its valid envelope, or null
+   * @param attempts the envelope's attempts count; 0 without an envelope
    */
   record Errant(RecordError error, @Nullable Envelope envelope, int attempts)
       implements MessageMappingResult {
-    /** A record without an acceptable envelope. */
+    /** A record without a valid envelope. */
     public Errant(RecordError error) {
       this(error, null, 0);
     }
@@ -38,8 +38,7 @@ public sealed interface MessageMappingResult {
   record Fatal(RecordError error, String setting) implements MessageMappingResult {}
 
   /**
-   * The record is skipped as a retry or redrive for another sink, which has this consumer group
-   * (RTY-7).
+   * The record is skipped because it is a retry or redrive for the sink with this consumer group (RTY-7).
    */
   record OfOtherSink(String group) implements MessageMappingResult {}
 }

@@ -34,7 +34,7 @@ final class PlainJson {
           record.timestamp(),
           record.headers());
     } catch (IllegalArgumentException e) {
-      // The record has no JSON form in either style, which the mapping reports.
+      // The record has no JSON form in either style; MessageMapper reports that error.
       return record;
     }
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class RawBody {
 
   /**
-   * Matches a charset other than UTF-8. Connect data is sent in UTF-8, whatever it was parsed from.
+   * Matches a charset other than UTF-8. Connect data is always sent in UTF-8.
    */
   private static final Pattern OTHER_CHARSET =
       Pattern.compile("(?i)(;\\s*+charset=)(?!\"?utf-8)[^;]*");
@@ -41,7 +41,7 @@ public final class RawBody {
    * Returns the body: bytes unchanged, text as UTF-8, and anything else as JSON with its members in
    * order.
    *
-   * @param record one whose value is not null
+   * @param record must have a value
    * @throws org.apache.kafka.connect.errors.DataException if the value has no JSON form
    */
   public static byte[] of(SinkRecord record) {

@@ -22,8 +22,7 @@ public final class RecordKey {
       return PayloadText.of(record.keySchema(), key);
     } catch (IllegalArgumentException e) {
       // The key has no JSON form (NaN, for example). Most sinks never use the key, so do not refuse
-      // the
-      // record.
+      // the record.
       return HeaderMapper.textOrBytes(key);
     }
   }

@@ -9,15 +9,14 @@ import java.util.function.Predicate;
 /**
  * The messages of one destination, in the order in which they were accepted.
  *
- * <p>After a failure the queue is held until its other attempts have ended. Then one message is
- * resent, and more with each success. A doubling backoff applies only if nothing was confirmed. New
+ * <p>After a failure the queue is held (sends nothing) until its sends in flight have ended. Then one message is resent, and more with each success. An exponential backoff applies only if nothing was confirmed since sending last resumed. New
  * messages follow once all earlier ones are confirmed, so that nothing overtakes a message that is
  * known to have failed.
  *
  * <p>Owned by the task thread.
  */
 final class DestinationQueue {
-  /** The value of {@code recoverUpTo} while no failure has left a message unconfirmed. */
+  /** The value of {@code recoverUpTo} while new messages need not wait for resent ones. */
   private static final long NOT_RECOVERING = -1;
 
   /**
@@ -55,7 +54,7 @@ final class DestinationQueue {
   private boolean progressing;
 
   /**
-   * The monotonic time in ns at which the backoff ends; meaningless unless held without progress.
+   * The monotonic time in ns at which the backoff ends; used only while {@code held && !progressing}.
    */
   private long heldUntil;
 
@@ -65,7 +64,7 @@ final class DestinationQueue {
   /** The highest sequence number ever sent. */
   private long sentUpTo = NOT_RECOVERING;
 
-  /** Whether nothing was confirmed since the last failure. */
+  /** Whether nothing was confirmed since the last refusal. */
   private boolean blocked;
 
   /**
@@ -128,13 +127,11 @@ final class DestinationQueue {
     return head;
   }
 
-  /** Records that an attempt has ended, with any outcome. */
   void attemptEnded(PendingMessage pending) {
     inFlight--;
     inFlightBytes -= pending.size;
   }
 
-  /** Records that the destination has confirmed a message. */
   void confirmed() {
     blocked = false;
     progressing = true;
@@ -192,8 +189,7 @@ final class DestinationQueue {
   }
 
   /**
-   * Whether the destination refuses messages, accepts them only as its consumers make space, or
-   * does not respond.
+   * Whether the destination refuses messages, is still recovering from a failure (as a nearly full queue is), or does not respond.
    */
   boolean isBlocked(long now) {
     return blocked
@@ -222,7 +218,6 @@ final class DestinationQueue {
     blocked = false;
   }
 
-  /** Adds the waiting messages that satisfy a condition to a collection. */
   void select(Predicate<PendingMessage> condition, Collection<PendingMessage> selected) {
     waiting.select(condition, selected);
   }

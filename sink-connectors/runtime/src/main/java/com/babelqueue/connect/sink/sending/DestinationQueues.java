@@ -58,8 +58,7 @@ final class DestinationQueues {
    *
    * @param backoffs creates each queue's backoff
    * @param holdsBack see {@link Sender#holdsBack}
-   * @param dynamicRouting whether records choose their destination. Windows then start wide and
-   *     narrow only at a refusal, since small windows would reorder messages whose routing keys
+   * @param dynamicRouting whether the destination or route varies by record. Send windows are then unlimited until a refusal, since small windows would reorder messages whose routing keys
    *     lead to one queue
    */
   DestinationQueues(
@@ -150,7 +149,6 @@ final class DestinationQueues {
     }
   }
 
-  /** Records that the broker has confirmed a message. */
   void confirmed(PendingMessage pending, long now) {
     acceptedAt = now;
     accepted = true;
@@ -190,7 +188,7 @@ final class DestinationQueues {
   }
 
   /**
-   * Ends the attempt of a message that will not be resent after its refusals. Later messages are
+   * Ends the attempt of a message whose refusal timeout has expired. Later messages are
    * sent without a backoff.
    */
   void gaveUp(PendingMessage pending) {
@@ -249,7 +247,6 @@ final class DestinationQueues {
     queues.values().removeIf(DestinationQueue::isIdle);
   }
 
-  /** The waiting messages that satisfy a condition. */
   List<PendingMessage> select(Predicate<PendingMessage> condition) {
     List<PendingMessage> selected = new ArrayList<>();
     queues.values().forEach(queue -> queue.select(condition, selected));

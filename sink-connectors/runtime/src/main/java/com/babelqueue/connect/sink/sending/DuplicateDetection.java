@@ -79,8 +79,7 @@ public final class DuplicateDetection {
   /**
    * Checks an accepted message for duplicates.
    *
-   * @return whether to send it now. Otherwise it is a skipped duplicate, or waits for an earlier
-   *     message with the same id until {@link #succeeded} or {@link #failed} returns it
+   * @return whether to send it now. Otherwise it is a skipped duplicate, or waits behind an earlier message with the same id; {@link #succeeded} or {@link #failed} returns a waiting message
    */
   boolean admit(PendingMessage pending) {
     String id = pending.message.idempotencyKey();
@@ -143,7 +142,7 @@ public final class DuplicateDetection {
     return next;
   }
 
-  /** Drops the waiting messages of revoked partitions. */
+  /** Drops the waiting messages of revoked or rewound partitions. */
   void forget(Collection<TopicPartition> closed) {
     if (deduplicator != null) {
       deduplicator.removeWaiting(follower -> isDropped(follower, closed));

@@ -29,8 +29,7 @@ final class InFlightSends {
   private final SinkMetrics metrics;
 
   /**
-   * The send window, which narrows only after a lost connection or a trial, so that {@link
-   * Suspects} can attribute the next loss to a single message.
+   * The send window, which shrinks to one message after a lost connection or a {@link Suspects} trial, so that the next connection loss can be attributed to a single message.
    */
   private final SendWindow window = new SendWindow(SendWindow.WIDE);
 
@@ -60,9 +59,8 @@ final class InFlightSends {
   }
 
   /**
-   * Whether a destination may have more messages in flight: at most three times the remaining free
-   * capacity. So one unresponsive destination leaves a quarter of the capacity to other
-   * destinations, and several still leave some.
+   * Whether a destination may have more messages in flight: it may use at most three times the capacity that is still free. So one unresponsive destination leaves a quarter of the capacity to other
+   * destinations, and several unresponsive destinations still leave some.
    *
    * @param messages how many messages the destination has in flight
    * @param destinationBytes their bytes

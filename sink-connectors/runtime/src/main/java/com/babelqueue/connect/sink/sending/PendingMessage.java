@@ -7,8 +7,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that was accepted and that the broker has not confirmed yet, together with the record
- * it came from. Owned by the task's thread.
+ * A message that the broker has not confirmed yet, with its record. Owned by the task's thread.
  */
 public final class PendingMessage {
   final SinkRecord record;
@@ -62,8 +61,8 @@ public final class PendingMessage {
     this.entry = entry;
     this.message = message;
     this.sequence = sequence;
-    // Count the body twice if it is a copy of the value: for text, a structure or a changed
-    // attempts counter.
+    // Count the body twice if it is a copy of the record's value, as for text, a structure or an
+    // edited envelope.
     this.size =
         message.size() + (record.value() == (Object) message.body() ? 0 : message.body().length);
   }

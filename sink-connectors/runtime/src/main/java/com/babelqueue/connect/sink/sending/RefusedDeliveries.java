@@ -18,7 +18,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 
 /**
  * Handles temporary refusals. A message is resent until its destination has accepted nothing for
- * {@link SinkConfig#REFUSED_TIMEOUT}; then a dynamically routed record may be given up, and an
+ * {@link SinkConfig#REFUSED_TIMEOUT}; then a dynamically routed record may go to a retry or dead-letter topic, and an
  * unroutable fixed destination fails the task. Owned by the task thread.
  */
 final class RefusedDeliveries {
@@ -58,7 +58,7 @@ final class RefusedDeliveries {
   }
 
   /**
-   * Handles throttling. It may affect the whole broker, so a record is given up only while other
+   * Handles throttling. Throttling may affect the whole broker, so resending stops only while other
    * destinations accept messages.
    */
   void busy(PendingMessage pending, String reason) {
@@ -129,8 +129,7 @@ final class RefusedDeliveries {
   /**
    * Resends a message, or abandons it.
    *
-   * @param mayBlame whether the record is given up once its destination has accepted nothing for
-   *     too long
+   * @param mayBlame whether the record goes to a retry or dead-letter topic after the refusal timeout
    */
   private void resendOrGiveUp(PendingMessage pending, RecordError error, boolean mayBlame) {
     long now = ticker.getAsLong();

@@ -50,7 +50,6 @@ final class SendOrder {
     return returned.remove(pending) || fresh.remove(pending);
   }
 
-  /** Adds the messages that satisfy a condition to a collection. */
   void select(Predicate<PendingMessage> condition, Collection<PendingMessage> selected) {
     returned.stream().filter(condition).forEach(selected::add);
     fresh.stream().filter(condition).forEach(selected::add);

@@ -13,9 +13,7 @@ final class SendWindow {
   static final int WIDE = 1 << 20;
 
   /**
-   * The size below which the window counts as narrow. After doubling ends, a narrow window grows by
-   * half a message per round trip, and a larger window by one message per hundred confirmed. A
-   * queue that fills up refuses about one window, so about 1% of messages are then resent.
+   * The size below which the window counts as narrow. Above the threshold, a narrow window grows by half a message per round trip, and a larger window by one message per hundred confirmations. A full queue refuses about one window of messages, so this growth rate resends about 1% of messages.
    */
   private static final int NARROW = 50;
 
@@ -62,7 +60,7 @@ final class SendWindow {
     size = 1;
   }
 
-  /** Removes the limit. Called once refused messages are given up instead of resent. */
+  /** Removes the limit. Called once refused messages are no longer resent. */
   void widen() {
     size = WIDE;
   }

@@ -93,7 +93,6 @@ public final class SenderConnection {
     return true;
   }
 
-  /** Records that the broker has responded. */
   void works() {
     responded = true;
     reconnector.works();
@@ -126,7 +125,6 @@ public final class SenderConnection {
     sender.send(sends);
   }
 
-  /** Whether the sender is open and has unread responses. */
   public boolean hasUnreadAnswers() {
     return isOpen() && sender.hasUnreadAnswers();
   }
@@ -147,7 +145,6 @@ public final class SenderConnection {
     return sender.isInGroup(message);
   }
 
-  /** Calls {@link Sender#returnUnsent} if the sender is open. */
   public void returnUnsent() {
     if (isOpen()) {
       sender.returnUnsent();

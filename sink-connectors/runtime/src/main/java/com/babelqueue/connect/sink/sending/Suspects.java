@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 
 /**
  * Identifies a message that keeps breaking the connection (SINK-2). A lost connection alone is no
- * evidence, since an outage may still let clients connect. Evidence is either a broker or client
+ * evidence, since a failing broker may accept connections and then drop them. Evidence is either a broker or client
  * error that blames the message, or a successful <em>trial</em>. In a trial, which starts after
  * {@code refused.timeout.ms}, the suspect is skipped once to test whether a later message reaches
  * the same destination. Owned by the task thread.
@@ -47,7 +47,7 @@ final class Suspects {
    * requeued.
    *
    * @param blamed whether the broker or its client named the message as the cause
-   * @return whether it is at fault
+   * @return whether to dead-letter the message
    */
   boolean judge(PendingMessage alone, boolean blamed, long now) {
     boolean wasOnTrial = release();
@@ -77,8 +77,8 @@ final class Suspects {
           first.origin);
       return;
     }
-    // Without a later message there is no trial, and skipping only lets other destinations go
-    // first.
+    // Count a trial only if a later message exists. Otherwise skipping just lets other destinations
+    // go first.
     if (waiting.size() > 1) {
       first.failingSince = now;
       first.skippedInTrial = count;

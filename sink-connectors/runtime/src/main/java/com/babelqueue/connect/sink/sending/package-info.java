@@ -1,5 +1,5 @@
 /**
- * Delivers messages from their queue to the broker's confirmation: order, retries, in-flight
+ * Tracks messages until the broker confirms them: order, retries, in-flight
  * limits, duplicates and reconnects. Begin with {@link
  * com.babelqueue.connect.sink.sending.SendPipeline}.
  */

@@ -26,7 +26,6 @@ public record HeaderTemplate(String name, String text, NameTemplate template) {
               "Headers to set on every message, as name=template separated by commas, such as"
                   + " tenant=${key.tenant},origin=${topic}. Overrides the record's header if all template variables have values; an empty template removes the header. See docs/headers.md.");
 
-  /** The entries of the setting, in their order. */
   public static List<HeaderTemplate> allOf(AbstractConfig config) {
     return parse(SETTING.key(), SETTING.of(config));
   }

@@ -36,7 +36,7 @@ public final class MessageDelay {
     return TemplateVariables.in(config, SETTING.key());
   }
 
-  /** The delay in ms that the setting gives every message; 0 for none, and for a template. */
+  /** Returns the setting's constant delay in ms; 0 if it is unset or has variables. */
   public static long fixed(AbstractConfig config) {
     return Math.max(0, millis(config.getString(SETTING.key())));
   }
@@ -47,7 +47,7 @@ public final class MessageDelay {
     return template != null && (!template.isFixed() || fixed(config) > 0);
   }
 
-  /** The delay that a header or a rendered template asks for; 0 for none (DLY-1). */
+  /** Parses a header or rendered template as a delay in ms; 0 for none (DLY-1). */
   public static long millis(@Nullable Object value) {
     String given = value == null ? "" : HeaderText.of(value);
     if (given == null) {

@@ -71,7 +71,6 @@ public final class PropertyTemplates {
     };
   }
 
-  /** Returns the key of a property's setting. */
   public static String key(MessageProperty property) {
     return PREFIX + property.key();
   }

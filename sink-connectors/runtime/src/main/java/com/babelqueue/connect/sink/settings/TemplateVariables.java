@@ -23,7 +23,6 @@ public final class TemplateVariables {
   /** The prefix of a record header's name. */
   public static final String HEADER = "header.";
 
-  /** All variables that a template may use. */
   public static final Set<String> ALL =
       Set.of(
           TOPIC,

@@ -104,8 +104,8 @@ final class BatchSend {
   }
 
   private void fill(ServiceBusMessageBatch batch) {
-    // Add the size that the SDK reports for the empty batch. On a link for large messages, that
-    // reserved size alone exceeds any batch limit.
+    // Do not count the bytes that the SDK reserves in an empty batch: on a link for large messages,
+    // they alone exceed maxBytes.
     long limit = (long) batch.getSizeInBytes() + maxBytes;
     for (Outgoing next = group.peek(); next != null; next = group.peek()) {
       boolean first = messages.isEmpty();
@@ -153,7 +153,7 @@ final class BatchSend {
     }
   }
 
-  /** Whether a message can be in a batch. */
+  /** The result of adding a message to a batch; NEVER means that the SDK cannot encode it. */
   private enum Fit {
     FITS,
     TOO_LARGE,

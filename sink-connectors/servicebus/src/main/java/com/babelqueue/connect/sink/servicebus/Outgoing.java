@@ -7,13 +7,12 @@ import com.babelqueue.connect.sink.Send;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A send in the form that Service Bus takes.
+ * A send, converted to a Service Bus message.
  *
  * @param group its ordering key: an entity's messages with equal groups keep their order, and only
  *     they may share a batch
  * @param headerBytes the size of its fields and application properties
- * @param split the refused batch from which this message is resent alone; null if it may share a
- *     batch
+ * @param split the refused batch that held this message, which is now resent alone; otherwise null
  */
 record Outgoing(
     Send send, ServiceBusMessage message, Object group, int headerBytes, @Nullable SplitBatch split)
@@ -22,7 +21,7 @@ record Outgoing(
   private static final int OVERHEAD = 512;
 
   /**
-   * The growth factor of a typed body: one digit and its comma in JSON may become nine bytes in
+   * The growth factor when a JSON body is encoded as AMQP values: one digit and its comma in JSON may become nine bytes in
    * AMQP.
    */
   private static final int TYPED_GROWTH = 5;

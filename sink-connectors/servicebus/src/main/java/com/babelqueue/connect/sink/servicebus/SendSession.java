@@ -27,8 +27,7 @@ import reactor.core.publisher.Mono;
  * from a different group, and turns the responses into outcomes.
  *
  * <p>The session's thread owns all state that is not marked as shared. The first outage or
- * misconfiguration ends the session: nothing more is sent, so that nothing overtakes, and the
- * engine resends what has no outcome.
+ * misconfiguration ends the session: nothing more is sent, so that nothing overtakes, and the engine resends the unconfirmed messages.
  */
 final class SendSession implements AutoCloseable {
   /** The limit of open sender links. It is exceeded only while all links have messages to send. */
@@ -201,7 +200,7 @@ final class SendSession implements AutoCloseable {
 
   /**
    * Handles the not-allowed error. It can mean a missing session id, a batch that mixes partitions,
-   * or a message without an id where ids select partitions. Resending the messages one by one
+   * or a message without an id on an entity that partitions by id. Resending the messages one by one
    * reveals the cause.
    */
   private void notAllowed(BatchSend batch, Throwable cause) {

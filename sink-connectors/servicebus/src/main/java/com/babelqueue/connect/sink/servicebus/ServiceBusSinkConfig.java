@@ -84,7 +84,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                   + " KB on the Standard tier). A larger message is sent alone.");
 
   /**
-   * The limit of concurrent batches. The default covers a latency of about 20 ms when every message
+   * The limit of concurrent batches. The default sustains throughput at about 20 ms latency when every message
    * has its own session.
    */
   static final Setting<Integer> SEND_CONCURRENCY =
@@ -95,8 +95,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                   + " or for each Kafka partition if messages have neither.");
 
   /**
-   * The default of {@code max.in.flight.messages}. Each partition has only one batch in flight, and
-   * Connect reads 1 MiB of each partition in turn, so only a high limit lets partitions send in
+   * The default of {@code max.in.flight.messages}. Each Kafka partition has only one batch in flight, and Connect reads 1 MiB of each partition in turn, so only a high limit lets partitions send in
    * parallel.
    */
   private static final int IN_FLIGHT = 10_000;

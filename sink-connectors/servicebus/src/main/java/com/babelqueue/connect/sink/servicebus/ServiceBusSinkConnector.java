@@ -24,8 +24,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
 /**
- * Brings records of Kafka topics into Azure Service Bus queues and topics, with sessions or
- * without.
+ * Writes Kafka records to Azure Service Bus queues and topics, with or without sessions.
  */
 public final class ServiceBusSinkConnector extends BridgeSinkConnector {
 

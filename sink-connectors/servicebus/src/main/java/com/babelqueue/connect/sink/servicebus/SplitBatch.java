@@ -6,8 +6,7 @@ final class SplitBatch {
   private int unsent;
 
   /**
-   * @param mayPartitionById whether an entity that partitions by message id would have refused the
-   *     batch
+   * @param mayPartitionById whether partitioning by message id could explain the refusal
    */
   SplitBatch(int messages, boolean mayPartitionById) {
     this.unsent = messages;

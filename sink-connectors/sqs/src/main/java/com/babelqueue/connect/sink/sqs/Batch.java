@@ -24,7 +24,7 @@ final class Batch {
     this.freeBytes = maxBytes;
   }
 
-  /** Fills a batch for the queue whose turn it is; null if nothing may be sent now. */
+  /** Fills a batch for the next queue in round-robin order; null if nothing may be sent now. */
   static @Nullable Batch take(GroupedSends<BatchEntry> sends, SqsSinkConfig config, long maxBytes) {
     GroupedSends<BatchEntry>.Group group = sends.claim();
     if (group == null) {

@@ -149,7 +149,7 @@ final class BatchCall {
   /**
    * A message to resend.
    *
-   * @param reason SQS's code, or why it was not tried
+   * @param reason SQS's error code, or another reason for the resend
    */
   record Resend(BatchEntry entry, String reason) {
     /**

@@ -6,9 +6,9 @@ import com.babelqueue.connect.sink.Send;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
 /**
- * A message in the form that SQS takes.
+ * A message, converted to an SQS batch entry.
  *
- * @param send takes its outcome
+ * @param send receives its outcome
  * @param queue its destination
  * @param group its message group; {@link #UNORDERED} on standard queues
  * @param request the request entry, still without its id in the batch

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Looks up and caches the records' queues. A missing queue that a template names is looked up again
  * after a while, since it may have been created.
  *
- * <p>The task thread looks up; any thread may evict a queue.
+ * <p>Only the task thread starts lookups; any thread may evict a queue.
  */
 final class Destinations implements AutoCloseable {
   /**

@@ -73,8 +73,8 @@ final class EntryFactory {
     int bodyBytes = encoded ? body.length() : message.body().length;
     int bytes = bodyBytes + projection.size();
     if (bytes > queue.maxMessageBytes() && message.isRaw() && config.packsRawByDefault()) {
-      // Drop the id attribute, so that a message at the source queue's size limit still fits. SQS
-      // assigns a new id.
+      // Drop the id attribute, so that a message from an SQS queue with the same size limit still
+      // fits. SQS assigns a new id.
       projection = projection.withoutId();
       bytes = bodyBytes + projection.size();
     }

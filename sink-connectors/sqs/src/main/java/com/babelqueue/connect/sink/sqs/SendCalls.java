@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * and none waits for a timer.
  *
  * <p>The first {@link BatchCall} that throws counts as a lost connection: nothing more is sent, so
- * that nothing overtakes, and the engine resends what has no outcome. The failure is reported once
+ * that nothing overtakes, and the engine resends the unconfirmed messages. The failure is reported once
  * the other calls have ended, since the engine would otherwise abandon those calls and send their
  * messages twice. The task thread adds messages; the pool's threads report outcomes.
  */
 final class SendCalls implements AutoCloseable {
-  /** The first pause before a throttled message is resent. It doubles each time. */
+  /** The initial backoff before a throttled message is resent; it doubles each time. */
   private static final long FIRST_PAUSE_MILLIS = 20;
 
   private static final long LAST_PAUSE_MILLIS = 160;

@@ -178,8 +178,8 @@ public final class SqsSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns a queue that shows the region and server: the fixed queue, or a sample of the template.
-   * The list is empty if records choose the region or server.
+   * Returns a queue from which to derive the region and endpoint: the fixed queue, or the template with sample values.
+   * The list is empty if the region or endpoint varies by record.
    */
   List<SqsQueue> sampleQueues() {
     SqsQueue one = SqsQueue.parse(QUEUE.key(), destination.render(QueueTemplate.SAMPLE));
@@ -187,7 +187,6 @@ public final class SqsSinkConfig extends SinkConfig {
     return one.isBeside(other) ? List.of(one) : List.of();
   }
 
-  /** Builds clients; see {@link SqsClients#open}. */
   SqsClients open() throws BrokerException {
     return SqsClients.open(settings, QUEUE.key(), sampleQueues());
   }

@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.connector.Task;
 
-/** Brings records of Kafka topics into Amazon SQS queues, standard and FIFO. */
+/** Writes Kafka records to Amazon SQS queues, standard and FIFO. */
 public final class SqsSinkConnector extends BridgeSinkConnector {
   @Override
   public ConfigDef config() {
