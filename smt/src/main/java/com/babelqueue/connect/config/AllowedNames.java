@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * equal, as Kafka does when it creates a topic. Immutable.
  */
 public final class AllowedNames {
-  /** The suffix that turns a template's key into the key of its allow-list. */
+  /** The suffix of an allow-list setting's name, as in {@code topics.allowed}. */
   public static final String SUFFIX = ".allowed";
 
   /**
    * The usual names of the topics in which Kafka Connect and related tools keep their state.
-   * Routing must not reach them, since their writers control which connectors run. These are
-   * guesses, because a connector cannot ask its worker for the actual names.
+   * Routing must not reach them, since whoever writes to them controls which connectors run. The
+   * names are guesses, because a connector cannot ask its worker for the actual names.
    */
   public static final List<String> STATE_TOPICS =
       List.of(
@@ -36,7 +36,7 @@ public final class AllowedNames {
 
   private static final String INTERNAL = "__";
 
-  /** The allowed patterns, or null if every name that is not refused is allowed. */
+  /** The allowed patterns, or null to allow every name outside the deny-list. */
   private final @Nullable List<WildcardPattern> allowed;
 
   private final List<WildcardPattern> refused;
@@ -47,7 +47,7 @@ public final class AllowedNames {
   }
 
   /**
-   * Allows the names that match a pattern and are not refused.
+   * Creates an allow-list with a deny-list, which takes precedence.
    *
    * @param allowed names, or patterns in which {@code *} stands for any text without {@code /} and
    *     {@code ::}; an empty list allows nothing
@@ -59,7 +59,7 @@ public final class AllowedNames {
   }
 
   /**
-   * Allows every name that is not refused, for templates that take nothing from the message.
+   * Allows every name outside the deny-list, for templates that take nothing from the message.
    *
    * @param refused as for {@link #of}
    */
@@ -101,7 +101,7 @@ public final class AllowedNames {
   }
 
   /**
-   * Whether a name matches without any {@code *} covering {@code /} or {@code ::}. So a wildcard
+   * Whether a name matches, with no {@code *} spanning {@code /} or {@code ::}. So a wildcard
    * cannot reach another Pulsar namespace, SQS account, or queue of an Artemis address.
    */
   private static boolean matchesWithinSegments(WildcardPattern pattern, String name) {

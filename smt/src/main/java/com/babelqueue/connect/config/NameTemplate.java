@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * rendered for every message. Immutable.
  */
 public final class NameTemplate {
-  /** The suffix of a variable that stands for a family of names, such as {@code header.*}. */
+  /** The wildcard at the end of an allowed variable, as in {@code header.*}. */
   private static final String ANY = "*";
 
   /** Literal text at even indexes, and variable names at odd ones. */
@@ -30,7 +30,7 @@ public final class NameTemplate {
   /**
    * Parses a template.
    *
-   * @param setting the key that errors name
+   * @param setting the setting's name, for errors
    * @param text literal text with variables
    * @param variables the allowed variables; one that ends with {@code *} allows all with that
    *     prefix
@@ -90,9 +90,7 @@ public final class NameTemplate {
     return false;
   }
 
-  /**
-   * Whether the template uses a variable other than these, such as one that comes from the message.
-   */
+  /** Whether the template uses a variable that is not in {@code variables}. */
   public boolean takesMoreThan(Set<String> variables) {
     for (int i = 1; i < parts.size(); i += 2) {
       if (!variables.contains(parts.get(i))) {

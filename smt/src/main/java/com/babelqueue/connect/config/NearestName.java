@@ -29,7 +29,7 @@ public final class NearestName {
     return best;
   }
 
-  /** Whether a name is so close to a known one that it must be a typo of it. */
+  /** Whether {@code name} is close enough to {@code known} to count as a typo. */
   public static boolean isTypoOf(String name, String known) {
     // Two edits count as a typo only in a long name or as swapped letters, since they can turn a
     // short name into another word.

@@ -27,7 +27,6 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
     return text(key, null, null);
   }
 
-  /** Defines a string with a default. */
   public static Form<String> text(String key, String fallback) {
     return text(key, fallback, null);
   }
@@ -44,7 +43,10 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
     return new Form<>(key, Type.STRING, fallback, check, AbstractConfig::getString);
   }
 
-  /** Defines an optional string that is also null if empty, as UIs and templates submit it. */
+  /**
+   * Defines an optional string that is null if unset or empty, since UIs and templates submit unset
+   * values as empty.
+   */
   public static Form<String> optionalText(String key) {
     return new Form<>(key, Type.STRING, null, null, Setting::unlessEmpty);
   }
@@ -65,7 +67,6 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
     return new Form<>(key, Type.PASSWORD, fallback, check, AbstractConfig::getPassword);
   }
 
-  /** Defines a list of strings with a default. */
   public static Form<List<String>> list(String key, List<String> fallback) {
     return list(key, fallback, null);
   }
@@ -104,7 +105,7 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
   }
 
   /**
-   * Adds settings to a definition without a group, as transforms do.
+   * Adds settings to a ConfigDef as ungrouped keys, for transforms.
    *
    * @return the same definition, for chaining
    */

@@ -3,8 +3,8 @@ package com.babelqueue.connect.config;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * A validator that also detects values that parse but would not work as intended. Validation
- * refuses such a value; a connector that already uses it keeps running, with a warning.
+ * A validator that also detects values that parse but would not work as intended. Connect's config
+ * validation refuses such a value; a connector that already uses it keeps running, with a warning.
  */
 public interface StrictValidator extends ConfigDef.Validator {
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decodes text as editors and shells save it: in UTF-8, UTF-16 or UTF-32, with or without a byte
- * order mark. Stateless.
+ * Detects and decodes text in UTF-8, UTF-16 or UTF-32, with or without a byte order mark.
+ * Stateless.
  */
 public final class TextEncoding {
 
@@ -31,8 +31,8 @@ public final class TextEncoding {
   /**
    * Decodes the bytes, and removes any byte order mark.
    *
-   * @throws IllegalArgumentException if they are in another encoding, which cannot be detected; the
-   *     message omits its subject, "The file"
+   * @throws IllegalArgumentException if the bytes are invalid in the detected encoding (by default
+   *     UTF-8); the message needs a prefix such as "The file"
    */
   public static String decode(byte[] bytes) {
     Charset charset = of(bytes);

@@ -26,7 +26,7 @@ public final class TopicTemplate {
   /**
    * Parses a template.
    *
-   * @param setting the key that errors name
+   * @param setting the setting's name, for errors
    * @param text literal text with variables
    * @param variables the allowed variables
    * @throws ConfigException naming the setting, if a variable is unknown or the name is illegal
@@ -44,7 +44,8 @@ public final class TopicTemplate {
   }
 
   /**
-   * Renders the name for one record. Kafka may still refuse it; see {@link #isLegal(String)}.
+   * Renders the name for one record. The result may be an illegal topic name; see {@link
+   * #isLegal(String)}.
    *
    * @param values gives a variable's value, or null if the record has none
    * @return null if a variable has no value
@@ -63,9 +64,7 @@ public final class TopicTemplate {
     return name.isFixed();
   }
 
-  /**
-   * Whether the template uses a variable other than these, such as one that comes from the message.
-   */
+  /** Whether the template uses a variable that is not in {@code variables}. */
   public boolean takesMoreThan(Set<String> variables) {
     return name.takesMoreThan(variables);
   }
@@ -79,8 +78,8 @@ public final class TopicTemplate {
   }
 
   /**
-   * Turns a queue's name into a topic name: illegal characters become underscores, and it is cut to
-   * Kafka's length limit.
+   * Turns a queue's name into a topic name: illegal characters become underscores, and the name is
+   * cut to Kafka's length limit.
    */
   public static String legalized(String name) {
     StringBuilder legal = new StringBuilder();

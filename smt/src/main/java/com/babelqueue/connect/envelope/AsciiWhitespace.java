@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * The contract's definition of white space: only space, TAB, LF, VT, FF and CR (GATE-3).
  *
  * <p>Unicode's definition is deliberately not used: U+00A0, U+0085, U+3000, U+FEFF and U+001C to
- * U+001F are content. Stateless.
+ * U+001F are not white space. Stateless.
  */
 public final class AsciiWhitespace {
   private AsciiWhitespace() {}

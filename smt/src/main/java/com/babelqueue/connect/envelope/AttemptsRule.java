@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * the message (ATT-3).
  *
  * <p>The broker's count may be any integral number or its decimal text, as String or UTF-8 bytes.
- * It is ignored if it is absent, negative, unreadable or larger than an int. Stateless.
+ * The count is ignored if it is absent, negative, unreadable or larger than an int. Stateless.
  */
 public enum AttemptsRule {
   /**
@@ -16,17 +16,17 @@ public enum AttemptsRule {
    * otherwise the envelope's {@code attempts} (KFK-4).
    */
   KAFKA("bq-attempts", 0),
-  /** The larger of the body's counter and {@code ApproximateReceiveCount} - 1 (SQS-5). */
+  /** The larger of {@code attempts} and {@code ApproximateReceiveCount} - 1 (SQS-5). */
   SQS("sqs.approximate.receive.count", 1),
-  /** The larger of the body's counter and {@code DeliveryCount} - 1 (ASB-3). */
+  /** The larger of {@code attempts} and {@code DeliveryCount} - 1 (ASB-3). */
   SERVICEBUS("servicebus.delivery.count", 1),
-  /** The larger of the body's counter and {@code RedeliveryCount} (PUL-3). */
+  /** The larger of {@code attempts} and {@code RedeliveryCount} (PUL-3). */
   PULSAR("pulsar.redelivery.count", 0),
-  /** The larger of the body's counter and AMQP's 0-based {@code delivery-count} (ART-3). */
+  /** The larger of {@code attempts} and AMQP's 0-based {@code delivery-count} (ART-3). */
   ARTEMIS("artemis.delivery.count", 0),
-  /** The larger of the body's counter and JMS's 1-based {@code JMSXDeliveryCount} - 1 (ART-3). */
+  /** The larger of {@code attempts} and JMS's 1-based {@code JMSXDeliveryCount} - 1 (ART-3). */
   ARTEMIS_JMS("JMSXDeliveryCount", 1),
-  /** The larger of the body's counter and {@code x-attempts} (RMQ-4). */
+  /** The larger of {@code attempts} and {@code x-attempts} (RMQ-4). */
   RABBITMQ("x-attempts", 0),
   /** Uses only the envelope's {@code attempts} (RED-5). */
   NONE("", 0);
@@ -40,7 +40,7 @@ public enum AttemptsRule {
   }
 
   /**
-   * Returns the record header that carries the native count by default; empty for {@link #NONE}.
+   * Returns the record header that carries the broker's count by default; empty for {@link #NONE}.
    */
   public String countHeader() {
     return countHeader;

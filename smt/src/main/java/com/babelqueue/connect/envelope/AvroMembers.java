@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up an Avro schema's field aliases and union branches, which the derived Connect schema does
- * not express. They are not stored as {@link JsonHints}, since a converter would register those as
+ * not express. Aliases and branches are not {@link JsonHints}, since a converter registers hints as
  * part of the topic's schema.
  */
 public interface AvroMembers {
@@ -29,7 +29,8 @@ public interface AvroMembers {
   List<Schema> branches(Schema schema);
 
   /**
-   * Returns the union's branch that Avro's JSON encoding wraps in a member of this name, or null.
+   * Returns the union's branch for a wrapper name of Avro's JSON encoding, such as {@code int}, or
+   * null.
    */
   @Nullable Schema wrappedBy(Schema union, String member);
 }

@@ -59,7 +59,7 @@ final class AvroScalars {
     return new Misfit("must be " + expected(avroType));
   }
 
-  /** Converts a string's text or a number's lexeme, whose JSON type {@link #takes} has accepted. */
+  /** Converts the text of a JSON string or number. Its type must have passed {@link #takes}. */
   Object read(String text, boolean isNumber, String avroType, Schema schema) throws Misfit {
     Object value =
         switch (avroType) {
@@ -100,8 +100,8 @@ final class AvroScalars {
     if (!Double.isFinite(nearest.doubleValue())) {
       throw new Misfit("is too large for a " + avroType);
     }
-    // An integer may be an id or a count, so it must convert exactly. Printing the same is not
-    // enough: the float 46230368 prints as 46230370.
+    // An integer may be an id or a count, so it must convert exactly. Comparing the printed form is
+    // not enough: the float 46230368 prints as 46230370.
     Long integer = INTEGER.matcher(lexeme).matches() ? JsonNumbers.exactLong(lexeme) : null;
     boolean exact =
         integer == null

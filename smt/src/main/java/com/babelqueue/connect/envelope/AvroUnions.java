@@ -25,7 +25,7 @@ final class AvroUnions {
    * no branch knows. The branches are grouped by their number of exact name matches, highest first.
    *
    * @param branches records and maps
-   * @param names null to match by field names only, and never to throw
+   * @param names the aliases; if null, only field names match and Misfit is not thrown
    * @throws Misfit if the object has members, and no branch has any of them
    */
   static List<List<Field>> candidates(

@@ -37,13 +37,15 @@ public final class ContractHeaders {
   /** {@code meta.created_at} in milliseconds; SQS and Service Bus only, never on Kafka. */
   public static final String CREATED_AT = "bq-created-at";
 
-  /** The delay in milliseconds of a delayed or retried record (DLY-3, DEL-2). */
+  /** The header for a delayed or retried record's delay in milliseconds (DLY-3, DEL-2). */
   public static final String DELAY = "bq-delay";
 
-  /** The work topic to which a record in a retry tier returns (RTY-3). */
+  /** The header for the topic to which a record returns from a retry topic (RTY-3). */
   public static final String ORIGINAL_TOPIC = "bq-original-topic";
 
-  /** Names the sink that a retry, a dead letter or a redriven record belongs to (RTY-7). */
+  /**
+   * The header for the sink connector that owns a retry, dead letter or redriven record (RTY-7).
+   */
   public static final String SINK = "bq-sink";
 
   /**

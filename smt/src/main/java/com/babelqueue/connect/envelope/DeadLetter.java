@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     written as null
  * @param failedAt time of dead-lettering in milliseconds since the epoch
  * @param originalQueue where the message was consumed, not blank (DL-3)
- * @param attempts deliveries made, the failing one included, not negative (DL-2: previous + 1)
+ * @param attempts the number of deliveries, including the failed one; not negative (DL-2)
  */
 public record DeadLetter(
     Reason reason,
@@ -42,7 +42,6 @@ public record DeadLetter(
     }
   }
 
-  /** Checks the required members. */
   public DeadLetter {
     Objects.requireNonNull(reason, "reason");
     if (AsciiWhitespace.isBlank(originalQueue)) {

@@ -29,8 +29,8 @@ public final class DeadLetterHeaders {
   public static final String PART = "bq-error-part";
 
   /**
-   * The number of leading bytes in the joined parts that hold the message's headers, as a JSON list
-   * of names and values. Set only if the headers alone are too large for a record.
+   * The byte length of the message's headers, if they alone are too large for a record. They then
+   * precede the body in the joined parts, as a JSON list of names and values.
    */
   public static final String HEADER_BYTES = "bq-error-header-bytes";
 
@@ -49,8 +49,7 @@ public final class DeadLetterHeaders {
   public static final String BODY = "bq-error-body";
 
   /**
-   * The topic that the message was meant for. Set only together with {@link #BODY}, and if it is
-   * known.
+   * The topic that the message was meant for. Set only with {@link #BODY}, if the topic is known.
    */
   public static final String TOPIC = "bq-error-topic";
 

@@ -34,8 +34,7 @@ public final class DroppedMembers {
   /**
    * Creates an empty collection.
    *
-   * @param showsNames false for an envelope's data, whose names appear in neither errors nor the
-   *     log
+   * @param showsNames false to hide member names in errors and logs, as an envelope's data requires
    */
   public DroppedMembers(boolean showsNames) {
     this.showsNames = showsNames;

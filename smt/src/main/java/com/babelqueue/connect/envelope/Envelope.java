@@ -39,8 +39,8 @@ public final class Envelope {
   }
 
   /**
-   * Whether an SDK's worker would pass this message to a handler, even if it is not acceptable
-   * (ACC-4).
+   * Whether a BabelQueue SDK's consumer would pass this message to a handler, even if it is not
+   * acceptable (ACC-4).
    */
   public boolean decodes() {
     return reading.identity() != null && EnvelopeTypes.match(reading.body, maxDepth);
@@ -102,7 +102,7 @@ public final class Envelope {
 
   /**
    * The attempts counter of the body, 0 to {@link Integer#MAX_VALUE}: 0 when absent, null or
-   * negative, saturated when larger than an int (A6, ATT-1).
+   * negative, capped when larger than an int (A6, ATT-1).
    */
   public int attempts() {
     return reading.attempts;

@@ -196,7 +196,9 @@ final class EnvelopeReading {
     return AsciiWhitespace.isBlank(text) ? null : text;
   }
 
-  /** The current value when it is an integer token, saturated to a long; else {@code otherwise}. */
+  /**
+   * Returns the current integer token, clamped to a long, or {@code otherwise} for any other value.
+   */
   private long integer(JsonReader reader, long otherwise) throws BrokenJson {
     if (reader.type() != JsonType.INTEGER) {
       reader.finishValue();

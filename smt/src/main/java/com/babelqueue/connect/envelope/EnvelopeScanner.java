@@ -47,7 +47,7 @@ public final class EnvelopeScanner {
   }
 
   /**
-   * Returns a scanner that also accepts every body that the BabelQueue SDKs' workers pass to a
+   * Returns a scanner that also accepts every body that the BabelQueue SDKs' consumers pass to a
    * handler (ACC-4).
    */
   public EnvelopeScanner lenient() {

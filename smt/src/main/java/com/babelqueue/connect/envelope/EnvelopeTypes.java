@@ -7,8 +7,8 @@ import static com.babelqueue.connect.envelope.JsonType.STRING;
 import java.util.Map;
 
 /**
- * Checks what the SDKs' workers require of an envelope besides its URN: each known member is
- * absent, null or of its expected type (ACC-4). Stateless.
+ * Checks what the BabelQueue SDKs' consumers require of an envelope besides its URN: each known
+ * member is absent, null or of its expected type (ACC-4). Stateless.
  */
 final class EnvelopeTypes {
   private static final Map<String, JsonType> ROOT =

@@ -55,8 +55,8 @@ public final class EnvelopeWriter {
   /**
    * Creates a writer with a custom id generator.
    *
-   * @param ids gives {@code meta.id} and, if none is reused, {@code trace_id}; must be safe for the
-   *     threads that write
+   * @param ids generates {@code meta.id} and {@code trace_id} unless they are given; must be
+   *     thread-safe
    */
   public EnvelopeWriter(Clock clock, Supplier<UUID> ids) {
     this.clock = Objects.requireNonNull(clock, "clock");
@@ -98,7 +98,7 @@ public final class EnvelopeWriter {
      * Sets the payload.
      *
      * @param members maps, lists, text, numbers, booleans, nulls, byte arrays (as base64 text),
-     *     Structs and dates (as milliseconds since the epoch), nested at will; null for an empty
+     *     Structs and dates (as milliseconds since the epoch), nested in any way; null for an empty
      *     object
      * @throws IllegalArgumentException for a number that is not finite (ENC-4) and for other types
      */
@@ -127,7 +127,7 @@ public final class EnvelopeWriter {
       return this;
     }
 
-    /** Continues a trace; null or blank begins a new one. */
+    /** Sets {@code trace_id}; null or blank generates a new one. */
     public Draft traceId(@Nullable String trace) {
       traceId =
           trace == null || AsciiWhitespace.isBlank(trace) ? null : AsciiWhitespace.trim(trace);
@@ -156,8 +156,8 @@ public final class EnvelopeWriter {
     }
 
     /**
-     * Sets {@code meta.created_at}. The current time is used by default, and replaces a time before
-     * 1970 or after the year 9999, which no producer may write.
+     * Sets {@code meta.created_at}. The default is the current time, which also replaces a time
+     * outside the allowed years 1970 to 9999.
      */
     public Draft createdAt(long epochMillis) {
       createdAt = epochMillis < 0 || epochMillis > LATEST ? null : (Long) epochMillis;
@@ -165,9 +165,9 @@ public final class EnvelopeWriter {
     }
 
     /**
-     * Adds an unknown key to {@code meta}, after the known ones.
+     * Adds a custom key to {@code meta}, after the standard ones.
      *
-     * @throws IllegalArgumentException when the key is known (UNK-3), forbidden (FORB-3) or
+     * @throws IllegalArgumentException when the key is standard (UNK-3), forbidden (FORB-3) or
      *     repeated
      */
     public Draft meta(String key, @Nullable Object value) {

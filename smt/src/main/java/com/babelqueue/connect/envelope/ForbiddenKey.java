@@ -5,8 +5,8 @@ package com.babelqueue.connect.envelope;
  * It is dropped when an envelope is normalized, but not when only its attempts are changed (FORB-1
  * to FORB-6).
  *
- * <p>Only these five positions count; {@code data.timestamp} or a top-level {@code ts} are allowed
- * (FORB-4).
+ * <p>Only these five paths are forbidden; {@code data.timestamp} and a top-level {@code ts} are
+ * allowed (FORB-4).
  */
 public enum ForbiddenKey {
   /** Top-level {@code timestamp}; the time lives in {@code meta.created_at}. */
@@ -44,7 +44,7 @@ public enum ForbiddenKey {
         + " is ignored and is not written again when the envelope is re-encoded";
   }
 
-  /** Returns the key's bit, for sets that are kept in an int. */
+  /** Returns the key's bit in a bit mask. */
   int mask() {
     return mask;
   }

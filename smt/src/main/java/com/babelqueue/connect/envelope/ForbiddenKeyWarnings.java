@@ -6,8 +6,8 @@ import java.util.Set;
 import org.apache.kafka.connect.connector.ConnectRecord;
 
 /**
- * Logs that forbidden keys are removed from envelopes: once for each key, with the first record
- * that had it (FORB-1, FORB-7). Owned by the thread of one transform.
+ * Warns of forbidden or ignored envelope keys: once for each key, with the first record that had it
+ * (FORB-1, FORB-7). Owned by the thread of one transform.
  */
 public final class ForbiddenKeyWarnings {
   private static final EscapingLogger LOG = EscapingLogger.of(ForbiddenKeyWarnings.class);

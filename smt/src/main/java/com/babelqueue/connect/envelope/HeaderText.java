@@ -16,8 +16,7 @@ public final class HeaderText {
    * The text of one value: strict UTF-8 for bytes, {@link PlainNumbers} for numbers.
    *
    * @param value may be null; a buffer's position is not moved
-   * @return null when the value is null, bytes that are not UTF-8, or neither text nor a single
-   *     value
+   * @return null when the value is null, bytes that are not UTF-8, or not a scalar
    */
   public static @Nullable String of(@Nullable Object value) {
     if (value instanceof CharSequence text) {

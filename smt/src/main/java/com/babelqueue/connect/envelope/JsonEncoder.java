@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Writes values as compact JSON (ENC-1 to ENC-4): maps, lists, text, numbers, booleans, null, byte
  * arrays as base64 text, and Connect's {@link Struct}.
  *
- * <p>Numbers are written as {@link PlainNumbers} writes them. Connect's Timestamp and any
- * schemaless {@link Date} become milliseconds since the epoch, Date days since the epoch, Time
- * milliseconds since midnight: all integers. Used by one thread for one value.
+ * <p>Numbers are written as {@link PlainNumbers} writes them. Times become integers: milliseconds
+ * since the epoch (Timestamp, schemaless {@link Date}), days since the epoch (Date), or
+ * milliseconds since midnight (Time). Used by one thread for one value.
  */
 final class JsonEncoder {
   private static final long MILLIS_PER_DAY = 86_400_000L;
@@ -100,8 +100,8 @@ final class JsonEncoder {
   }
 
   /**
-   * Converts a map key of any type to a member name: bytes become Base64, and other values that are
-   * not text become their JSON.
+   * Converts a map key to a member name: bytes become Base64, and other non-text keys become their
+   * JSON.
    */
   static String name(@Nullable Object key) {
     if (key instanceof String text) {

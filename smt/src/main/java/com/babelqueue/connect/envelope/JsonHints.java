@@ -10,9 +10,9 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schema parameters that describe the JSON from which a Connect schema's values were made.
- * Converters carry them through the registry, so their names are a stored format. A field's hints
- * are on its Struct, since an Avro union has no parameters. Stateless.
+ * Hints: Connect schema parameters that describe a value's original JSON. Converters store them in
+ * the schema registry, so their names must not change. A field's hints are on its Struct, since an
+ * Avro union has no parameters. Stateless.
  */
 public final class JsonHints {
 
@@ -23,30 +23,34 @@ public final class JsonHints {
   public static final String GLUE_UNION =
       "com.amazonaws.services.schemaregistry.kafkaconnect.avrodata.Union";
 
-  /** The prefix of a per-field hint that gives the field's JSON member name if the names differ. */
+  /** The prefix of the hint for a renamed field's original JSON member name. */
   public static final String NAME = "babelqueue.name.";
 
   /**
-   * The prefix of a per-field hint that gives the field's default as JSON if the field's schema
-   * cannot hold that default.
+   * The prefix of the hint for a field's default as JSON, used if the field's schema cannot hold
+   * the default.
    */
   public static final String DEFAULT = "babelqueue.default.";
 
   /** The prefix of a per-field hint that says to omit the JSON member if the field is null. */
   public static final String OMIT_NULL = "babelqueue.omit.null.";
 
-  /** The hint that names the map field that holds the members without a field of their own. */
+  /**
+   * The hint that names a Struct's map field for additional JSON members, which have no field of
+   * their own.
+   */
   public static final String ADDITIONAL = "babelqueue.additional";
 
   /**
-   * The hint that names the field whose text says which alternative of a {@code oneOf} a Struct is.
+   * The hint that names a Struct's discriminator field, whose value selects the {@code oneOf}
+   * alternative.
    */
   public static final String DISCRIMINATOR = "babelqueue.discriminator";
 
   /** The hint that marks a Decimal as a string in JSON. */
   public static final String QUOTED = "babelqueue.quoted";
 
-  /** The Avro type or logical type of a scalar or union that comes from an Avro schema. */
+  /** The hint for the Avro type or logical type of a scalar or union from an Avro schema. */
   public static final String AVRO_TYPE = "babelqueue.avro.type";
 
   /**

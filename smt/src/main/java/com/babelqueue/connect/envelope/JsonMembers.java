@@ -32,7 +32,7 @@ public final class JsonMembers {
    * @return null if the text is JSON but not an object
    * @throws IllegalArgumentException if the bytes are not one JSON text in UTF-8 with at most
    *     {@value EnvelopeScanner#DEFAULT_MAX_DEPTH} levels, or the object has a name twice; the
-   *     message omits its subject, "the body"
+   *     message needs a prefix such as "the body"
    */
   public static @Nullable JsonMembers of(byte[] json) {
     return read(json, false);

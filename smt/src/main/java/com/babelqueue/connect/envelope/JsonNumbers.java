@@ -6,7 +6,7 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 
-/** Converts JSON number lexemes to Connect's Java number types. Stateless. */
+/** Converts lexemes (JSON numbers as written) to Connect's Java number types. Stateless. */
 final class JsonNumbers {
   /**
    * The longest lexeme that is parsed. A longer one has more digits than a double, or unreasonable
@@ -36,8 +36,8 @@ final class JsonNumbers {
   }
 
   /**
-   * Returns the lexeme as a double if Java prints that double with the same value, and otherwise
-   * null. Converters preserve the value of such a double.
+   * Parses a double; returns null unless {@link Double#toString} gives the lexeme's value back.
+   * Converters preserve the value of such a double.
    */
   static @Nullable Double exactDouble(String lexeme) {
     BigDecimal number = decimal(lexeme);
@@ -48,9 +48,9 @@ final class JsonNumbers {
   }
 
   /**
-   * Returns the double that prints as this lexeme, either in its shortest form or correctly rounded
-   * to any number of digits, as C's {@code %.17g} gives 0.10000000000000001 for 0.1. Returns null
-   * if the lexeme has a digit that the nearest double lacks.
+   * Parses a double; returns null unless printing a double could have produced the lexeme. The
+   * printed form may be the shortest, or correctly rounded to any number of digits, as C's {@code
+   * %.17g} prints 0.1 as 0.10000000000000001.
    */
   static @Nullable Double printedDouble(String lexeme) {
     if (lexeme.length() <= SAFE_DIGITS && lexeme.indexOf('e') < 0 && lexeme.indexOf('E') < 0) {

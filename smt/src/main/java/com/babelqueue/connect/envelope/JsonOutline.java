@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The positions of the top-level and {@code meta} members in a body. Reading an envelope's fields
- * does not need the positions, so the initial scan does not record them.
+ * The positions of the top-level and {@code meta} members in a body. {@link EnvelopeScanner} does
+ * not record them, since reading an envelope's fields does not need them.
  */
 final class JsonOutline {
   /** One member of an object, with the offsets of its key's opening quote and of its value. */

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * with {@link #finish()}. Bytes from 0x80 up in strings and names are not validated; use {@link
  * Utf8} for that.
  *
- * <p>It exists because a general parser costs more to set up than a small envelope costs to read.
- * The tests compare it with Jackson. Not thread-safe.
+ * <p>A general parser would take longer to set up than this one takes to read a small envelope.
+ * Tests compare it with Jackson. Not thread-safe.
  */
 final class JsonReader extends JsonCursor {
   private static final long[] NO_LEVELS = {};
@@ -42,7 +42,6 @@ final class JsonReader extends JsonCursor {
     this.maxDepth = maxDepth;
   }
 
-  /** Creates a reader with the default depth limit. */
   JsonReader(byte[] json) {
     this(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
   }
@@ -77,8 +76,8 @@ final class JsonReader extends JsonCursor {
   }
 
   /**
-   * Advances to the object's next member that has one of these names, skips others, and begins its
-   * value.
+   * Skips to the object's next member whose name is in {@code known}, and calls {@link
+   * #readValue()}.
    *
    * @return the name; null at the end of the object
    */

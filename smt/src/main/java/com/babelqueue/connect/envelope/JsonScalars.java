@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads scalar values in any JSON text as text: a string is decoded, and a number or boolean is
+ * Extracts scalar values from JSON as strings: a string is decoded, and a number or boolean is
  * returned as written. If a member is repeated, the last one counts. Stateless.
  */
 public final class JsonScalars {
@@ -27,7 +27,7 @@ public final class JsonScalars {
     return at(json, MemberPath.ofNames(path));
   }
 
-  /** Returns the scalar at a path in the syntax that users write, or null. */
+  /** Returns the scalar at a parsed path, or null. */
   public static @Nullable String at(byte[] json, MemberPath path) {
     JsonReader reader = new JsonReader(json);
     if (json.length > 2
@@ -53,14 +53,14 @@ public final class JsonScalars {
    *
    * @return a BigDecimal for a number of reasonable length, otherwise as {@link #at}
    * @throws IllegalArgumentException if the bytes are not one JSON text in UTF-8, or the path has
-   *     steps and the text is neither an object nor an array; the message omits its subject, "The
-   *     body"
+   *     steps and the text is neither an object nor an array; the message needs a prefix such as
+   *     "The body"
    */
   public static @Nullable Object valueAt(byte[] json, List<String> path) {
     return valueAt(json, MemberPath.ofNames(path));
   }
 
-  /** Works like {@link #valueAt(byte[], List)}, for a path in the syntax that users write. */
+  /** Works like {@link #valueAt(byte[], List)}, for a parsed path. */
   public static @Nullable Object valueAt(byte[] json, MemberPath path) {
     JsonReader reader = new JsonReader(json);
     try {
@@ -150,7 +150,7 @@ public final class JsonScalars {
   }
 
   /**
-   * Parses the whole text into maps, lists, strings and null.
+   * Parses the whole text into maps, lists, strings and null. Numbers and booleans become strings.
    *
    * @throws IllegalArgumentException if the bytes are not one JSON text
    */

@@ -22,8 +22,8 @@ final class JsonText {
     int i = from;
     for (int last = json.length - Long.BYTES; i <= last; i += Long.BYTES) {
       long bytes = Utf8.eightBytes(json, i);
-      // Tests eight bytes at once. Each term sets the high bit of matching bytes; only its first
-      // match is reliable.
+      // Tests eight bytes at once. Each test sets the high bit of matching bytes, and may also mark
+      // bytes after its first match.
       long special = (bytes - EACH_BYTE * ' ') & ~bytes;
       special |= zeroBytes(bytes ^ (EACH_BYTE * '"')) | zeroBytes(bytes ^ (EACH_BYTE * '\\'));
       special &= HIGH_BITS;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * value.
  *
  * <p>A member may itself be named {@code a[0]} or {@code $}, so a path's meaning depends on the
- * value. A reader takes the first of the {@link #choices} that the value has, even if that member
- * is null, and continues with the rest of that choice. Immutable.
+ * value. A lookup takes the first of the {@link #choices} that exists in the value, even as null,
+ * and continues with that choice's remaining path. Immutable.
  */
 public final class MemberPath {
 
@@ -131,8 +131,8 @@ public final class MemberPath {
   }
 
   /**
-   * Whether the current value itself is the result if it has none of the {@link #choices}, as for
-   * an empty path or {@code $}.
+   * Whether the path selects the current value itself when none of the {@link #choices} matches, as
+   * an empty path and {@code $} do.
    */
   public boolean mayEnd() {
     return mayEnd;
@@ -176,8 +176,8 @@ public final class MemberPath {
   }
 
   /**
-   * Prepends a step's choices to a path. It strips trailing brackets one pair at a time, so that
-   * the longest name comes first.
+   * Prepends a step's choices to a path. The longest name comes first: {@code a[0]} is tried as a
+   * member name, then as an index into {@code a}.
    */
   private static MemberPath prepend(
       Step step, boolean first, List<Choice> choices, MemberPath after) {

@@ -11,8 +11,8 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Edits the members of a Map or Struct in a copy. A Struct gets the schema that its new members
- * need. Not thread-safe.
+ * Builds a copy of a Map or Struct with changed members. A Struct's copy gets a matching schema.
+ * Not thread-safe.
  */
 final class ObjectEdit {
   /**
@@ -104,7 +104,7 @@ final class ObjectEdit {
   /**
    * Builds the changed copy.
    *
-   * @param schemas a cache of derived schemas by their original, which this method adds to
+   * @param schemas a cache from original to derived schemas; this method updates it
    * @return the source itself if nothing was changed
    */
   Object build(Map<Schema, Schema> schemas) {

@@ -18,26 +18,25 @@ import org.jspecify.annotations.Nullable;
  * Struct of a given schema.
  *
  * <p>If a member is repeated, the last one counts (DEC-3). Errors are {@link
- * IllegalArgumentException}s whose message omits its subject, "The data of the envelope". They show
- * paths from the schema, but never quote an envelope's data. Immutable.
+ * IllegalArgumentException}s whose message needs a prefix such as "The data of the envelope".
+ * Messages show paths from the schema, but never quote an envelope's data. Immutable.
  */
 public final class PayloadReader {
   /** The schema of a text field that holds a value of any type as JSON. */
   public static final Schema JSON =
       SchemaBuilder.string().name("com.babelqueue.Json").optional().build();
 
-  /** The name of the schema of a text field that holds the digits of a number. */
+  /** The schema name of a text field that holds a number's digits. */
   public static final String NUMBER_TEXT = "com.babelqueue.Number";
 
   /**
-   * The name of the schema of a text field for a value that is usually encrypted. It holds the
+   * The schema name of a text field for an {@code x-gdpr-sensitive} value. The field holds the
    * ciphertext, or the value as JSON if it arrived unencrypted.
    */
   public static final String SENSITIVE = "com.babelqueue.Sensitive";
 
   /** The policy for a number that neither a 64-bit integer nor a double can hold exactly. */
   public enum InexactNumbers {
-    /** Raises an error. */
     FAIL,
     /** Keeps the number's digits as text. */
     TEXT,

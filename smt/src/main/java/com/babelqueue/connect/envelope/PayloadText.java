@@ -88,9 +88,7 @@ public final class PayloadText {
     return JsonEncoder.value(value);
   }
 
-  /**
-   * Encodes a value as compact JSON, with the schema that may mark it as a date or a time of day.
-   */
+  /** Encodes a value as compact JSON, using its schema to recognize dates and times of day. */
   public static String of(@Nullable Schema schema, Object value) {
     return JsonEncoder.value(schema, value);
   }

@@ -28,8 +28,8 @@ import org.apache.kafka.connect.data.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts Connect data into the schemaless values whose JSON an application expects: times in ISO
- * 8601, a union as its value, and fields with {@link JsonHints} in their original form. Stateless.
+ * Converts Connect data into schemaless values for ordinary JSON: times become ISO 8601, unions are
+ * unwrapped, and fields with {@link JsonHints} regain their original form. Stateless.
  */
 public final class PlainData {
 
@@ -84,7 +84,8 @@ public final class PlainData {
   }
 
   /**
-   * Reads Debezium's form of a NUMERIC column without a scale; returns null for any other Struct.
+   * Reads Debezium's VariableScaleDecimal (a NUMERIC column without a scale); returns null for any
+   * other Struct.
    */
   static @Nullable BigDecimal variableScaleDecimal(Struct struct) {
     Schema schema = struct.schema();

@@ -10,8 +10,8 @@ import java.math.BigDecimal;
  */
 public final class PlainNumbers {
   /**
-   * The most zeros that the plain form may add. It exceeds the 38 digits of database decimals, so
-   * that those stay plain.
+   * The most zeros that writing a number without an exponent may add. It exceeds 38, so that
+   * database decimals never get an exponent.
    */
   private static final int MAX_ZEROS = 40;
 

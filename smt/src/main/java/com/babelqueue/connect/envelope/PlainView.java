@@ -104,8 +104,8 @@ public final class PlainView {
   }
 
   /**
-   * Looks up a Struct's member. A later field overrides an earlier field, but an entry of the
-   * additional-members map only replaces null.
+   * Looks up a Struct's member. If several fields hold it, the last wins; an entry of the {@link
+   * JsonHints#ADDITIONAL} map only replaces null.
    */
   private static @Nullable PlainView field(Struct struct, String name) {
     Schema schema = struct.schema();

@@ -8,9 +8,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dead letter that an SDK creates for a body that is not an envelope (POI-4). A JSON object
- * normally gets a {@code dead_letter} block, and any other body is wrapped in the member {@code
- * raw}. Immutable.
+ * The dead letter that a BabelQueue SDK creates for a body that is not an envelope (POI-4). A JSON
+ * object normally gets a {@code dead_letter} block, and any other body is wrapped in the member
+ * {@code raw}. Immutable.
  */
 public final class PoisonRecord {
   private static final String SPLICED = "spliced";

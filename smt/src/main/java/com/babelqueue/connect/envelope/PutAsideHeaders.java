@@ -7,13 +7,12 @@ import org.apache.kafka.connect.header.Header;
 /**
  * Headers that mark a record as dead-lettered within this task: one of this project's transforms or
  * connectors has routed it to a dead-letter topic, with {@link DeadLetterHeaders} that say why.
- * This project's later transforms leave such a record unchanged, so that it arrives as it was
- * refused (POI-2).
+ * This project's later transforms leave such a record unchanged, so that the dead letter keeps the
+ * refused content (POI-2).
  *
- * <p>The mark is the Java class of the headers, because a producer could forge a marker header and
- * so bypass every check. The mark ends with the transform chain, so a record read from a
- * dead-letter topic is not marked. Connect keeps the class, even when other transforms copy the
- * record.
+ * <p>This Java class itself is the mark, because a producer could forge a marker header and so
+ * bypass every check. The mark is lost on serialization, so a record read from a dead-letter topic
+ * is not marked. Connect keeps the class, even when other transforms copy the record.
  */
 public final class PutAsideHeaders extends ConnectHeaders {
   /**

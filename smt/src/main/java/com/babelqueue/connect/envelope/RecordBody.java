@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Bytes, {@link ByteBuffer} and String hold the bytes themselves. A schemaless Map or a {@link
  * Struct} is written as compact JSON: known keys in contract order, then the rest; Decimal as
  * {@link PlainNumbers}, Timestamp as milliseconds since the epoch, Date as days since the epoch,
- * Time as milliseconds since midnight, bytes as base64 text. The original spelling of numbers is
- * lost in a Map or Struct.
+ * Time as milliseconds since midnight, bytes as base64 text. The original number formatting is lost
+ * in a Map or Struct.
  *
- * <p>Not thread-safe. Errors are {@link DataException}s that name record and type, never the value.
+ * <p>Not thread-safe. Errors are {@link DataException}s that give the record's location and Java
+ * type, never its value.
  */
 public final class RecordBody {
   private static final String ATTEMPTS = "attempts";
@@ -156,7 +157,7 @@ public final class RecordBody {
   }
 
   /**
-   * Describes the record for an error. It is built on demand, since the text costs more than
+   * Describes the record for an error. The text is built on demand, since that takes longer than
    * reading a small envelope.
    */
   private String location() {

@@ -57,9 +57,7 @@ public enum Refusal {
     return description;
   }
 
-  /**
-   * Whether the body was read to its end as one unambiguous JSON object, so that it can be edited.
-   */
+  /** Whether a body with this refusal is still a valid JSON object, and so can be edited. */
   boolean isAfterDecoding() {
     return compareTo(DUPLICATE_KEY) > 0;
   }

@@ -44,8 +44,8 @@ final class RenamedMembers {
   }
 
   /**
-   * Returns the JSON of the members whose names match the field best: one value, or two if these
-   * members disagree.
+   * Returns the JSON of the members whose names match the field best: one value, or two if equally
+   * ranked members have different values.
    */
   List<String> best(Field field) {
     List<String> values = new ArrayList<>();

@@ -35,8 +35,8 @@ final class Splices {
   /**
    * Removes members of one object, with their commas.
    *
-   * <p>Adjacent members are removed as a run. A run is cut up to the next member or, at the end of
-   * the object, from the end of the previous one, so that the remaining commas are right.
+   * <p>Adjacent members are removed as a run. A run takes the comma after it or, at the end of the
+   * object, the comma before it.
    */
   void remove(List<Member> members, Set<Member> removed) {
     int last = members.size() - 1;

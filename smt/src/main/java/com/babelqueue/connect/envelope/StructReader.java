@@ -14,8 +14,8 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads JSON as the value of a Connect schema with its {@link JsonHints}. Errors are those of
- * {@link PayloadReader}. An instance reads one body.
+ * Converts JSON to Connect data of a given schema, following its {@link JsonHints}. Errors are
+ * those of {@link PayloadReader}. An instance reads one body.
  */
 final class StructReader {
   /** The path of a value in the body. Its text is built only for an error. */
@@ -70,7 +70,7 @@ final class StructReader {
   /**
    * Reads one JSON text.
    *
-   * @param at the path that errors name
+   * @param at the value's path, for errors
    */
   @Nullable Object read(byte[] json, Schema schema, Pointer at) throws BrokenJson {
     JsonReader reader = new JsonReader(json);
@@ -149,8 +149,8 @@ final class StructReader {
   }
 
   /**
-   * Fills the fields that members matched by alias or sanitized name. If several members match one
-   * field, those with a lower-priority name count as unknown.
+   * Fills the fields whose JSON members matched by alias or sanitized name. If several members
+   * match one field, those with a lower-priority name count as unknown.
    */
   private void putRenamed(
       RenamedMembers renamed, Struct struct, boolean[] present, Pointer at, List<String> unknown)
@@ -253,8 +253,8 @@ final class StructReader {
   }
 
   /**
-   * Whether a branch holds the value without rounding, so that a number does not become a float if
-   * the union also has a double.
+   * Whether a branch holds the value without rounding. Such branches are preferred, so a union of
+   * float and double keeps precision.
    */
   private static boolean isExact(JsonReader reader, Field branch) {
     try {

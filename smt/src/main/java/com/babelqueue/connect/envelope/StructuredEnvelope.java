@@ -127,7 +127,7 @@ public final class StructuredEnvelope {
     return field.schema().isOptional() ? struct.getWithoutDefault(field.name()) : struct.get(field);
   }
 
-  /** The schema of a value that was changed; null for a Map. */
+  /** Returns a Struct's schema, or null for any other value. */
   public static @Nullable Schema schemaOf(Object value) {
     return value instanceof Struct struct ? struct.schema() : null;
   }

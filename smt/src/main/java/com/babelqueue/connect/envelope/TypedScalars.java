@@ -16,12 +16,12 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a JSON string, number or boolean as the value of a Connect schema. Immutable. */
+/** Converts a JSON string, number or boolean to a given Connect type. Immutable. */
 final class TypedScalars {
 
   /**
-   * Signals that a value does not match its schema. The message follows the member's name and holds
-   * no data.
+   * Signals that a value does not match its schema. The message needs the member's path as a
+   * prefix, and quotes no data.
    */
   static final class Misfit extends Exception {
     private static final long serialVersionUID = 1L;
@@ -101,7 +101,7 @@ final class TypedScalars {
     };
   }
 
-  /** Converts the reader's current value, whose type {@link #takes} has accepted. */
+  /** Converts the reader's current value. Its type must have passed {@link #takes}. */
   Object read(JsonReader reader, Schema schema) throws Misfit {
     String text = reader.type() == JsonType.STRING ? reader.text() : reader.lexeme();
     String avroType = JsonHints.of(schema, JsonHints.AVRO_TYPE);

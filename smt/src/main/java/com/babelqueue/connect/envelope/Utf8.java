@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Strict UTF-8 validation and decoding. It is needed because the JSON parser accepts overlong forms
- * and surrogates, and {@code new String} replaces invalid bytes.
+ * Strict UTF-8 validation and decoding. It is needed because {@link JsonReader} accepts overlong
+ * forms and surrogates, and {@code new String} replaces invalid bytes.
  */
 public final class Utf8 {
   private static final VarHandle LONGS =

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule that refuses messages of another schema version before their body is decoded (GATE-1 to
- * GATE-6, GATE-11, GATE-12).
+ * The rule that refuses messages with a schema version other than 1 before their body is decoded
+ * (GATE-1 to GATE-6, GATE-11, GATE-12).
  *
  * <p>It checks only the version in the message's header or broker property, never the body
  * (GATE-6). Stateless.

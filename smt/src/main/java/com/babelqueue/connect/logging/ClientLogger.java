@@ -18,8 +18,8 @@ import org.slf4j.spi.LocationAwareLogger;
 /**
  * The logger factory for the brokers' client libraries; the plugin jars' build substitutes it for
  * slf4j's {@code LoggerFactory}. Clients log each connection attempt several times, some as errors,
- * while the task reports it once. So their output is demoted to DEBUG, except for warnings of
- * discarded messages, which only the client can report. Text is escaped as by {@link
+ * while the task reports the failure once. So the clients' output is demoted to DEBUG, except for
+ * warnings of discarded messages, which only the client can report. Text is escaped as by {@link
  * EscapingLogger}. Thread-safe.
  */
 public final class ClientLogger implements InvocationHandler {
@@ -29,9 +29,7 @@ public final class ClientLogger implements InvocationHandler {
    */
   static final ILoggerFactory WORKER = worker();
 
-  /**
-   * Matches a log line that reports a discarded message, as Pulsar's and Artemis' clients write.
-   */
+  /** Matches the log lines in which Pulsar's and Artemis' clients report a discarded message. */
   private static final Pattern LOSS =
       Pattern.compile("(?i)discard|message was dropped|error on transform");
 
@@ -92,8 +90,8 @@ public final class ClientLogger implements InvocationHandler {
   }
 
   /**
-   * Handles a call to a client's logger. Clients check the level for each message, so those checks
-   * are kept cheap.
+   * Handles a call to a client's logger. Level checks must be cheap, since clients make them for
+   * each message.
    */
   @Override
   public @Nullable Object invoke(Object proxy, Method method, Object[] arguments)

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectErrors {
   /**
-   * The length limit of a message. It fits several untrusted texts and the remedy, which often
-   * comes last.
+   * The length limit of an error message: enough for several truncated names or errors, plus the
+   * remedy at the end.
    */
   private static final int LONGEST = 4 * PrintableText.LONGEST;
 

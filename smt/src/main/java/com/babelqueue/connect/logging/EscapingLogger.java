@@ -20,7 +20,7 @@ public final class EscapingLogger {
   /**
    * Wraps an slf4j logger.
    *
-   * @param facade the name of the class whose caller the log reports as the source of a line
+   * @param facade the wrapper class's name, which slf4j skips when it finds a log line's caller
    */
   EscapingLogger(Logger logger, String facade) {
     this.logger = logger;
@@ -40,7 +40,6 @@ public final class EscapingLogger {
     return logger.isDebugEnabled();
   }
 
-  /** Logs a detail for troubleshooting. */
   public void debug(String format, @Nullable Object... arguments) {
     if (logger.isDebugEnabled()) {
       log(LocationAwareLogger.DEBUG_INT, logger::debug, format, arguments);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  */
 public final class PrintableText {
-  /** The most characters of one text. */
+  /** The default length limit, in characters. */
   static final int LONGEST = 2_000;
 
   /** The characters reserved for the note that says how much was cut. */
@@ -25,7 +25,7 @@ public final class PrintableText {
    * and four hex digits. Text longer than 2,000 characters is cut, with a note of how much. Other
    * text is returned unchanged, so a second call changes nothing.
    *
-   * @param value null becomes {@code null}, as in any log line
+   * @param value null becomes the text "null"
    */
   public static String of(@Nullable Object value) {
     return of(value, LONGEST);

@@ -20,7 +20,7 @@ import org.apache.kafka.connect.header.Headers;
 
 /**
  * Converts the error headers of a record from Connect's dead-letter queue into the contract's
- * {@code dead_letter} block (DL-1 to DL-3), so that every BabelQueue redrive understands it.
+ * {@code dead_letter} block (DL-1 to DL-3), so that any BabelQueue tool can redrive the record.
  *
  * <p>Use it in a connector that reads the dead-letter queue. A record without such headers, or
  * whose value is not an acceptable envelope, passes unchanged (DL-5). The attempts counter is
@@ -32,7 +32,7 @@ import org.apache.kafka.connect.header.Headers;
  * @param <R> source or sink record
  */
 public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Write the error headers of a record from Connect's dead-letter queue into the dead_letter block of"
           + " the BabelQueue envelope in its value.";
@@ -121,8 +121,8 @@ public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends Envelo
   }
 
   /**
-   * Returns the original queue: a retried record's work topic, or else the topic in {@code
-   * __connect.errors.topic} (DL-3).
+   * Returns the original queue: {@code bq-original-topic} for a retried record, or else the topic
+   * in {@code __connect.errors.topic} (DL-3).
    */
   private String originalQueue(R record, Envelope envelope) {
     String work = HeaderText.of(HeaderText.last(record.headers(), ContractHeaders.ORIGINAL_TOPIC));

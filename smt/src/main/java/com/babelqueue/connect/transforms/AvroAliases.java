@@ -56,8 +56,8 @@ final class AvroAliases implements AvroMembers {
   }
 
   /**
-   * Matches a member by alias first, then by sanitized name, and last by an alias of the sanitized
-   * name.
+   * Matches the member's name against aliases, then its sanitized name against field names, and
+   * last against aliases.
    */
   @Override
   public @Nullable Match match(Schema record, String member) {

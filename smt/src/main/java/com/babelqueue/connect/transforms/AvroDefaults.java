@@ -15,9 +15,9 @@ import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * Rewrites the default of an Avro field into the JSON that a message body would have for that
- * value. The forms differ: in a default, bytes and decimals have one character per byte, and Avro
- * rounds a float's excess digits. Stateless.
+ * Converts an Avro field's default to the JSON form used in message bodies. The forms differ: in a
+ * default, bytes and decimals have one character per byte, and Avro rounds a float's excess digits.
+ * Stateless.
  */
 final class AvroDefaults {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -25,8 +25,8 @@ final class AvroDefaults {
   private AvroDefaults() {}
 
   /**
-   * Converts a default. A default of the wrong JSON type is left unchanged, for the reader to
-   * refuse.
+   * Converts a default. A default of the wrong JSON type is left unchanged, so that {@code
+   * PayloadReader} refuses it.
    */
   static JsonNode asInBody(JsonNode value, Schema type) {
     if (type.parameters() != null && "union".equals(type.parameters().get(JsonHints.AVRO_TYPE))) {

@@ -18,8 +18,8 @@ import org.apache.kafka.connect.data.Timestamp;
 final class AvroScalarSchemas {
 
   /**
-   * The limit of a decimal's precision and fixed size, as in PostgreSQL. Even a short number is
-   * padded to the full scale and size, so huge values would waste memory.
+   * The maximum precision (as in PostgreSQL) and fixed size of a decimal. Every number is padded to
+   * the full scale and size, so more would waste memory.
    */
   private static final int MAX_DIGITS = 1_000;
 
@@ -74,8 +74,8 @@ final class AvroScalarSchemas {
   }
 
   /**
-   * Maps a fixed type. A decimal stays bytes, since as a Decimal it would lose its name and its
-   * padding.
+   * Maps a fixed type. A fixed decimal stays bytes, since Connect's Decimal would lose its name and
+   * its padding.
    */
   static Schema fixed(String name, JsonNode json, String path) {
     int size = json.path("size").isInt() ? json.path("size").intValue() : -1;

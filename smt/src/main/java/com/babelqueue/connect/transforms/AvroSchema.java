@@ -24,8 +24,8 @@ import org.apache.kafka.connect.data.SchemaBuilder;
  * full names.
  *
  * <p>Avro's parser is used only in tests, since it would add its library to every plugin jar.
- * Errors are {@link IllegalArgumentException}s whose message omits its subject, "The file". Used
- * once, by one thread.
+ * Errors are {@link IllegalArgumentException}s whose message needs a prefix such as "The file".
+ * Used once, by one thread.
  */
 final class AvroSchema {
 
@@ -46,7 +46,7 @@ final class AvroSchema {
   private int nodes;
 
   /**
-   * Creates a converter for one schema file.
+   * Creates an instance for one schema file.
    *
    * @param reader the reader for message bodies, which also checks the schema's defaults
    */
@@ -99,8 +99,7 @@ final class AvroSchema {
   }
 
   /**
-   * Returns the name, or throws if it is not valid for a field, a symbol, or a type without its
-   * namespace.
+   * Returns a field name, enum symbol or unqualified type name, or throws if it is invalid in Avro.
    */
   static String checkedName(String name, String path) {
     if (!NAME.matcher(name).matches()) {

@@ -45,8 +45,8 @@ final class BodySchema {
    * Derives the schema.
    *
    * @param name the name of the outermost Struct
-   * @param sanitize whether field names are made valid too
-   * @throws IllegalArgumentException whose message omits its subject, "The file"
+   * @param sanitize whether field names are made valid for Avro, as Struct names always are
+   * @throws IllegalArgumentException whose message needs a prefix such as "The file"
    */
   BodySchema(SchemaReferences file, String name, boolean sanitize, boolean numbersAsText) {
     Map<String, Object> json = new Inlining(file).of(file.root());
@@ -99,7 +99,7 @@ final class BodySchema {
     return closed;
   }
 
-  /** Returns the schema whose field names are the JSON member names, unsanitized. */
+  /** Returns the schema whose field names are the unsanitized JSON member names. */
   Schema asWritten() {
     return asWritten;
   }
@@ -244,8 +244,8 @@ final class BodySchema {
     }
 
     /**
-     * Converts scalars and lists to Java values. An object stays a node of the file, since its
-     * position determines how its references resolve.
+     * Converts scalars and lists to Java values. An object stays a JsonNode, since its position in
+     * the file determines how its references resolve.
      */
     private static Object plain(JsonNode value) {
       return switch (value.getNodeType()) {

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
- * A schema's regular expression with a limit on its work, since some patterns take twice as long
- * for each further character. Thread-safe.
+ * A schema's regular expression with a limit on its work, since backtracking can take exponential
+ * time. Thread-safe.
  */
 final class BoundedPattern implements RegularExpression {
   private static final long BASE_READS = 1_000_000;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** Creates copies of a record with the parts that a transform changes. Stateless. */
 final class ChangedRecord {
   /**
-   * How far ahead of the clock a timestamp may be. Kafka 4 refuses more than an hour by default,
-   * and its brokers' clocks may be behind this machine's.
+   * How far in the future a timestamp may be: Kafka 4's default limit of one hour, minus a minute
+   * for clock skew.
    */
   private static final long MAX_AHEAD_MILLIS = 3_540_000;
 

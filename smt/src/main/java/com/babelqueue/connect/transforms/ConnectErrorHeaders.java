@@ -18,7 +18,6 @@ final class ConnectErrorHeaders {
   /** The stage that failed: a constant of Connect's Stage. */
   static final String STAGE = "__connect.errors.stage";
 
-  /** Class name of the exception. */
   static final String EXCEPTION_CLASS = "__connect.errors.exception.class.name";
 
   /** Message of the exception; null when it had none. */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> source or sink record
  */
 public final class ContentMatches<R extends ConnectRecord<R>> implements Predicate<R>, Versioned {
-  /** The summary of this predicate for the reference. */
+  /** The summary of this predicate for the generated docs. */
   public static final String OVERVIEW_DOC =
       "True for records whose header, property, key or body field matches one of the given values."
           + " Always false for records that the same task dead-lettered. See docs/routing.md.";
@@ -131,8 +131,8 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
     if (PutAsideHeaders.areOf(record)) {
       return false;
     }
-    // False lets Filter keep a tombstone, which has no body to test and may delete a record that
-    // was kept.
+    // A tombstone has no body to test. Filter must keep it, since it may delete an earlier record
+    // that passed.
     if (record.value() == null
         && variables.values().stream().anyMatch(ContentVariable::readsBody)) {
       return false;

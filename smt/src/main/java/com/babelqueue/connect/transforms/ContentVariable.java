@@ -65,7 +65,7 @@ final class ContentVariable {
                   .map(property -> "property." + property))
           .collect(Collectors.toUnmodifiableSet());
 
-  /** The properties that an envelope has in its body instead of a header. */
+  /** The properties that are read from the envelope if the record has no header for them. */
   private static final Map<String, Function<Envelope, @Nullable String>> OF_ENVELOPE =
       Map.of("id", Envelope::id, "type", Envelope::urn, "correlation.id", Envelope::traceId);
 
@@ -97,7 +97,7 @@ final class ContentVariable {
    * Returns the variable's value in a record: text, a number or a boolean, or null if there is
    * none.
    *
-   * @throws IllegalArgumentException if it cannot be read; the message omits its subject, "The
+   * @throws IllegalArgumentException if it cannot be read; the message needs a prefix such as "The
    *     content"
    */
   @Nullable Object valueIn(ConnectRecord<?> record) {
@@ -129,7 +129,7 @@ final class ContentVariable {
     if (header == null) {
       return null;
     }
-    // Connect's dates are midnight in UTC, but SimpleHeaderConverter parses in the worker's zone.
+    // SimpleHeaderConverter parses a date as midnight in the worker's time zone, not in UTC.
     if (header.value() instanceof java.util.Date day
         && Date.SCHEMA.equals(header.schema())
         && !day.toInstant().equals(day.toInstant().truncatedTo(ChronoUnit.DAYS))) {

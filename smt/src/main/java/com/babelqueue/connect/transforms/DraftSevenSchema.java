@@ -29,7 +29,7 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
   private static final String META_SCHEMA = "http://json-schema.org/draft-07/schema#";
   private static final String PRODUCER = "producer-envelope.schema.json";
 
-  /** The most zeros that a number may expand to, which is more than any double needs. */
+  /** The most zeros that a number's exponent may stand for; more than any double needs. */
   private static final int MAX_ZEROS = 400;
 
   /**
@@ -53,8 +53,8 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
   /**
    * Compiles a user's payload schema. Its formats are ignored, as the standard allows.
    *
-   * @throws IllegalArgumentException if it has a reference to something outside it; the message
-   *     omits its subject, "a schema that"
+   * @throws IllegalArgumentException if it cannot be compiled, as with an external {@code $ref};
+   *     the message needs a prefix such as "a schema that"
    */
   static DraftSevenSchema ofPayload(JsonNode schema) {
     try {
@@ -92,7 +92,7 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
   /**
    * Returns the first violation, or null if the value is valid.
    *
-   * @param value its numbers may change their representation, but not their value
+   * @param value modified in place: whole numbers such as 1.0 become integers
    */
   @Nullable SchemaViolation firstViolation(JsonNode value) {
     if (!isComparable(value)) {
@@ -148,8 +148,8 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
   }
 
   /**
-   * Whether all numbers are small enough to compare. The validator writes them out in full,
-   * whatever their exponent.
+   * Whether all exponents are small enough for the validator, which expands each number to all its
+   * digits.
    */
   private static boolean isComparable(JsonNode value) {
     if (value.isBigDecimal()) {

@@ -106,7 +106,6 @@ abstract class EnvelopeTransform<R extends ConnectRecord<R>> extends RecordTrans
         headers);
   }
 
-  /** The type of the headers to write. */
   final HeaderType headerType() {
     return headerType;
   }
@@ -114,6 +113,6 @@ abstract class EnvelopeTransform<R extends ConnectRecord<R>> extends RecordTrans
   /** Reads the subclass's own settings. */
   abstract void configure(AbstractConfig config);
 
-  /** Transforms a record whose value is acceptable. */
+  /** Transforms a record whose value is an acceptable envelope. */
   abstract R apply(R record, RecordBody body, Envelope envelope);
 }

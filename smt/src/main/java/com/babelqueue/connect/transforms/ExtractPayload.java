@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTransform<R>
     implements Supplier<List<String>> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Replace the BabelQueue envelope in the record value by its data, as JSON text, a schemaless map or"
           + " a Struct, and copy its URN, ids and attempts to headers.";

@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * maps, defaults and unions.
  *
  * <p>Relaxing a JSON Schema should give a backward-compatible Avro schema. So an Avro record's name
- * depends on its path alone, unless two names collide. All object alternatives of a value share one
- * Avro record, so a new alternative only adds optional fields. Errors are {@link
- * IllegalArgumentException}s whose message omits its subject, "The file". Used once, by one thread.
+ * depends only on its path in the body, unless two names collide. All object alternatives of a
+ * value share one Avro record, so a new alternative only adds optional fields. Errors are {@link
+ * IllegalArgumentException}s whose message needs a prefix such as "The file". Used once, by one
+ * thread.
  */
 final class FullSchema {
 
@@ -42,7 +43,7 @@ final class FullSchema {
   private boolean closed;
 
   /**
-   * Creates a converter for one schema file.
+   * Creates an instance for one schema file.
    *
    * @param sanitize whether field names are made valid for Avro
    * @param reader the reader for message bodies, which also parses the schema's defaults
@@ -140,8 +141,8 @@ final class FullSchema {
   }
 
   /**
-   * Returns the schema of an array's items. A tuple's items may be anything, since a Connect array
-   * cannot vary by position.
+   * Returns the schema of an array's items. A tuple's items count as untyped, since a Connect array
+   * has one item type.
    */
   private static JsonNode items(ObjectNode array) {
     JsonNode items = array.path("items");
@@ -324,8 +325,7 @@ final class FullSchema {
   }
 
   /**
-   * Returns the value of a default, or null if it does not match its type, which JSON Schema
-   * allows.
+   * Parses a default. Returns null if it does not match its type; JSON Schema allows such defaults.
    */
   private @Nullable Object defaultValue(JsonNode fallback, Schema type) {
     try {

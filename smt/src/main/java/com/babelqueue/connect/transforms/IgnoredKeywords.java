@@ -15,8 +15,8 @@ final class IgnoredKeywords {
   static final String SENSITIVE = "x-gdpr-sensitive";
 
   /**
-   * The keywords that are ignored without a warning. In every dialect they restrict nothing, or
-   * only together with a keyword that does cause a warning.
+   * The keywords that are ignored without a warning. They constrain no value, except through a
+   * keyword such as {@code $ref} that causes its own warning.
    */
   private static final Set<String> SILENT =
       Set.of(

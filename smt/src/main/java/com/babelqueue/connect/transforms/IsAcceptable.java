@@ -7,16 +7,15 @@ import org.apache.kafka.connect.connector.ConnectRecord;
 /**
  * True for a record whose value is an envelope that a consumer may handle (A1 to A6).
  *
- * <p>For one thread at a time, as Connect calls it.
+ * <p>Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class IsAcceptable<R extends ConnectRecord<R>> extends EnvelopePredicate<R> {
-  /** The summary of this predicate for the reference. */
+  /** The summary of this predicate for the generated docs. */
   public static final String OVERVIEW_DOC =
       "True for records whose value is an acceptable BabelQueue envelope.";
 
-  /** The definition of the settings, which is empty. */
   public static final ConfigDef CONFIG_DEF = new ConfigDef();
 
   @Override

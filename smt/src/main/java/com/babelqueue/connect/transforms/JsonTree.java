@@ -20,7 +20,7 @@ final class JsonTree {
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-          // Names with colliding hashes are slow to parse, but still a valid payload.
+          // Member names with colliding hashes are slow to parse, but valid.
           .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
           .streamReadConstraints(
               StreamReadConstraints.builder()

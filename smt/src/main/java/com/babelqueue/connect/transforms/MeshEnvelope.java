@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
  * Converts a mesh event to a BabelQueue envelope, and back (K-MESH-4, K-MESH-5). The same event
  * always gives the same bytes, so a redelivery keeps its identity across the two formats.
  *
- * <p>Data without an envelope field goes into extra keys of {@code meta}: {@code mesh_node}, {@code
- * mesh_schema}, and {@code mesh_time} and {@code mesh_causation_id} if {@code created_at} or {@code
- * trace_id} cannot reproduce the header's exact text. Immutable.
+ * <p>Event headers without an envelope field go into extra keys of {@code meta}: {@code mesh_node},
+ * {@code mesh_schema}, and {@code mesh_time} and {@code mesh_causation_id} if {@code created_at} or
+ * {@code trace_id} cannot reproduce the header's exact text. Immutable.
  *
  * @param wrapField the member name that wraps a payload that is not an object; null refuses such a
  *     payload
  * @param defaultNode the {@code x-node} for an envelope without {@code mesh_node}; null refuses
  *     such an envelope
- * @param lang the {@code meta.lang} of the envelopes that it writes
+ * @param lang the {@code meta.lang} of the created envelopes
  */
 record MeshEnvelope(@Nullable String wrapField, @Nullable String defaultNode, String lang) {
   private static final String NODE = "mesh_node";

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> source or sink record
  */
 public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform<R> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Validate module-to-module mesh events (subject, headers and payload), build them from one JSON object, and convert them to and from the BabelQueue envelope.";
 

@@ -38,7 +38,10 @@ record MeshSubject(String module, String key) {
     return subject;
   }
 
-  /** Parses a subject by position, so a module or a part of a key may be called {@code event}. */
+  /**
+   * Parses a subject. Tokens are identified by position, so a module or key token may itself be
+   * {@code event}.
+   */
   static MeshSubject parse(@Nullable String text) throws MeshViolation {
     if (text != null && text.startsWith(START)) {
       int end = text.indexOf('.', START.length());

@@ -2,7 +2,7 @@ package com.babelqueue.connect.transforms;
 
 /**
  * Signals a record that is not a mesh event, or cannot be converted to the other format. The
- * message omits its subject, "The record at … " and never quotes its content.
+ * message follows the words "The record at … ", and never quotes the record's content.
  */
 final class MeshViolation extends Exception {
   private static final long serialVersionUID = 1L;

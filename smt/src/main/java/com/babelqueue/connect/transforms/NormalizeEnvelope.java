@@ -23,7 +23,7 @@ import org.apache.kafka.connect.data.Schema;
  * @param <R> source or sink record
  */
 public final class NormalizeEnvelope<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Remove the forbidden keys from the BabelQueue envelope in the record value and write its URN only in job, not urn; the rest is unchanged.";
 

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform<R>
     implements Supplier<List<String>> {
 
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Turn a record value that is a JSON object, as bytes or text, into a map or, with a JSON Schema"
           + " or Avro schema, into a Struct for JSON, Avro and Protobuf converters.";
@@ -131,8 +131,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
                   + " and the topic's max.message.bytes, or the converted record fails the task.");
 
   /**
-   * The limit of absent fields. Avro needs a byte for each absent field, so a Struct with more than
-   * the default 2^20 would exceed Kafka's default record size limit.
+   * The limit of absent fields. The default is 2^20, since Avro writes a byte for each, and more
+   * would exceed Kafka's default record size limit.
    */
   static final Setting<Integer> MAX_ABSENT_FIELDS =
       Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))

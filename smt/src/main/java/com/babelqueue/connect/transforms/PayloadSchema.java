@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It applies {@code const}, {@code enum} and a single {@code type}; with {@code object} also
  * {@code required}, {@code properties} and {@code additionalProperties: false}, with {@code array}
  * one schema as {@code items}, with {@code string} a {@code minLength} in code points, with {@code
- * integer} and {@code number} a {@code minimum}. All else, including {@code maxLength}, {@code
- * format} and {@code $ref}, is ignored, and so is a keyword whose schema lacks the matching {@code
- * type}.
+ * integer} and {@code number} a {@code minimum}. Every other keyword, including {@code maxLength},
+ * {@code format} and {@code $ref}, is ignored, and so is a keyword whose schema lacks the matching
+ * {@code type}.
  *
  * <p>A value marked {@code x-gdpr-sensitive} may be text whatever its type, since it is encrypted
  * in transit (PSC-7).
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * 2.0.8 departs from the contract. It treats {@code [1]} and {@code [1.0]} as different in a {@code
  * const} (PSC-6), and checks {@code type} before {@code const} and {@code enum} (PSC-2). It
  * considers {@code 1e999999999} less than 1, and writes that number out in full to compare it with
- * an {@code enum}, which would stop a worker. That library always checks that a file is a valid
- * schema; see {@link DraftSevenSchema#ofSchemas}.
+ * an {@code enum}, which would stop a worker. Schema files themselves are always validated with
+ * that library; see {@link DraftSevenSchema#ofSchemas}.
  */
 final class PayloadSchema {
   private enum Type {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The payload schemas of a directory, by URN (PSC-5). Each {@code *.json} file directly in it holds
- * one JSON Schema for the URN in its {@code $id}. If that is absent or a URL, the file's name gives
- * the URN, in which {@code %3A} may stand for a colon.
+ * one JSON Schema for the URN in its {@code $id}. If {@code $id} is absent or a URL, the file's
+ * name gives the URN, in which {@code %3A} may stand for a colon.
  *
  * <p>Read once, when a transform is configured.
  *
@@ -133,7 +133,10 @@ record PayloadSchemas(Map<String, byte[]> byUrn, List<String> warnings) {
     return new ConfigException(DIRECTORY, directory, fault);
   }
 
-  /** Checks the setting; validation also refuses a file that would apply to no message. */
+  /**
+   * Validates {@code schemas.directory}. Config validation refuses a file with no URN in its {@code
+   * $id} or name.
+   */
   static final class Validator implements StrictValidator {
     @Override
     public void ensureValid(String key, @Nullable Object value) {

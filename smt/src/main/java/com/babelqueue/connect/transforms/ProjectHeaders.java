@@ -18,12 +18,12 @@ import org.apache.kafka.connect.header.Headers;
  * Writes the contract's six Kafka headers from the envelope in the value, and makes {@code
  * meta.created_at} the record's timestamp (PRJ-1 to PRJ-5, KFK-1).
  *
- * <p>For one thread at a time, as Connect calls it.
+ * <p>Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Set the six bq- headers of the BabelQueue contract and the record timestamp from the envelope in"
           + " the record value.";

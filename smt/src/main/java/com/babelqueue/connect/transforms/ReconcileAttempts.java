@@ -27,7 +27,7 @@ import org.apache.kafka.connect.header.Headers;
  * @param <R> source or sink record
  */
 public final class ReconcileAttempts<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Reconcile the attempts counter of a BabelQueue envelope with the delivery count of the broker it"
           + " came from, which is read from a record header.";

@@ -39,8 +39,8 @@ final class RecordCoordinates {
   }
 
   /**
-   * Returns a copy that has the record's initial source offset. A source may compute the final
-   * offset only when Connect stores it.
+   * Returns a copy with the source offset that the record was created with. A SourceRecord subclass
+   * may report another offset when Connect stores it.
    */
   private static SourceRecord asBuilt(SourceRecord record) {
     return record.newRecord(

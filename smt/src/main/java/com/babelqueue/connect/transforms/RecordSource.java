@@ -57,7 +57,7 @@ record RecordSource(String kind, String name) {
   }
 
   /**
-   * Returns this source's value in a record; null if the record has none, or if this is a keyword.
+   * Returns the selected header, field or key; null if it is absent, or {@code kind} is a keyword.
    */
   @Nullable SchemaAndValue value(RecordView record) {
     return switch (kind) {

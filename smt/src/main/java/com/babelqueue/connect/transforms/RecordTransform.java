@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Configured once, then called by the one task thread that owns the chain.
  */
 abstract class RecordTransform<R extends ConnectRecord<R>> implements Transformation<R>, Versioned {
-  /**
-   * The settings of a transform or predicate that Connect itself reads, and passes on with the
-   * others.
-   */
+  /** Connect's own settings, which it also passes to a transform or predicate. */
   private static final Set<String> CONNECT_SETTINGS =
       Set.of("type", "predicate", "negate", "plugin.version");
 
@@ -34,9 +31,9 @@ abstract class RecordTransform<R extends ConnectRecord<R>> implements Transforma
   }
 
   /**
-   * Reads settings by their definition.
+   * Parses and validates settings.
    *
-   * @throws ConfigException naming the setting at fault, also one that the definition does not know
+   * @throws ConfigException naming an invalid or unknown setting
    */
   static AbstractConfig parse(ConfigDef definition, Map<String, ?> settings) {
     for (String key : new TreeSet<>(settings.keySet())) {

@@ -31,14 +31,14 @@ final class RecordView {
   @Nullable SchemaAndValue header(String name) {
     Header header = record.headers().lastWithName(name);
     if (header == null) {
-      // Tolerates a space after the colon of header:name.
+      // A setting may say "header: name", with a space.
       header = record.headers().lastWithName(name.strip());
     }
     return header == null ? null : present(header.schema(), header.value());
   }
 
   /**
-   * A member of the value: of a Map, of a Struct, or of a JSON object that bytes or text hold.
+   * Returns a member of the record's value, which may be a Map, a Struct, or JSON bytes or text.
    *
    * @param path as {@link MemberPath} reads it; empty for the value itself
    * @return null when there is no such member or it is null
@@ -52,7 +52,10 @@ final class RecordView {
     return spaced(record.keySchema(), record.key(), path);
   }
 
-  /** Looks up a member, tolerating a space after the colon of field:path. */
+  /**
+   * Looks up a member, and retries without surrounding spaces, since a setting may say "field:
+   * path".
+   */
   private static @Nullable SchemaAndValue spaced(
       @Nullable Schema schema, @Nullable Object value, String path) {
     SchemaAndValue found = member(schema, value, path);

@@ -46,13 +46,13 @@ final class RefusedRecords {
   private final Behavior behavior;
   private final TopicTemplate routeTopic;
 
-  /** The reasons that have been logged. Owned by the transform's thread. */
+  /** The reasons that have been logged. */
   private final Set<String> reported = new HashSet<>();
 
   /**
    * Reads the settings.
    *
-   * @param config parsed with a definition that {@link #define} added the keys to
+   * @param config must include the settings from {@link #define}
    * @throws ConfigException naming the setting at fault
    */
   RefusedRecords(AbstractConfig config) {

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * Sends a record to the topic that its message's URN is mapped to. The URN is read from the body,
  * never from a header (PRJ-4, POI-3).
  *
- * <p>For one thread at a time, as Connect calls it.
+ * <p>Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Set the topic of a record from the URN of the BabelQueue envelope in its value, by a list of URN"
           + " patterns and topic templates.";

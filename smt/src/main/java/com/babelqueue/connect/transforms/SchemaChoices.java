@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Flattens a JSON Schema into a list of alternatives, called <em>choices</em>. Each choice has at
  * most one {@code type}, and its top-level {@code $ref}, {@code allOf}, {@code anyOf} and {@code
- * oneOf} are resolved. Errors are {@link IllegalArgumentException}s whose message omits its
- * subject, "The file". Not thread-safe.
+ * oneOf} are resolved. Errors are {@link IllegalArgumentException}s whose message needs a prefix
+ * such as "The file". Not thread-safe.
  */
 final class SchemaChoices {
 

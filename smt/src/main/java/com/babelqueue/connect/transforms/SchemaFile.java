@@ -17,8 +17,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * Reads a JSON Schema file as people save it: in any Unicode encoding, with comments and trailing
- * commas. Stateless.
+ * Reads a schema file leniently: in any Unicode encoding, with comments and trailing commas.
+ * Stateless.
  */
 final class SchemaFile {
 
@@ -39,7 +39,7 @@ final class SchemaFile {
 
   private SchemaFile() {}
 
-  /** Returns the error for a file with an invalid default, including the reader's reason. */
+  /** Returns the error for a file with an invalid default, including the cause's message. */
   static IllegalArgumentException wrongDefault(IllegalArgumentException cause) {
     return new IllegalArgumentException(
         "has a default that " + cause.getMessage() + ". Correct or remove that default", cause);
@@ -56,8 +56,8 @@ final class SchemaFile {
   /**
    * The schema as standard JSON in UTF-8.
    *
-   * @throws IllegalArgumentException with the cause and the line; the message omits its subject,
-   *     "The file"
+   * @throws IllegalArgumentException with the cause and the line; the message needs a prefix such
+   *     as "The file"
    */
   static byte[] read(Path file) {
     try {

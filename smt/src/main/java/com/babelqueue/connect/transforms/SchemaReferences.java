@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resolves {@code $ref} within one JSON Schema file, for {@code schema.types=basic} and {@code
  * full}. A reference may be a JSON pointer, an anchor, or the {@code $id} of a bundled schema. It
- * reads no other file and no URL. Errors are {@link IllegalArgumentException}s whose message omits
- * its subject, "The file". Not thread-safe.
+ * reads no other file and no URL. Errors are {@link IllegalArgumentException}s whose message needs
+ * a prefix such as "The file". Not thread-safe.
  */
 final class SchemaReferences {
 
   static final int MAX_REF_CHAIN = 1_000;
 
-  /** The keywords whose values are data, in which an {@code id} identifies no schema. */
+  /** The keywords whose values are data, not subschemas, so any {@code id} in them is ignored. */
   private static final Set<String> DATA = Set.of("default", "const", "enum", "example", "examples");
 
   private static final Set<String> DEFINITIONS = Set.of("$defs", "definitions");
@@ -36,7 +36,7 @@ final class SchemaReferences {
   private static final Pattern NOT_IN_URI = Pattern.compile("[^\\w.~:/?@!$&'()*+,;=%-]");
 
   /**
-   * The file, or a schema in it that has an address of its own.
+   * The file, or a subschema with its own URI from {@code $id}.
    *
    * @param bundled whether it is under {@code $defs} or {@code definitions}, and so reachable only
    *     by reference
@@ -164,7 +164,8 @@ final class SchemaReferences {
       // The reference is inside its own target, so it is recursive like a reference to the file.
       return root();
     }
-    // Many files give their parts an $id, and still write their pointers from the top of the file.
+    // Also tries the enclosing scopes: many files use root-relative pointers in subschemas that
+    // have an $id.
     for (; resource != null; resource = parts[0].isEmpty() ? resource.outer() : null) {
       JsonNode target = find(resource, fragment);
       if (!target.isMissingNode()) {

@@ -16,8 +16,8 @@ import org.apache.kafka.connect.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses records of another schema version by their version header alone, without reading the
- * value (GATE-1 to GATE-7, GATE-11, GATE-12).
+ * Refuses records whose header gives a schema version other than 1, without reading the value
+ * (GATE-1 to GATE-7, GATE-11, GATE-12).
  *
  * <p>Put it first in a chain. Records with a null value pass. Connect calls it from one thread at a
  * time.
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> source or sink record
  */
 public final class SchemaVersionGate<R extends ConnectRecord<R>> extends RecordTransform<R> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Fail on, drop or route to another topic the records whose schema version header is present, not"
           + " blank and not 1, before their value is decoded.";

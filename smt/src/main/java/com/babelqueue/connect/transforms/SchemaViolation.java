@@ -28,10 +28,7 @@ record SchemaViolation(@Nullable String location, String keyword, @Nullable Stri
     return new SchemaViolation("", "required", member);
   }
 
-  /**
-   * Returns this violation with the name or index of its enclosing member prepended to the
-   * location.
-   */
+  /** Returns a copy whose location is prefixed with a member name or array index. */
   SchemaViolation in(String name) {
     String token = name.replace("~", "~0").replace("/", "~1");
     return new SchemaViolation("/" + token + location, keyword, member);

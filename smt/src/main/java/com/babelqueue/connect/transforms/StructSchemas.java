@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An object with {@code properties} is a Struct, with fields in file order that are optional
  * unless {@code required}; a list with {@code items} is an array; string, boolean, integer and
- * number are STRING, BOOLEAN, INT64 and FLOAT64. An untyped {@code enum} or {@code const} of texts
- * only is STRING. Anything else becomes optional text that holds the value as JSON.
+ * number are STRING, BOOLEAN, INT64 and FLOAT64. An untyped {@code enum} or {@code const} with only
+ * strings is STRING. Anything else becomes optional text that holds the value as JSON.
  *
  * <p>A nullable type gives the same field, but optional. A value marked {@code x-gdpr-sensitive} is
  * text whatever its type, since it is encrypted in transit (PSC-7). Immutable.
@@ -23,7 +23,7 @@ final class StructSchemas {
   private final boolean numbersAsText;
 
   /**
-   * Creates a converter.
+   * Creates an instance.
    *
    * @param numbersAsText whether numbers become strings of their digits
    */
@@ -89,7 +89,9 @@ final class StructSchemas {
     return (present ? builder : builder.optional()).build();
   }
 
-  /** Returns a schema's only type apart from null, or null if it has no single one. */
+  /**
+   * Returns a schema's type, ignoring {@code "null"} in a list; null if there is none or several.
+   */
   private static @Nullable String type(Map<String, Object> schema) {
     Object type = schema.get("type");
     if (type instanceof List<?> types && types.size() == 2 && types.contains("null")) {

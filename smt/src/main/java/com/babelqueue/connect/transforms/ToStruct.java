@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the body and chosen headers into the fields of a Struct, for consumers that expect another
- * connector's records. For one thread at a time, as Connect calls it.
+ * connector's record format. Connect calls it from one thread at a time.
  *
  * @param <R> source or sink record
  */
 public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<R> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Replace a record value of bytes or text by a Struct whose fields hold that body and chosen headers.";
 

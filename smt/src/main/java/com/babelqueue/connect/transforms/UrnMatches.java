@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> source or sink record
  */
 public final class UrnMatches<R extends ConnectRecord<R>> extends EnvelopePredicate<R> {
-  /** The summary of this predicate for the reference. */
+  /** The summary of this predicate for the generated docs. */
   public static final String OVERVIEW_DOC =
       "True for records whose BabelQueue envelope has a URN that matches one of the given patterns.";
 

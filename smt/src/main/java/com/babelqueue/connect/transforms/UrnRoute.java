@@ -8,12 +8,7 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A route from a URN pattern to a topic. Immutable.
- *
- * @param urns the pattern of the URNs
- * @param topic the template of the topic
- */
+/** A route from a URN pattern to a topic template. Immutable. */
 record UrnRoute(WildcardPattern urns, TopicTemplate topic) {
   static final Set<String> VARIABLES =
       Set.of("topic", "urn", "urn.context", "urn.name", "meta.queue");

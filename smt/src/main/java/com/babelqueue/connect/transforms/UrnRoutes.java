@@ -33,7 +33,7 @@ final class UrnRoutes {
     this.routes = List.copyOf(routes);
   }
 
-  /** Whether any route's topic uses a variable other than these. */
+  /** Whether any route's topic uses a variable outside {@code variables}. */
   boolean takeMoreThan(Set<String> variables) {
     return routes.stream().map(UrnRoute::topic).anyMatch(topic -> topic.takesMoreThan(variables));
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> source or sink record
  */
 public final class ValidateEnvelope<R extends ConnectRecord<R>> extends ValidatingTransform<R> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Fail on, drop or route to another topic the records whose value is not an acceptable BabelQueue"
           + " envelope or, with schema=producer, not one that the producer's JSON Schema allows.";

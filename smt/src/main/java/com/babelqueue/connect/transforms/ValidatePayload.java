@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> source or sink record
  */
 public final class ValidatePayload<R extends ConnectRecord<R>> extends ValidatingTransform<R> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Fail on, drop or route to another topic the records whose BabelQueue envelope is not acceptable or"
           + " has data that the JSON Schema of its URN refuses.";

@@ -18,10 +18,10 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps any record in a canonical envelope: a new message with {@code attempts} 0 (META-1 to
+ * Wraps any record in a BabelQueue envelope: a new message with {@code attempts} 0 (META-1 to
  * META-4). Its id stays the same when the record is read again, so that consumers recognize a
- * redelivery (IDM-1); see {@link RecordCoordinates} for the exception. {@code meta.created_at} is
- * the record's timestamp, or now.
+ * redelivery (IDM-1); see {@link RecordCoordinates} for records that get a random id. {@code
+ * meta.created_at} is the record's timestamp, or now.
  *
  * <p>Key and headers are unchanged, except that {@code bq-} headers other than {@code bq-sink} are
  * removed, since they described another message; a later {@link ProjectHeaders} writes new ones.
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> source or sink record
  */
 public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransform<R> {
-  /** The summary of this transform for the reference. */
+  /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
       "Wrap any record in a BabelQueue envelope, taking URN, id, trace and data from settings, headers, key or fields.";
 

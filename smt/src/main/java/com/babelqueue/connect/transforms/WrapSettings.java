@@ -29,7 +29,6 @@ final class WrapSettings {
     WRAP
   }
 
-  /** Type of the new value. */
   enum Output {
     AUTO,
     BYTES,
