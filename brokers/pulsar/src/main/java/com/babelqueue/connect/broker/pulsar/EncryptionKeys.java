@@ -50,7 +50,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
       files("pulsar.encryption.keys")
           .medium(
               "Public keys",
-              "The public keys that encrypt messages, each under the key name that consumers use: orders=/etc/keys/orders-public.pem. Any one matching private key decrypts. A replaced file takes effect within four hours, or after a restart.");
+              "The public keys that encrypt messages, each under the key name that consumers use: orders=/etc/keys/orders-public.pem. A consumer needs only one of the private keys. A replaced file takes effect within four hours, or after a restart.");
 
   private static final byte[] NONE = {};
 

@@ -124,7 +124,7 @@ public final class PulsarClients {
         topics.stream().map(topic -> client.getPartitionsForTopic(topic, false)).toList();
     List<List<String>> partitions = new ArrayList<>();
     for (int i = 0; i < topics.size(); i++) {
-      partitions.add(await(lookups.get(i), limit, "looking for topic " + topics.get(i)));
+      partitions.add(await(lookups.get(i), limit, "looking up topic " + topics.get(i)));
     }
     return partitions;
   }

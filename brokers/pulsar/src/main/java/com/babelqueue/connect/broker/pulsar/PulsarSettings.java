@@ -50,7 +50,7 @@ public final class PulsarSettings {
       Setting.secret("pulsar.auth.token")
           .high(
               "Token",
-              "A JSON Web Token for authentication. Set this, pulsar.auth.plugin or neither.");
+              "A JSON Web Token for authentication. Do not combine with pulsar.auth.plugin.");
 
   static final Setting<String> AUTH_PLUGIN =
       Setting.optionalText("pulsar.auth.plugin")

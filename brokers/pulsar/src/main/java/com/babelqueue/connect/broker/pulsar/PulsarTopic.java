@@ -50,7 +50,7 @@ public record PulsarTopic(String name) {
           setting
               + ": topic "
               + text
-              + " is not persistent, so the cluster does not store its messages; use a persistent topic");
+              + " has a prefix other than persistent://; service URLs and topics that are not persistent are not supported");
     }
     String[] parts = path.split("/", -1);
     boolean shortName = parts.length == 1 && path.equals(text);

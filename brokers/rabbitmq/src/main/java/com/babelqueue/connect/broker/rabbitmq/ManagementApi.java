@@ -161,7 +161,7 @@ public final class ManagementApi {
       case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
           throw BrokerException.misconfigured(
               settings.usernameKey(),
-              "the management API denied access; check the password and the user's management tag for the URL in "
+              "the management API denied access; check the password, and that the user has the management tag on the broker in "
                   + setting,
               null);
       case HttpURLConnection.HTTP_NOT_FOUND ->

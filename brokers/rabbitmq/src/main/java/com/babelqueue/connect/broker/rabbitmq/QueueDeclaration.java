@@ -47,7 +47,7 @@ public final class QueueDeclaration {
       Setting.flag("rabbitmq.queue.durable", true)
           .low(
               "Durable queues",
-              "Whether the queues that rabbitmq.queue.declare=active creates survive a restart of the broker.");
+              "Whether the queues that rabbitmq.queue.declare=active creates survive a broker restart.");
 
   private static final Setting<List<String>> BINDINGS =
       Setting.list("rabbitmq.queue.bindings", List.of())

@@ -382,7 +382,7 @@ public final class RabbitMqFailures {
    * @param text the reply text
    */
   private record Refusal(int code, String text) {
-    static final Refusal NONE = new Refusal(0, "no answer");
+    static final Refusal NONE = new Refusal(0, "no response");
 
     /** A reply code that Apache Qpid's broker uses and AMQP 0-9-1 does not define. */
     static final int INVALID_ARGUMENT = 542;

@@ -133,7 +133,9 @@ public final class RabbitMqProperties {
             case TTL_MS -> written.expiration(value.toString());
             case APP_ID -> written.appId((String) value);
             case PERSISTENT -> written.deliveryMode((Boolean) value ? PERSISTENT : TRANSIENT);
-            default -> throw new IllegalArgumentException("AMQP has no field for " + property);
+            default ->
+                throw new IllegalArgumentException(
+                    "internal error: AMQP has no field for " + property);
           }
         });
     BasicProperties all = written.build();

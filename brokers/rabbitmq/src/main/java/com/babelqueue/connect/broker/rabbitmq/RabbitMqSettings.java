@@ -163,7 +163,7 @@ public final class RabbitMqSettings {
     if (login() == Login.CERTIFICATE && tls.keyStore().location() == null) {
       problems.accept(
           tls.keyStore().locationKey(),
-          "must name the client certificate, since " + LOGIN + " is certificate");
+          "must name a key store with the client certificate, since " + LOGIN + " is certificate");
     }
   }
 

@@ -80,7 +80,7 @@ public final class RedisElement {
       frame.writeStringField(member, body);
       frame.writeEndObject();
     } catch (IOException e) {
-      throw new UncheckedIOException("writing to memory cannot fail", e);
+      throw new UncheckedIOException("internal error: cannot write a list element to memory", e);
     }
     return out.toString().getBytes(UTF_8);
   }

@@ -114,7 +114,9 @@ public final class RedisSettings {
     if (tokens.areInUse() && password() != null) {
       problems.accept(
           keys.login.key(),
-          "selects token authentication, but a password is set too; remove the password, or choose the login method password");
+          "selects token authentication, but a password is set too; remove the password, or set "
+              + keys.login
+              + "=password");
     }
     if (user() != null && password() == null && !tokens.areInUse()) {
       problems.accept(
@@ -387,7 +389,7 @@ public final class RedisSettings {
                   ValueCheck.ofText(CLIENT_NAME, Keys::checkName))
               .low(
                   "Client name",
-                  "The connections' name in CLIENT LIST; by default babelqueue-, the connector name and a suffix such as the task id. Empty sets no name, for users without permission for CLIENT SETNAME.");
+                  "The connections' name in CLIENT LIST. The default starts with babelqueue- and the connector name. Empty sets no name, for users without permission for CLIENT SETNAME.");
       connectTimeout =
           Setting.integer(prefix + "redis.connect.timeout.ms", 2_000, Range.between(100, 60_000))
               .low(

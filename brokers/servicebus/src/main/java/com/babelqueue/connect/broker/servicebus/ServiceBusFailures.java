@@ -91,7 +91,7 @@ public final class ServiceBusFailures {
       throw of("looking up " + entity, e.getCause());
     } catch (TimeoutException e) {
       throw BrokerException.outage(
-          "looking up " + entity + " failed: Service Bus did not answer in time", e);
+          "looking up " + entity + " failed: Service Bus did not respond in time", e);
     }
   }
 
@@ -315,7 +315,7 @@ public final class ServiceBusFailures {
             .or(() -> find(failure, ServiceBusException.class))
             .orElse(failure);
     if (innermost == null) {
-      return "no answer";
+      return "no response";
     }
     String text = innermost.getMessage();
     return text == null || text.isBlank()

@@ -214,7 +214,7 @@ public record ServiceBusProjection(
                 + property.getKey()
                 + " is larger than the "
                 + MAX_PROPERTY_BYTES
-                + " bytes that Service Bus takes");
+                + " bytes that Service Bus allows");
       }
     }
     return all > MAX_HEADER_BYTES
@@ -222,7 +222,7 @@ public record ServiceBusProjection(
             "headers_too_large",
             "all properties together are larger than the "
                 + MAX_HEADER_BYTES
-                + " bytes that Service Bus takes")
+                + " bytes that Service Bus allows")
         : null;
   }
 

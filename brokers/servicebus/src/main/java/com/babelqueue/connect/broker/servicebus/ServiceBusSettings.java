@@ -60,7 +60,7 @@ public final class ServiceBusSettings {
       Setting.text("servicebus.management.url", null, new HttpAddress())
           .low(
               "Management",
-              "The URL of the Service Bus management API, if not the namespace's address, such as"
+              "The URL of the management API, if not the namespace's address, such as"
                   + " http://localhost:5300 for Microsoft's emulator.");
 
   /**

@@ -123,7 +123,7 @@ public final class PackedAttribute {
     }
     String coding = json(packed, BODY);
     if (coding != null && !BASE64.equals(packed.text(BODY)) && !EMPTY.equals(packed.text(BODY))) {
-      return unknown(message, "the body coding " + coding);
+      return unknown(message, "the body encoding " + coding);
     }
     return new Contents(body(message, packed), headers(message, packed), null);
   }

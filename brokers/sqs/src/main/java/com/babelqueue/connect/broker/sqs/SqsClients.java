@@ -288,7 +288,7 @@ public final class SqsClients implements AutoCloseable {
       sqs.listQueues(request -> request.maxResults(1));
     } catch (SdkException e) {
       if (!SqsFailures.isDenied(e)) {
-        throw failures.of("asking SQS for its queues", e);
+        throw failures.of("listing queues", e);
       }
     }
   }
@@ -313,7 +313,7 @@ public final class SqsClients implements AutoCloseable {
               request -> request.queueUrl(url).attributeNames(VISIBLE, IN_FLIGHT))
           .attributes();
     } catch (SdkException e) {
-      BrokerException failure = failures.of("counting queue " + queue.name(), e);
+      BrokerException failure = failures.of("counting the messages of queue " + queue.name(), e);
       if (failure.isOfPlace()) {
         return Map.of();
       }

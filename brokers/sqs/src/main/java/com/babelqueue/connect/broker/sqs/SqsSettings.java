@@ -63,7 +63,7 @@ public final class SqsSettings {
       Setting.text("sqs.role.arn")
           .medium(
               "Role",
-              "The ARN of a role to assume through STS, using the credentials of the static access key or the default chain.");
+              "The ARN of a role to assume through STS, using the static access key or the default credentials.");
 
   static final Setting<String> ROLE_EXTERNAL_ID =
       Setting.text("sqs.role.external.id")
@@ -77,7 +77,7 @@ public final class SqsSettings {
       Setting.integer("sqs.role.duration.seconds", 3600, Range.between(900, 43_200))
           .low(
               "Role session length",
-              "How long the role's temporary credentials last, in seconds; they are renewed automatically.");
+              "The lifetime in seconds of the role's credentials, which are renewed automatically.");
 
   static final Setting<String> STS_ENDPOINT =
       Setting.text("sqs.sts.endpoint", null, new HttpAddress())
@@ -91,12 +91,14 @@ public final class SqsSettings {
       Setting.integer("sqs.request.timeout.ms", 5_000, Range.atLeast(100))
           .low(
               "Request timeout",
-              "The timeout of one call in ms, including retries but not a long poll's wait. Timeouts can duplicate messages, so deletes get up to four times as long, and receives and sends eight times. Sends are capped at three quarters of send.timeout.ms, but get longer after a send timeout.");
+              "The timeout of one call in ms, including retries but not a long poll's wait. Timeouts can duplicate messages, so deletes get up to 4 times as long, receives and sends up to 8 times. Sends are extended only to 75% of send.timeout.ms, or further after a send times out.");
 
   private static final Setting<Integer> MAX_CONNECTIONS =
       Setting.integer(
               "sqs.max.connections", UNLIMITED_CONNECTIONS, Range.atLeast(UNLIMITED_CONNECTIONS))
-          .low("Connections", "The most connections that one task uses at once; 0 means no limit.");
+          .low(
+              "Connections",
+              "The most connections that one task uses at once; 0 means no limit. Use 0 for a source with a wildcard, since each queue needs a connection.");
 
   /**
    * The longest timeout of a call, as a multiple of {@link #REQUEST_TIMEOUT}. The sink extends it

@@ -108,7 +108,8 @@ public final class ExactTables {
           .get("");
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "cannot decode a header value that the RabbitMQ client decoded earlier", e);
+          "internal error: cannot decode a header value that the RabbitMQ client decoded earlier",
+          e);
     }
   }
 

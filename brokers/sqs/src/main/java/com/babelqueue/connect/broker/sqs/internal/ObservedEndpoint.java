@@ -41,7 +41,8 @@ public final class ObservedEndpoint implements ExecutionInterceptor {
   Endpoint get() {
     Endpoint known = last;
     if (known == null) {
-      throw new IllegalStateException("No queue has been looked up on this connection");
+      throw new IllegalStateException(
+          "internal error: no queue has been looked up on this connection");
     }
     return known;
   }
