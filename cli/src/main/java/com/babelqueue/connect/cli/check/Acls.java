@@ -27,7 +27,7 @@ final class Acls {
   private static final String CONFIGS = "DescribeConfigs";
   private static final String QUEUE = "${queue}";
 
-  /** Matches a config provider's or a deployment's variable, whose value is not in the file. */
+  /** Matches a config provider placeholder or a shell variable, whose value is not in the file. */
   private static final Pattern PLACEHOLDER =
       Pattern.compile("\\$\\{([^}]*:[^}]*|[A-Z][A-Z\\d_]*)}");
 
@@ -77,9 +77,8 @@ final class Acls {
         allow(user("admin.override.", "WORKER"), TOPIC, name, "Create", "Describe");
       }
       if (connector.hasOwnClients()) {
-        // With kafka.bootstrap.servers, the source checks its Write permission and reads the
-        // topic's
-        // settings.
+        // With kafka.bootstrap.servers, the source itself checks its Write permission and reads the
+        // topic's settings.
         allowOwn(name, "Write", CONFIGS);
         if (connector.createsTopics()) {
           allowOwn(name, "Create");
@@ -96,8 +95,8 @@ final class Acls {
   }
 
   /**
-   * Returns the topics that the source writes for a queue. A name that is unknown in advance keeps
-   * its variables.
+   * Returns the topics that the source writes for a queue. Variables that only a running task can
+   * resolve stay in the names.
    */
   private List<String> topicsOf(String queue) {
     SourceTopics source = new SourceTopics(connector.view());
@@ -233,8 +232,7 @@ final class Acls {
     String prefix = name.replaceFirst("(\\*|\\$\\{).*", "");
     String resource = kind.equals(GROUP) ? "group" : "topic";
     if (prefix.isEmpty() || PLACEHOLDER.matcher(name).find()) {
-      // A prefixed grant would cover all topics, or those of every environment, so the user
-      // decides.
+      // Only a note, since a prefixed grant would cover all topics, or those of every environment.
       notes.add(
           "Also grant %s to %s on the %ss that match %s."
               .formatted(

@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
       "  babelqueue-connect apply connectors/ --dry-run"
     })
 public final class ApplyCommand implements Callable<Integer> {
-  /** The most warnings about one update that are printed as text. */
+  /** The maximum number of warnings printed per update; {@code --json} lists all. */
   private static final int MAX_WARNINGS = 20;
 
   private final Context context;

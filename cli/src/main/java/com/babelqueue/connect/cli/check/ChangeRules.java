@@ -77,7 +77,8 @@ final class ChangeRules {
   /**
    * Returns the effects of the update.
    *
-   * @param worker describes the deployed source's queues; null to use only its settings
+   * @param worker looks up the deployed source's queues; null to take them from the source's
+   *     settings
    */
   List<Consequence> consequences(@Nullable Worker worker, Topology topology)
       throws InterruptedException {
@@ -127,7 +128,7 @@ final class ChangeRules {
     if (before.isOurs()) {
       return after.list(key).stream();
     }
-    // If the setting has no equivalent, no queue is known to be lost.
+    // If we have no equivalent setting, the old queues count as still used.
     return ForeignSettings.ours(key, before.isSource())
         .map(after::list)
         .orElse(before.list(key))
@@ -155,7 +156,8 @@ final class ChangeRules {
                 queue.state != State.MISSING
                     && queue.state != State.CREATED
                     && !queue.name.matches("(?s).*(\\*|\\$\\{).*"))
-        // Without a state from the broker, the name may be a topic pattern and not a queue.
+        // If the broker did not describe the queue, its name may be a topic pattern and not a
+        // queue.
         .filter(queue -> queue.state != null || before.setting(PATTERN_KEY).isEmpty())
         .filter(queue -> queue.ours().filter(own -> own.state == State.CREATED).isEmpty())
         .flatMap(

@@ -45,7 +45,7 @@ final class CheckReport {
   /** The checks that were skipped, each with its reason. */
   private final Set<String> unchecked = new LinkedHashSet<>();
 
-  /** The remarks that concern no particular setting. */
+  /** Notes that concern no particular setting. */
   private final Set<String> remarks = new LinkedHashSet<>();
 
   CheckReport(Terminal terminal, Path file, boolean alone) {
@@ -137,8 +137,7 @@ final class CheckReport {
   }
 
   /**
-   * Returns notes on skipped checks and on facts that could not be looked up, and the other
-   * remarks.
+   * Returns the notes on skipped checks and failed broker lookups, followed by {@link #remarks}.
    */
   Stream<String> remarks() {
     List<String> lines = new ArrayList<>(unchecked);

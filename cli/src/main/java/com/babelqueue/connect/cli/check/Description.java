@@ -238,7 +238,6 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
     }
   }
 
-  /** Returns the display term for a subscription: "group" on a stream, else "subscription". */
   static String noun(QueueFacts queue) {
     return "stream".equals(queue.kind) ? "group" : "subscription";
   }
@@ -276,7 +275,6 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
     return facts.isEmpty() ? "" : ": " + facts;
   }
 
-  /** Describes where a new subscription starts. */
   static String start(Subscription subscription, QueueFacts queue) {
     if (!"first".equals(subscription.start)) {
       return "starts with the next message";

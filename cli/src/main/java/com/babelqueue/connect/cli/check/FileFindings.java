@@ -52,7 +52,10 @@ final class FileFindings {
   private final boolean alone;
   private final CheckReport report;
 
-  /** The queues of each of our broker connectors that the worker describes or accepts, by name. */
+  /**
+   * The queues by connector name, for our broker connectors whose validation passed or described
+   * their queues.
+   */
   private final Map<String, SurveyResult> surveys = new HashMap<>();
 
   private final List<ConnectorFile.Entry> entries = new ArrayList<>();
@@ -65,8 +68,8 @@ final class FileFindings {
   /**
    * Reads the file.
    *
-   * @param alone whether the file was the only argument; otherwise a malformed file is reported,
-   *     not thrown
+   * @param alone whether the file was the only argument; if not, a malformed file causes a finding
+   *     instead of an exception
    */
   FileFindings(Terminal terminal, Path file, boolean alone) {
     this.terminal = terminal;
@@ -110,7 +113,8 @@ final class FileFindings {
       ConnectorState connector = entry.connector();
       List<Finding> mistakes = FileRules.in(entry);
       report.add(connector, mistakes);
-      // A worker's errors about a value with quotes or a comment would only mislead.
+      // Skips validation if a .properties value has quotes or a comment, since the errors would
+      // mislead.
       if (entry.form() != ConnectorFile.Form.PROPERTIES
           || mistakes.stream()
               .noneMatch(mistake -> mistake.severity() == Finding.Severity.PROBLEM)) {
@@ -172,7 +176,8 @@ final class FileFindings {
       if (queues != null) {
         QueueRules rules = new QueueRules(connector, queues, topology);
         report.add(connector, rules.all());
-        // Without the worker's connectors, the counted consumers may be this source's own tasks.
+        // If the deployed connectors are unknown, the queue's consumers may be this source's own
+        // tasks.
         report.add(connector, deployed == null ? List.of() : rules.otherConsumers());
         report.add(new Description(connector, queues, TopicSurvey.named(connector, queues)));
       }
@@ -256,7 +261,8 @@ final class FileFindings {
       return List.of(missingPlugin(worker, type));
     }
     List<Finding> atStart = ConnectRules.beyondValidation(connector.view());
-    // A worker's validation fails on an override of the wrong type.
+    // A client override of the wrong type fails the whole request, so the local findings are
+    // reported instead.
     if (!response.isOk() && atStart.stream().anyMatch(Finding::isProblem)) {
       return atStart;
     }

@@ -37,7 +37,7 @@ final class FileSet {
    */
   private final boolean single;
 
-  /** The topology of the files' connectors, and after {@link #addDeployed} of the worker's too. */
+  /** The topology of the files' connectors; {@link #addDeployed} adds the worker's connectors. */
   private Topology topology;
 
   FileSet(Terminal terminal, Path first, List<Path> more) {
@@ -100,7 +100,7 @@ final class FileSet {
         return false;
       }
     } catch (CommandFailure e) {
-      // The file's check reports this failure.
+      // FileFindings reports the unreadable file.
     }
     return true;
   }

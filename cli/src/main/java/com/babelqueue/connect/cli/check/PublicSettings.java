@@ -70,7 +70,7 @@ final class PublicSettings {
     }
   }
 
-  /** Whether a setting's value may be printed; also true if it is not set. */
+  /** Whether a setting's value may be printed; true for an unset setting. */
   boolean isPublic(String key, Secrets secrets) {
     String value = settings.asMap().get(key);
     if (value == null) {

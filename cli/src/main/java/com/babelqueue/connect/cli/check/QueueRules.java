@@ -120,8 +120,9 @@ final class QueueRules {
   }
 
   /**
-   * Warns of a new subscription on a queue where a source has used another subscription, as after a
-   * rename. Does not warn if another source still uses the old subscription for another topic.
+   * Warns if the source would create a subscription beside one that a source used earlier, as after
+   * a rename. Does not warn if another source still reads the old subscription into a different
+   * Kafka topic.
    */
   private Optional<Finding> newGroup(QueueFacts queue) {
     return queue

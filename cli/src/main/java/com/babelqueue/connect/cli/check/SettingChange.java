@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SettingChange(String key, @Nullable String from, @Nullable String to) {
 
-  /** Returns the differences, sorted by key. */
+  /** Returns the changed settings, sorted by key. */
   static List<SettingChange> between(
       ConnectorSettings before, ConnectorSettings after, Worker worker, Secrets secrets)
       throws InterruptedException {

@@ -36,7 +36,7 @@ final class Topology {
 
   private final Set<Hop> hops = new LinkedHashSet<>();
 
-  /** The worker's connectors, including those of other projects. */
+  /** The worker's connectors, including third-party ones. */
   private final List<ConnectorState> deployed;
 
   private final List<ConnectorState> planned;
@@ -58,9 +58,8 @@ final class Topology {
   }
 
   /**
-   * Builds the topology.
-   *
-   * @param planned the files' connectors; each replaces the deployed connector of the same name
+   * Builds the topology. A planned connector, from a file, replaces the deployed connector of the
+   * same name.
    */
   Topology(Collection<ConnectorState> deployed, Collection<ConnectorState> planned) {
     this.deployed = List.copyOf(deployed);
@@ -208,8 +207,8 @@ final class Topology {
   }
 
   /**
-   * Returns the sources whose wildcard seems to compete for a queue. Only the broker can tell
-   * whether the wildcard skips that queue.
+   * Returns the wildcard sources that, by their settings, share a queue with another source. Only
+   * the broker can tell whether the wildcard skips that queue.
    */
   List<ConnectorState> competingWildcards() {
     return queues.stream()

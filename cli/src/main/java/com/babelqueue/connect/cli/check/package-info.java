@@ -1,5 +1,5 @@
 /**
- * The commands that check a file and apply it. Start with {@link
+ * The commands {@code check} and {@code apply}. Start with {@link
  * com.babelqueue.connect.cli.check.FileFindings}.
  */
 @NullMarked

@@ -35,11 +35,12 @@ import org.jspecify.annotations.Nullable;
  * of those topics and of its consumer group. For one thread.
  */
 final class BacklogRules {
-  /** The age of the oldest record from which a new sink's backlog causes a warning. */
+  /** A new sink's backlog causes a warning if its oldest record is at least this old. */
   private static final Duration HISTORY_AGE = Duration.ofHours(1);
 
   /**
-   * The number of unsent records that is reported whatever their age, since they can fill a queue.
+   * A backlog of this size can fill a queue, so it causes a warning at any age, unless our sources
+   * write the topics.
    */
   private static final long LARGE_BACKLOG = 1_000;
 
@@ -70,7 +71,7 @@ final class BacklogRules {
    * Returns the warnings about the consumer group's members and offsets; none if the Kafka user may
    * not read the group.
    *
-   * @param running the connector of this name, if the worker has one that is not stopped
+   * @param running the deployed connector with this sink's name, unless it is stopped
    * @param fed whether a source on the same workers writes all the topics
    */
   List<Finding> ofGroup(Optional<ConnectorState> running, boolean fed)
@@ -88,8 +89,7 @@ final class BacklogRules {
     if (!sink.view().has(Keys.OFFSET_RESET) || sink.view().is(Keys.OFFSET_RESET, "earliest")) {
       fromStart.addAll(topics);
       fromStart.removeAll(committed);
-      // Excludes the running sink's topics, which may lack offsets only because it has just
-      // started.
+      // Excludes the running sink's topics: that sink may just not have committed yet.
       member.ifPresent(old -> fromStart.removeAll(old.topicsRead(topics)));
     }
     Map<TopicPartition, Long> unread = new HashMap<>(offsets.unread(sink.group(), fromStart));

@@ -50,7 +50,7 @@ public final class ClusterTopicRules {
   /** The topics that our sources on the same workers write. */
   private final Set<String> fed = new HashSet<>();
 
-  /** The topics that our sources write with FIFO groups or sessions. */
+  /** The topics that our sources fill from FIFO queues or sessions. */
   private final Set<String> fedWithGroups = new HashSet<>();
 
   /** A Kafka lookup that yields only warnings and notes. */
@@ -101,7 +101,7 @@ public final class ClusterTopicRules {
         .forEach(topic -> toBeCreated.add(topic.replace(ANY, "*")));
   }
 
-  /** Reports named topics that are missing or look misspelt, without a request to Kafka. */
+  /** Reports configured topics that are missing or look misspelt, without contacting Kafka. */
   public List<Finding> missing(ConnectorState connector)
       throws BrokerException, InterruptedException {
     Set<String> named = connector.namedTopics().keySet();
@@ -176,7 +176,7 @@ public final class ClusterTopicRules {
   }
 
   /**
-   * Runs a lookup for warnings. Its failure is ignored, so that the other findings are still
+   * Runs an {@link Observation}. A Kafka failure is ignored, so that the other findings are still
    * reported.
    */
   private static List<Finding> observe(ConnectorState connector, Observation observation)

@@ -51,7 +51,6 @@ public final class ConnectorFile {
   private static final ObjectMapper JSON =
       JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
-  /** The format of a file. */
   public enum Form {
     JSON,
     /** JSON with {@code config}, but without the required top-level {@code name}. */
@@ -77,16 +76,15 @@ public final class ConnectorFile {
   public static List<Entry> read(TextFile saved) {
     List<Entry> connectors = parse(saved);
     // The connector's name defaults to the file's name, since the body of PUT
-    // /connectors/<name>/config need not have a
-    // name.
+    // /connectors/<name>/config may omit the name.
     String name = String.valueOf(saved.file().getFileName()).replaceFirst("(?<=.)\\.[^.]*$", "");
     connectors.forEach(entry -> entry.settings().putIfAbsent("name", name));
     return connectors;
   }
 
   /**
-   * Whether a file in a folder is meant as a connector, even a malformed one. Other files, such as
-   * Strimzi's other resources or a saved preview, may also mention a connector.
+   * Whether a file in a folder defines a connector, even a malformed one. Merely mentioning a
+   * connector, as Strimzi's other resources or a saved preview may, does not count.
    */
   public static boolean isMeantAsOne(TextFile saved) {
     try {
@@ -136,7 +134,8 @@ public final class ConnectorFile {
   private static List<Entry> parse(TextFile saved) {
     Path file = saved.file();
     if (saved.text().isBlank()) {
-      throw new CommandFailure(file + " is empty. babelqueue-connect init writes a connector.");
+      throw new CommandFailure(
+          file + " is empty. babelqueue-connect init writes a connector.");
     }
     List<Entry> connectors =
         switch (formOf(saved)) {

@@ -238,7 +238,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   /**
    * Whether a healthy source may wait long for Connect to confirm a record. An exactly-once worker
    * confirms records only when a transaction commits. A dropped record starts no transaction, so it
-   * waits for a later record's (CONNECT-15).
+   * waits for the transaction of a later record (CONNECT-15).
    */
   public boolean mayAwaitTransaction() {
     return commitsByInterval()
@@ -311,7 +311,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   /**
    * Returns the existing topics to which the connector writes dead letters.
    *
-   * @param used the topics that the worker has seen it use, for {@link #hasDynamicTopics}
+   * @param used the connector's active topics according to the worker; see {@link
+   *     #hasDynamicTopics}
    */
   public Set<String> deadLetterTopics(Set<String> existing, Set<String> used) {
     Set<String> topics = new TreeSet<>(Set.of(setting(Keys.ERRORS_TOPIC)));

@@ -105,7 +105,7 @@ final class KubernetesYaml {
       if (key.getValue().equals("<<")) {
         for (JsonNode merged : value.isArray() ? value : List.of(value)) {
           for (Map.Entry<String, JsonNode> property : merged.properties()) {
-            // Parsers disagree on whether a merge replaces a key that stands before it.
+            // Rejected, since parsers disagree on whether a merge overrides an earlier key.
             if (written.contains(property.getKey())) {
               throw new RepeatedKey(key, property.getKey());
             }
@@ -115,7 +115,8 @@ final class KubernetesYaml {
       } else if (!written.add(key.getValue())) {
         throw new RepeatedKey(key, key.getValue());
       } else if (key.getValue().equals("name") && entry.getValueNode() instanceof ScalarNode name) {
-        // Kubernetes never converts a name; it refuses a name that is not a string.
+        // A name stays text even if it looks like a number, since Kubernetes accepts only strings
+        // as names.
         object.put("name", name.getValue());
       } else {
         object.set(key.getValue(), value);

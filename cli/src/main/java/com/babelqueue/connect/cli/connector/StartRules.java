@@ -152,7 +152,7 @@ public final class StartRules {
   }
 
   /**
-   * Checks the client overrides. Each flag says whether the worker certainly creates that client.
+   * Checks the client overrides. Each flag is true if the worker is certain to create that client.
    */
   private void checkClients(boolean producer, boolean consumer, boolean admin) {
     Map<String, Boolean> used =

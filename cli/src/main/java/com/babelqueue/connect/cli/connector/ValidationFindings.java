@@ -19,15 +19,15 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the result of a validation, whether a worker or the command line has run it. Stateless. */
+/** Turns the result of a worker's or an offline validation into findings. Stateless. */
 public final class ValidationFindings {
   private static final String REQUIRED = "Missing required configuration";
 
   private ValidationFindings() {}
 
   /**
-   * Returns the errors as problems, and the responses to each {@link CheckKey} as warnings and
-   * notes.
+   * Returns the validation errors as problems, and the responses to each {@link CheckKey} as
+   * warnings and notes.
    *
    * @param docs gives the description of a setting
    */

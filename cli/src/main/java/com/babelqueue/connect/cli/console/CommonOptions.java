@@ -3,7 +3,7 @@ package com.babelqueue.connect.cli.console;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** The options that commands which contact a server share; {@code init} has its own. */
+/** The options shared by commands that contact a server; {@code init} has its own. */
 public final class CommonOptions {
   @Option(names = "--json", order = 90, description = "Print JSON instead of text.")
   boolean json;

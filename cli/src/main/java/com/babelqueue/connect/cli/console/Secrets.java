@@ -45,7 +45,7 @@ public final class Secrets {
 
   private static final Pattern USER = Pattern.compile("://([^\\s:/]{1,200}):\\S{1,500}@");
 
-  /** Matches the text in which Kafka's {@code ConfigException} quotes a value, or a part of it. */
+  /** Matches Kafka's "Invalid value" error, which quotes all or part of a value. */
   private static final Pattern REFUSED =
       Pattern.compile("(?s)Invalid value (.*?) for configuration ([\\w.-]*\\w)");
 
@@ -84,7 +84,6 @@ public final class Secrets {
     }
   }
 
-  /** Registers the secrets among settings. */
   public void addSettings(Map<String, String> settings) {
     settings.forEach(
         (name, value) -> {
@@ -134,8 +133,8 @@ public final class Secrets {
   }
 
   /**
-   * Returns a regex that matches a secret, except inside a longer word or where the same text is a
-   * name.
+   * Returns a regex that matches a secret, except inside a longer word. A secret that equals a
+   * {@link #NAMING} value matches only after "password", "secret" or "token".
    */
   private String occurrenceOf(String secret) {
     // Matches whole words only, since a short password occurs inside many words.

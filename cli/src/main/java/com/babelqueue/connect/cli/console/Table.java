@@ -70,7 +70,10 @@ public final class Table {
     return widths;
   }
 
-  /** Prints labels and values. Values are wrapped rather than cut, and long labels stand alone. */
+  /**
+   * Prints labels and values. Values are wrapped rather than cut, and a long label gets its own
+   * line.
+   */
   public static void fields(
       Terminal terminal, String indent, List<Map.Entry<String, String>> fields) {
     int width =

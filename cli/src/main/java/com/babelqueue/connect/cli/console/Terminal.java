@@ -53,7 +53,6 @@ public final class Terminal {
 
   private @Nullable ArrayNode collected;
 
-  /** A text's colour or weight. */
   public enum Style {
     PLAIN("0"),
     BOLD("1"),

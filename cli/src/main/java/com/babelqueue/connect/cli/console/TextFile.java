@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /**
  * A small text file, decoded from the encoding in which it was saved.
  *
- * @param portable false if it has a byte order mark, or more than one byte for an ASCII character
+ * @param portable false if the file has a byte order mark or a wide encoding such as UTF-16
  */
 public record TextFile(Path file, String text, boolean portable) {
   private static final int MAX_BYTES = 4 * 1024 * 1024;

@@ -45,7 +45,7 @@ public final class Times {
   }
 
   /**
-   * Reads an age such as {@code 2h}, a date, or a time; without an offset they are UTC.
+   * Parses an age such as {@code 2h}, a date, or a time. The default time zone is UTC.
    *
    * @return null for anything else
    */

@@ -60,7 +60,7 @@ final class DeadLetterCounts {
   private final Map<Group, Tally> groups = new HashMap<>();
   private final Map<Age, Long> ages = new EnumMap<>(Age.class);
 
-  /** The newest dead letters so far, with the oldest at the head. */
+  /** The newest dead letters so far; the head is the next to be evicted. */
   private final PriorityQueue<Line> lines = new PriorityQueue<>(BY_TIME);
 
   DeadLetterCounts(long now, int maxLines) {

@@ -80,8 +80,7 @@ final class ListCommand extends TopicCommand {
     ProgressBar bar = new ProgressBar(terminal, range);
     for (TopicPartition partition : range.partitions()) {
       int number = partition.partition();
-      // A dead letter stored as several records is joined as in a redrive, since a filter by URN
-      // needs the body.
+      // Reassembles split dead letters as a redrive does, since --urn needs the body.
       DeadLetterJoiner joiner =
           new DeadLetterJoiner(
               partition,

@@ -142,7 +142,8 @@ final class RedriveCommand extends TopicCommand {
     Redrive redrive = redrive(kafka);
     TopicRange range = kafka.range(topic);
     RedriveSummary summary = new RedriveSummary(terminal, topic, redrive, common.json());
-    // Ctrl-C waits for the batch in flight, so that the next run repeats nothing.
+    // On Ctrl-C the shutdown hook waits for the batch in flight, so that the next run repeats
+    // nothing.
     CountDownLatch done = new CountDownLatch(1);
     Runtime.getRuntime().addShutdownHook(LogContext.thread(() -> stop(done), "babelqueue-stop"));
     try (TopicLedger ledger =
@@ -229,8 +230,8 @@ final class RedriveCommand extends TopicCommand {
                 + " that the redrive ledger lacks, so --after-connector has no effect.");
       }
     }
-    // A group with offsets but no redrive ledger may be an earlier redrive, or a sink that forwards
-    // dead letters, so only a hint is printed.
+    // Only a hint is printed: a group whose offsets the ledger lacks may be an earlier redrive, or
+    // just a sink that forwards dead letters.
     try {
       for (String id : kafka.admin().groups()) {
         if (id.startsWith("connect-") && !ledger.offsetsWithoutLedger(id).isEmpty()) {

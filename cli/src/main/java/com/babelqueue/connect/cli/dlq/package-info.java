@@ -1,6 +1,6 @@
 /**
- * The commands for dead letters. Start with {@link com.babelqueue.connect.cli.dlq.DlqCommand}.
- * Parsing and redriving dead letters is done by the redrive connector's code.
+ * The commands for dead letters. Start with {@link com.babelqueue.connect.cli.dlq.DlqCommand}. The
+ * redrive connector's code parses and redrives dead letters.
  */
 @NullMarked
 package com.babelqueue.connect.cli.dlq;

@@ -31,8 +31,7 @@ final class Assumptions {
     List<String> lines = new ArrayList<>();
     BrokerFacts broker = source.broker();
     String queues = String.join(", ", source.queues());
-    // Streams need no removal note: they keep their messages, and each source has its own position
-    // by default.
+    // Reading a stream removes no messages, and each source has its own position by default.
     if (!broker.readsStreams(source)) {
       String subscription = broker.subscriptionOf(source);
       lines.add(

@@ -65,7 +65,7 @@ import picocli.CommandLine.TypeConversionException;
       "  babelqueue-connect init --from old.json --name try --queue try --topic try"
     })
 public final class InitCommand implements Callable<Integer> {
-  /** The name of the examples' topic, and of their sources' queue. */
+  /** The topic in the bundled examples, and the queue of the example sources. */
   private static final String EXAMPLE = "orders";
 
   /** The name of the example sinks' queue. */
@@ -297,9 +297,8 @@ public final class InitCommand implements Callable<Integer> {
         && broker.equals(BrokerFacts.REDIS)
         && broker.readsStreams(view)
         && !settings.containsKey(broker.subscriptionKey())) {
-      // Sets the consumer group explicitly. The default group is named after the connector, so a
-      // renamed source would read the
-      // whole stream again.
+      // Sets the consumer group explicitly: the default group is named after the connector, so a
+      // renamed source would read the whole stream again.
       config.put(broker.subscriptionKey(), config.getOrDefault("name", connector));
     }
     Map<String, String> worker = worker();
@@ -383,8 +382,8 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   /**
-   * Warns of a loop if only one of queue and topic is given: a source created with the same options
-   * would read that queue into that topic.
+   * Warns of a loop if a sink's queue is named after its topic by default: a source created with
+   * the same options would read that queue back into that topic.
    */
   private void warnOfLoop(Map<String, String> config, String queueName, String topicName) {
     boolean writesIt =
@@ -481,8 +480,8 @@ public final class InitCommand implements Callable<Integer> {
     Map<String, String> masked = new LinkedHashMap<>();
     config.forEach(
         (key, value) -> {
-          // Masks only this setting's own secrets, since a password may be a word in other
-          // settings.
+          // Masks each setting separately, since a password may also occur as an ordinary word in
+          // another setting.
           Secrets own = new Secrets();
           own.addSettings(Map.of(key, value));
           masked.put(key, own.mask(value));
@@ -509,7 +508,7 @@ public final class InitCommand implements Callable<Integer> {
     return broker.qualifiesNames() ? first(queues).replaceFirst(".*/|^arn:.*:", "") : first(queues);
   }
 
-  /** Returns the setting that takes this form of address. */
+  /** Returns the setting for the given kind of address, such as a URI or host:port. */
   private String addressKey(String given, String usual) {
     return switch (broker.prefix()) {
       case "sqs" -> "sqs.endpoint";

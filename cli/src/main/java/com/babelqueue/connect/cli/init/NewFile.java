@@ -15,7 +15,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-/** Creates a file, and keeps other users from reading its secrets. Stateless. */
+/** Creates a file, optionally readable only by its owner. Stateless. */
 public final class NewFile {
   private NewFile() {}
 

@@ -60,7 +60,7 @@ final class ProducerOptions {
    * Returns the configuration with the {@link ProducerSettings} or {@link ConsumerSettings}, or
    * unchanged without {@code --bootstrap-server}.
    *
-   * @param chosen the keys that the user has set or removed, which are left alone
+   * @param chosen the keys that the user has set or removed, which stay unchanged
    * @param worker the worker's properties, as far as they are known
    */
   Map<String, String> fit(
@@ -163,7 +163,7 @@ final class ProducerOptions {
     }
   }
 
-  /** Returns an override's key without its prefix. */
+  /** Returns the client's own key, such as {@code acks} for {@code producer.override.acks}. */
   private static String ofClient(String override) {
     return override.substring(override.indexOf(OVERRIDE) + OVERRIDE.length());
   }

@@ -128,7 +128,8 @@ final class StrimziResource {
       rest.remove("tasks.max");
     }
     replaceConfig(rest);
-    // This annotation copies the old configuration with its secrets; kubectl writes it again.
+    // Empties this annotation, since it holds the old configuration's secrets; kubectl recreates
+    // it.
     Node applied =
         find(
             resource,
@@ -165,7 +166,7 @@ final class StrimziResource {
   private void replace(Node node, String value, String written) {
     if (!(node instanceof ScalarNode scalar && scalar.getValue().equals(value))) {
       int start = offset(node.getStartMark());
-      // A missing value is located right after the colon, so it needs a space.
+      // An empty YAML value starts right after the colon, so its replacement needs a leading space.
       edits.add(
           new Edit(start, Math.max(start, end(node)), end(node) > start ? written : " " + written));
     }

@@ -20,7 +20,8 @@ public record DeadLetterBacklog(
   private static final long MAX_READ = 20_000;
 
   /**
-   * The number of offsets read for timestamps at each end of a partition above {@link #MAX_READ}.
+   * The number of offsets sampled for timestamps at each end of a backlog that exceeds {@link
+   * #MAX_READ}.
    */
   private static final long SAMPLE = 100;
 

@@ -60,7 +60,7 @@ public final class KafkaOptions {
             .filter(Objects::nonNull)
             .findFirst()
             .orElseThrow();
-    // The file may have been written for an application's transactional producer.
+    // Drops transactional.id, in case the file was written for an application's producer.
     client.remove("transactional.id");
     // Shortens the consumer's pause before it looks up another topic, since status reads many
     // topics. After failures the pause still grows to a second.

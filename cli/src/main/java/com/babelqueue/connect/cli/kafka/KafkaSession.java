@@ -50,7 +50,7 @@ public final class KafkaSession implements AutoCloseable {
   private @Nullable KafkaWriter writer;
   private @Nullable Consumer<byte[], byte[]> consumer;
 
-  /** A handler for the records of one poll. */
+  /** Handles the records of one poll. */
   @FunctionalInterface
   public interface Batch {
     /** Returns whether to continue reading. */
@@ -194,7 +194,7 @@ public final class KafkaSession implements AutoCloseable {
   /**
    * Passes a partition's records to a joiner, which reassembles split dead letters.
    *
-   * @param proceed gets each record's offset after the joiner, and returns whether to continue
+   * @param proceed gets the offset of each added record, and returns whether to continue
    */
   public void read(
       TopicPartition partition, long from, long to, DeadLetterJoiner joiner, LongPredicate proceed)
@@ -226,8 +226,8 @@ public final class KafkaSession implements AutoCloseable {
   }
 
   private String explainKafka(BrokerException failure) {
-    // A librdkafka file works where the defaults happen to match, so the wrong format is reported
-    // only after a failure.
+    // A librdkafka file is reported only after a failure, since the Java client may work without
+    // those keys.
     if (!librdkafkaKeys.isEmpty() && failure.getMessage().contains(KafkaSettings.CLIENT_PREFIX)) {
       return "--command-config is written for librdkafka (%s), but Kafka's Java client reads it. Use sasl.mechanism, sasl.jaas.config and ssl.truststore.location."
           .formatted(String.join(", ", librdkafkaKeys));
@@ -270,7 +270,10 @@ public final class KafkaSession implements AutoCloseable {
         + (security ? ". Check --command-config." : ".");
   }
 
-  /** Returns the first cause's message that says more than that a client could not be created. */
+  /**
+   * Returns the first message other than Kafka's generic "Failed to create" or "Failed to
+   * construct".
+   */
   private static String describe(List<Throwable> causes) {
     return causes.stream()
         .map(cause -> String.valueOf(cause.getMessage()))

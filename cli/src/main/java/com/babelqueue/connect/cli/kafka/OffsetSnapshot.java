@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class OffsetSnapshot {
 
   /**
-   * The largest lag that {@link #discountAborted} reads through; limited because status must be
-   * quick.
+   * The largest lag that {@link #discountAborted} scans, since the status command must be quick.
    */
   private static final long MAX_READ = 20_000;
 
@@ -134,8 +133,8 @@ public final class OffsetSnapshot {
   }
 
   /**
-   * Discounts a group's lag if it consists only of aborted records and transaction markers. A sink
-   * never receives those, so it commits no offset past them.
+   * Counts a group's lag as 0 if it consists only of aborted records and transaction markers. A
+   * sink never receives those, so it commits no offset past them.
    */
   public void discountAborted(KafkaSession kafka, String group, Set<String> topics)
       throws InterruptedException {

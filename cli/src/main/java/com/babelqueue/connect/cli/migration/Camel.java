@@ -31,7 +31,10 @@ final class Camel implements Vendor {
       servicebusreceivemode
       """;
 
-  /** Maps regexes for Camel's key headers to our {@code kafka.key}. */
+  /**
+   * Maps Camel headers that can serve as the record key, as regexes, to values of {@code
+   * kafka.key}.
+   */
   private static final Map<String, String> KEYS =
       Map.of(
           "CamelAwsSqsMessageId", SqsConversion.MESSAGE_ID,

@@ -34,8 +34,10 @@ final class CamelHeaders {
   private CamelHeaders() {}
 
   /**
+   * Converts a source's header settings.
+   *
    * @param mapped the value of camel.map.headers
-   * @param names the message's own headers that Camel received
+   * @param names the message headers that Camel received, or {@code *}
    */
   static void ofSource(Conversion conversion, boolean mapped, String names) {
     boolean copied = mapped && !names.isEmpty();
@@ -152,8 +154,8 @@ final class CamelHeaders {
     String remedy =
         " If every record has its routing key in a header, add --set '%1$s=%2$s' --set %1$s.allowed=NAMES"
             .formatted(setting, variable(key));
-    // Any producer might set the routing key header, but only a file that mentions it stops the
-    // conversion.
+    // Any producer might set the routing key header, but the conversion stops only if the file
+    // mentions that header.
     if (!conversion.old.mentions(key)) {
       conversion.note(change + remedy);
     } else if (conversion.transforms.mentions(key)) {

@@ -22,6 +22,8 @@ final class CamelOptions {
   private CamelOptions() {}
 
   /**
+   * Gives each option its normalized name as an alias.
+   *
    * @param path the option that a URL's path stands for
    */
   static void read(Conversion conversion, String path) {

@@ -73,7 +73,6 @@ final class Conversion {
     return facts().queueKey(source);
   }
 
-  /** Returns the new connector's queues so far. */
   String queues() {
     return get(queueSetting());
   }
@@ -82,7 +81,10 @@ final class Conversion {
     set(queueSetting(), queues);
   }
 
-  /** Whether a source reads FIFO queues or sessions, by the settings so far and {@code --set}. */
+  /**
+   * Whether a source reads FIFO queues or sessions, according to the converted settings and {@code
+   * --set}.
+   */
   boolean readsGroups() {
     Map<String, String> settings = new HashMap<>(ours);
     String key = facts().readsGroupsKey();
@@ -104,7 +106,6 @@ final class Conversion {
     }
   }
 
-  /** Removes the new connector's settings that begin with a prefix. */
   void removeAll(String prefix) {
     ours.keySet().removeIf(key -> key.startsWith(prefix));
   }
@@ -128,7 +129,7 @@ final class Conversion {
     return value;
   }
 
-  /** Consumes the old queue setting, which is required unless {@code --queue} is given. */
+  /** Reads the old queue setting, which is required unless {@code --queue} is given. */
   String queue(String key) {
     return redirection.hasQueue() ? old.take(key) : required(key);
   }
@@ -140,8 +141,8 @@ final class Conversion {
   }
 
   /**
-   * Consumes an old setting with fixed choices, and returns its value in lower case. The first
-   * choice is the default.
+   * Reads an old setting with fixed choices, and returns its value in lower case. The first choice
+   * is the default.
    */
   String choice(String key, String... choices) {
     String value = old.take(key, choices[0]).toLowerCase(Locale.ROOT);

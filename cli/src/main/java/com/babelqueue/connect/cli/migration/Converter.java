@@ -5,7 +5,7 @@ import com.babelqueue.connect.broker.rules.Keys;
 import java.util.List;
 import java.util.Map;
 
-/** The kinds of key or value converter that a conversion distinguishes. */
+/** The kinds of Connect converter that {@code init --from} distinguishes. */
 enum Converter {
   BYTES,
   TEXT,

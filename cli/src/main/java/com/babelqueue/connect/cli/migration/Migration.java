@@ -45,8 +45,8 @@ public record Migration(
           + "|offsets\\.storage\\.topic|exactly\\.once\\.support|transaction\\.boundary(\\.interval\\.ms)?";
 
   /**
-   * The ignored settings: licences, comments, and worker or client settings that Connect does not
-   * read here.
+   * The ignored settings: licences, comments, and worker or client settings that Connect ignores in
+   * a connector's configuration.
    */
   private static final String NO_EFFECT =
       """

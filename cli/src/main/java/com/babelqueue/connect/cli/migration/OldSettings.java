@@ -68,8 +68,8 @@ final class OldSettings {
   }
 
   /**
-   * Marks settings without an effect on messages as handled. They are given as whitespace-separated
-   * regexes.
+   * Marks the settings that match whitespace-separated regexes as handled. For settings that do not
+   * affect messages.
    */
   void ignore(String patterns) {
     String regex = patterns.strip().replaceAll("\\s+", "|");
@@ -77,7 +77,9 @@ final class OldSettings {
     spellings.keySet().stream().filter(key -> key.matches(regex)).forEach(this::take);
   }
 
-  /** Marks a setting as handled if its value matches the regex for values without an effect. */
+  /**
+   * Marks a setting as handled if the regex, which describes harmless values, matches its value.
+   */
   void ignoreIf(String key, String regex) {
     if (peek(key).matches("(?i)" + regex)) {
       take(key);

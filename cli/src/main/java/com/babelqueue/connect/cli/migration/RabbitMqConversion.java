@@ -90,7 +90,7 @@ final class RabbitMqConversion {
    * Sets where a sink publishes.
    *
    * @param exchange empty for the default exchange
-   * @param routingKey the name of the old setting
+   * @param routingKey the old setting that holds the routing key
    */
   static void destination(Conversion conversion, String exchange, String routingKey) {
     if (conversion.redirection.hasQueue()

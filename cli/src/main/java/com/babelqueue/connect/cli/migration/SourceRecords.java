@@ -153,8 +153,8 @@ final class SourceRecords {
           0, "formerValue", Transforms.KAFKA_PACKAGE + "ExtractField$Value", "field", "body");
     }
     Shape body = !bare ? value : converter == Converter.TEXT ? Shape.TEXT : Shape.BYTES;
-    // With behavior=route, ToStruct dead-letters a body that is not UTF-8, as the source does
-    // without ToStruct.
+    // With behavior=route, ToStruct dead-letters a body that is not UTF-8, as the source itself
+    // would.
     transforms.add(
         0,
         "formerRecord",

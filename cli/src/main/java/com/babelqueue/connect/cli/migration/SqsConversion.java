@@ -35,8 +35,7 @@ final class SqsConversion {
   /**
    * Copies the region, the endpoint and the credentials.
    *
-   * @param providers a regular expression for the vendor's credential providers for access keys or
-   *     roles
+   * @param providers matches the vendor's credential provider classes that use access keys or roles
    */
   static void access(Conversion conversion, String providers) {
     OldSettings old = conversion.old;

@@ -55,7 +55,7 @@ final class Transforms {
     return ("." + get(alias, "type")).endsWith("." + type) && get(alias, "predicate").isEmpty();
   }
 
-  /** Whether an option of a listed transform has this text. */
+  /** Whether any setting of a configured transform contains this text. */
   boolean mentions(String text) {
     return conversion.ours.keySet().stream()
         .filter(key -> conversion.get(key).contains(text))

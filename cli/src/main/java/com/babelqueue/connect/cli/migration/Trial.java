@@ -23,6 +23,8 @@ final class Trial {
   }
 
   /**
+   * Keeps the trial away from the old connector's queues and topics.
+   *
    * @param real the same conversion without {@code --queue} and {@code --topic}
    */
   static void isolate(String name, Conversion trial, Conversion real) {
@@ -58,8 +60,7 @@ final class Trial {
   }
 
   private static void isolateSink(String name, Conversion trial, Conversion real) {
-    // Users reuse the real conversion's flags for a trial, so --set may name the production
-    // consumer group.
+    // --set may name the production consumer group, since users copy flags between commands.
     if (hasOldGroup(trial)
         || (trial.redirection.hasTopic() && !trial.get(Migration.GROUP).equals(name))) {
       trial.ours.remove(Migration.GROUP);

@@ -43,7 +43,7 @@ public final class ConnectRules {
   }
 
   /**
-   * Returns the findings of a worker's validation and connector start, except those about
+   * Predicts the findings of a worker's validation and connector start, except those about
    * transforms.
    */
   static List<Finding> withoutWorker(
@@ -55,7 +55,7 @@ public final class ConnectRules {
       subscription(settings, madeUp).ifPresent(found::add);
     }
     for (Finding finding : atStart(plugins, settings, source, madeUp)) {
-      // Files are often checked before a deployment fills in its variables.
+      // A value with a variable causes only a warning, since a deployment may still fill it in.
       found.add(
           finding.warningIf(
               settings.text(finding.setting()).matches("(?s).*(\\$[{(A-Z]|\\{\\{).*")));
@@ -85,8 +85,8 @@ public final class ConnectRules {
 
   private static List<Finding> atStart(
       PluginPath plugins, ConnectorSettings settings, boolean source, Set<String> madeUp) {
-    // A presumed sink may be a source with a topics setting, like MirrorMaker's, so its findings
-    // are only warnings.
+    // Without Sink in its class name, an apparent sink gets only warnings: it may be a source with
+    // a topics setting, like MirrorMaker's.
     boolean certain = source || settings.text(Keys.CLASS).contains("Sink");
     List<Finding> found = new ArrayList<>();
     StartRules.of(settings, source, madeUp)

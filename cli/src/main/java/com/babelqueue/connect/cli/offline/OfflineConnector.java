@@ -75,7 +75,7 @@ public final class OfflineConnector {
     this.settings = standIns.settings();
     this.transforms = transformsOf(settings);
     transforms.missing().forEach(this::addMissing);
-    // Identical text names the same topic, whatever its placeholders resolve to.
+    // Compares the unresolved values, since identical placeholders name the same topic.
     if (!source
         && standIns.keys().contains(Keys.ERRORS_TOPIC)
         && connector.list(Keys.TOPICS).contains(connector.setting(Keys.ERRORS_TOPIC))) {
@@ -186,8 +186,8 @@ public final class OfflineConnector {
   }
 
   /**
-   * Returns the setting behind a problem, if it names an absolute path that this machine lacks,
-   * such as a keystore; else null.
+   * Returns the setting that causes a problem by naming an absolute path, such as a keystore's,
+   * that this machine lacks; else null.
    */
   private @Nullable String absentFileOf(Finding finding) {
     for (var setting : standIns.settings().asMap().entrySet()) {
@@ -204,7 +204,6 @@ public final class OfflineConnector {
     return null;
   }
 
-  /** The class of the converter that a setting names. */
   public Optional<Class<?>> converter(String key) {
     return ConnectRules.converter(plugins, settings, key);
   }

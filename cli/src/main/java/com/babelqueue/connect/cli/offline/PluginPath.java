@@ -102,7 +102,7 @@ public final class PluginPath implements AutoCloseable {
 
   /**
    * Finds a class by its full name or by a Connect alias. Of several versions it picks the
-   * requested version, else the preferred plugin's version, else the newest.
+   * requested version, else the one in the {@code preferred} loader, else the newest.
    *
    * @param version empty for any
    * @param kinds the class must implement one of these types

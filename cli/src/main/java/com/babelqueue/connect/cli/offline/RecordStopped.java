@@ -26,7 +26,7 @@ public final class RecordStopped extends Exception {
     }
   }
 
-  /** Returns the outcome, as {@link Preview} defines it. The caller may change it. */
+  /** Returns the mutable outcome, as {@link Preview} defines it. */
   public Map<String, Object> outcome() {
     return outcome;
   }

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 /**
  * Replaces config providers' placeholders with made-up values, so that no secret is needed. The
  * {@link #VALUES} are tried in turn until validation accepts one. If all fail, the whole value is
- * replaced with a plain word. If that passes, the text around the placeholder is at fault. For one
- * thread.
+ * replaced with a plain word. If that word passes, the text around the placeholder is at fault. For
+ * one thread.
  */
 final class StandIns {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+:[^}]*}");

@@ -142,7 +142,10 @@ public final class TransformSteps {
     }
   }
 
-  /** Validates each key, to distinguish a rejected made-up value from a wrong real one. */
+  /**
+   * Validates each setting separately, to tell whether the step rejected a made-up value or the
+   * user's own.
+   */
   private List<Finding> refusedKeys(Class<?> type, String prefix) {
     try {
       return PluginPath.call(

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Collects the latest records of topics as samples, as many as a {@link SampleFile} may hold. It
+ * Collects the latest records of topics as samples, within the limits of a {@link SampleFile}. It
  * reads without a consumer group. For one thread.
  */
 final class LatestRecords {
@@ -39,7 +39,9 @@ final class LatestRecords {
   private Window latest = new Window();
 
   /**
-   * @param bytes the sample's size in a file; 0 if it is left out
+   * A sample and its timestamp.
+   *
+   * @param bytes the sample's size in a file; 0 if it is too large or incomplete
    */
   private record Taken(long time, ObjectNode line, int bytes) {}
 
@@ -81,6 +83,8 @@ final class LatestRecords {
   }
 
   /**
+   * Adds a topic's latest records.
+   *
    * @param letters whether the topic holds dead letters, whose original messages are restored
    */
   void read(String topic, boolean letters) throws BrokerException, InterruptedException {

@@ -56,8 +56,8 @@ final class LocalWorker {
   private long index = -1;
 
   /**
-   * The sample's outcome if Connect would fail the task. It overrides the plugin's outcome for the
-   * rejected record.
+   * The outcome if a record that Kafka refuses would fail the task; else null. It overrides the
+   * plugin's outcome.
    */
   private @Nullable Map<String, Object> fatal;
 
@@ -66,7 +66,7 @@ final class LocalWorker {
 
   /**
    * @param unknown receives notes on what a preview cannot know
-   * @param general also receives the notes that apply to every connector of this class
+   * @param general additionally receives those notes that are not specific to this connector file
    */
   LocalWorker(
       OfflineConnector connector,
@@ -198,8 +198,8 @@ final class LocalWorker {
   private Map<String, Object> produce(SourceRecord polled) {
     try {
       SourceRecord record = transform(polled);
-      // Reads headers, key and value in the same order as Connect, since the source infers a
-      // record's progress from those reads (CONNECT-28).
+      // Reads headers, key and value in the same order as Connect, since the source infers from
+      // those reads how far Connect has processed a record (CONNECT-28).
       List<Map.Entry<String, @Nullable Object>> written = new ArrayList<>();
       String generated = null;
       for (Header header : record.headers()) {

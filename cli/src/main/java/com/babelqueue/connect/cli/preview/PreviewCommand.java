@@ -205,8 +205,8 @@ public final class PreviewCommand implements Callable<Integer> {
   }
 
   /**
-   * Starts the local worker; empty if a configuration problem prevents that. Problems that allow a
-   * start show in the samples' outcomes.
+   * Starts the local worker; empty if a configuration problem prevents that. Other problems appear
+   * in the samples' outcomes.
    */
   private Optional<LocalWorker> start(
       OfflineConnector connector, ProducerLimits limits, List<Finding> problems) {

@@ -29,7 +29,7 @@ final class ProducerLimits {
   ProducerLimits(ConnectorSettings settings) {
     this.settings = settings;
     this.topics = new SourceTopics(settings);
-    // Raising only max.record.bytes implies that the worker's producer has a higher limit too.
+    // Without an override, assumes that the worker's producer accepts max.record.bytes.
     long usual =
         Math.max(
             Keys.DEFAULT_MAX_RECORD_BYTES,

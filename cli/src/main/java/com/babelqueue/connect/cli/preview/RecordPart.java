@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the key, the value or the headers of records. Only Kafka's own converters run, since
- * others may contact a schema registry. In place of another converter, a source's preview shows
- * schema and payload, and a sink's preview parses the sample as JSON. For one thread.
+ * others may contact a schema registry. For any other converter, a source's preview shows schema
+ * and payload, and a sink's preview parses the sample as JSON. For one thread.
  */
 final class RecordPart {
   private static final String JSON_CONVERTER = "org.apache.kafka.connect.json.JsonConverter";
@@ -96,7 +96,8 @@ final class RecordPart {
                   "replace.null.with.default",
                   false));
     } catch (ClassNotFoundException e) {
-      throw new IllegalStateException("The command line's jar lacks JsonConverter", e);
+      throw new IllegalStateException(
+          "The command line's jar lacks JsonConverter", e);
     }
   }
 

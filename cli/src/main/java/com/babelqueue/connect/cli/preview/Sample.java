@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * One input of {@code preview}: a message for a source, or a record for a sink.
  *
  * @param body null for none
- * @param queue a source's queue or a sink's topic; null for the connector's first
+ * @param queue a source's queue or a sink's topic; null for the first one configured
  * @param headers values are text, bytes, numbers, booleans or null
  */
 @SuppressWarnings("ArrayRecordComponent") // Samples are never compared.
@@ -41,7 +41,7 @@ record Sample(
   /**
    * Validates this sample and returns it.
    *
-   * @throws IllegalArgumentException for a property that no message can have
+   * @throws IllegalArgumentException for an unknown or malformed property
    */
   Sample checked() {
     properties.forEach(

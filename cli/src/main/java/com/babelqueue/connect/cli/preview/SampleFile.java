@@ -50,7 +50,7 @@ final class SampleFile {
           "timestamp",
           "from");
 
-  /** The mapper, which keeps the digits of numbers in a JSON body. */
+  /** The mapper, which preserves decimals such as 1.50 in a JSON body. */
   static final ObjectMapper JSON =
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -69,8 +69,7 @@ final class SampleFile {
       throw new CommandFailure("Cannot read " + name(file) + ": " + TextFile.why(e) + ".", e);
     } catch (InvalidPathException e) {
       throw new CommandFailure(
-          "The sample's argument is not the name of a file. Give a file, or - for standard input.",
-          e);
+          "The sample's argument is not the name of a file. Give a file, or - for standard input.", e);
     }
     if (bytes.length > MAX_BYTES) {
       throw new CommandFailure(name(file) + " is larger than 16 MiB. Use smaller samples.");
@@ -83,7 +82,7 @@ final class SampleFile {
   }
 
   /**
-   * Reads a JSON object for each sample.
+   * Reads samples, one per JSON object.
    *
    * @param defaults the values for fields that a sample omits
    */

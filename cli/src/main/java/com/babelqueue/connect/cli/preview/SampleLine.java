@@ -79,7 +79,8 @@ final class SampleLine {
             (property, value) -> {
               line.withObjectProperty("properties").put(property.key(), NativeText.of(value));
               if (value instanceof byte[] bytes && HeaderText.of(bytes) == null) {
-                // A sample's properties are text, and a source restores the bytes from this header.
+                // A sample's properties must be text, so a binary value also goes into this header,
+                // from which a source restores it.
                 headers.add(new NativeHeader(property.header(), bytes));
               }
             });

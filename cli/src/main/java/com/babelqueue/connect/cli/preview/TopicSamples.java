@@ -57,7 +57,6 @@ final class TopicSamples {
     return topic != null;
   }
 
-  /** Returns the usage error in these options, if any. */
   Optional<String> misuse() {
     if (topic == null && (limit != null || file != null)) {
       return Optional.of("--limit and --save-samples need --from-topic");
@@ -67,9 +66,7 @@ final class TopicSamples {
         : Optional.empty();
   }
 
-  /**
-   * @param defaults supplies the fields that a record lacks
-   */
+  /** Reads the samples from Kafka; {@code defaults} supplies the fields that a record lacks. */
   List<Sample> read(
       Context context,
       Duration timeout,

@@ -49,7 +49,7 @@ record Flow(Kind kind, String detail) {
     return kind == Kind.UNKNOWN;
   }
 
-  /** Returns this flow with a warning about one task added. */
+  /** Returns a copy with a task's warning appended. */
   Flow adding(String ofTask) {
     return new Flow(kind, detail.isEmpty() ? ofTask : detail + " Its " + ofTask);
   }

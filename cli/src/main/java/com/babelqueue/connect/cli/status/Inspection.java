@@ -87,8 +87,8 @@ public final class Inspection implements AutoCloseable {
   }
 
   /**
-   * Whether to validate a connector. A paused source is validated for its lag, since its queues
-   * keep filling and expiring.
+   * Whether to validate a connector. A paused source is validated to learn its lag, since its
+   * queues keep filling and expiring.
    */
   private static boolean needsValidation(ConnectorState connector) {
     return connector.isOurs()

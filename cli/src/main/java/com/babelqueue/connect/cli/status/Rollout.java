@@ -75,7 +75,7 @@ final class Rollout {
                 .trace()
                 .map(trace -> ConnectorState.cause(trace, secrets))
                 .orElse(secrets.mask(seen.detail())));
-    // Once the tasks run, an unknown flow counts as healthy, and is only printed.
+    // Once the tasks run, an unknown flow is printed but counts as healthy.
     healthy = flow.kind() == Flow.Kind.PAUSED || (connector.isRunning() && !flow.isStalled());
     boolean backlog = !unchanged && stage == Stage.NO_MESSAGE && status.mayHaveBacklog(connector);
     healthyPolls = healthy && !(backlog && status.isUnassigned(connector)) ? healthyPolls + 1 : 0;

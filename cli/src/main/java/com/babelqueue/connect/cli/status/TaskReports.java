@@ -97,7 +97,8 @@ final class TaskReports implements AutoCloseable {
     Map<Integer, TaskReport> reports = new TreeMap<>();
     Map<Integer, TaskDetails> details = new TreeMap<>();
     List<TaskProgress> progress = new ArrayList<>();
-    // The given worker is asked first, since its id may not be reachable from here.
+    // Asks the --worker address first, since the address in that worker's id may be unreachable
+    // from here.
     if (!ask(given, connector, reports, details, progress)) {
       return Responses.NOTHING;
     }

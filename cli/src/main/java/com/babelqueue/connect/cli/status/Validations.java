@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Has the worker validate the settings of running connectors. The worker connects to each broker as
- * the tasks do, with the same secrets and network, and consumes no message. A plugin too old for
- * {@link TaskReports} also uses the response to report a stalled source task on that worker. For
+ * the tasks do, with the same secrets and network, and consumes no message. If the plugin is too
+ * old for {@link TaskReports}, the response also reports a stalled source task on that worker. For
  * one thread.
  */
 final class Validations implements AutoCloseable {
@@ -87,7 +87,7 @@ final class Validations implements AutoCloseable {
    */
   private volatile long lastBusyNanos = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
 
-  /** The recent validations, by the connector's settings. */
+  /** The recent validations, keyed by connector settings. */
   private final Map<Map<String, String>, Attempt> attempts = new HashMap<>();
 
   /**
@@ -153,11 +153,12 @@ final class Validations implements AutoCloseable {
   }
 
   /**
-   * Creates the pool.
+   * Creates the thread pool.
    *
    * @param cluster the id of the worker's Kafka cluster
    * @param timeout how long a broker may take
-   * @param reuse how long a result is reused, so that a watch does not connect at each refresh
+   * @param reuse how long a result is reused, so that {@code --watch} does not connect at each
+   *     refresh
    */
   Validations(Worker worker, String cluster, Duration timeout, Duration reuse, Clock clock) {
     this.worker = worker;
@@ -274,8 +275,9 @@ final class Validations implements AutoCloseable {
   }
 
   /**
-   * Returns the connector's own validation timeout, or the maximum if its connection check is off.
-   * A user who changed either setting may know that the broker is slow.
+   * Returns how long a validation must wait before a timeout counts as a stall: the connector's own
+   * timeout, or the maximum if its connection check is off, since either setting suggests a slow
+   * broker.
    */
   private static long usualTimeoutMs(ConnectorState connector) {
     long usual = ConnectionKeys.DEFAULT_VALIDATE_TIMEOUT_MS;
@@ -284,7 +286,6 @@ final class Validations implements AutoCloseable {
         : connector.view().number(ConnectionKeys.VALIDATE_TIMEOUT.key(), usual).orElse(usual);
   }
 
-  /** Runs a validation, and returns the entry of each setting. */
   private List<ConfigValue> ask(ConnectorState connector, Map<String, String> config)
       throws InterruptedException {
     Worker.Response response;

@@ -72,8 +72,8 @@ final class Verdict {
     return switch (report.code()) {
       case NO_CONNECTION -> stalled && !connector.isSource() ? seen : Flow.stalled(detail);
       case DROPPING, UNREADABLE_QUEUE -> Flow.stalled(detail);
-      // Reports both causes: a missing topic is more specific, but the task may be waiting on a
-      // different topic.
+      // Reports both causes: the stall already found, such as a missing topic, is more specific,
+      // but the task may await another topic.
       case AWAITS_KAFKA ->
           stalled
               ? Flow.stalled(seen.detail() + " Its " + detail)
@@ -116,8 +116,8 @@ final class Verdict {
       return new Flow(flows ? Flow.Kind.FLOWING : Flow.Kind.STALLED, missing.get().line());
     }
     if (refused) {
-      // An idle sink is healthy, since it has no lag. An idle source may be stuck writing a dead
-      // letter.
+      // Despite the validation error, an idle sink is healthy, since it has no lag. An idle source
+      // may be stuck writing a dead letter.
       boolean works = flows || (!connector.isSource() && movement.isIdle());
       return works ? new Flow(movement.kind(), validated.detail()) : validated;
     }

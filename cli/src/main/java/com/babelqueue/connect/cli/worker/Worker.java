@@ -56,7 +56,7 @@ public final class Worker {
       return status / 100 == 2;
     }
 
-    /** The entry of each setting in a validation's result. */
+    /** Parses the body as a validation result. */
     public List<ConfigValue> values() {
       return body.path("configs")
           .valueStream()
@@ -75,7 +75,6 @@ public final class Worker {
           .toList();
     }
 
-    /** Returns the worker's error message. */
     public String message() {
       return body.path("message").asText("HTTP status " + status);
     }
@@ -115,8 +114,8 @@ public final class Worker {
 
   /**
    * Checks whether the worker's main thread hangs, as it does while Kafka is down. Such a worker
-   * still lists its connectors as running. The future never fails, and is true after the timeout.
-   * It is false before Kafka 3.9, which has no health endpoint.
+   * still lists its connectors as running. The future never fails: it is true on a timeout, and
+   * false for workers before Kafka 3.9, which lack the health endpoint.
    */
   public CompletableFuture<Boolean> failsHealthCheck() {
     return http.sendAsync(request("/health").GET().build(), HttpResponse.BodyHandlers.ofString())

@@ -94,7 +94,7 @@ final class ParkedPartition {
     failing = false;
   }
 
-  /** Whether the partition must stay paused, since records are waiting. */
+  /** Whether the partition must stay paused, since records await a write or retry. */
   boolean isHeld() {
     return !waiting.isEmpty() || failing;
   }
@@ -149,7 +149,6 @@ final class ParkedPartition {
       return decision;
     }
 
-    /** Returns the record's position, for logs and errors. */
     @Override
     public String toString() {
       return "topic "

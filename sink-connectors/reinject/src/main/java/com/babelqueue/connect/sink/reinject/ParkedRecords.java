@@ -226,7 +226,6 @@ final class ParkedRecords {
     return turns.stream().anyMatch(ParkedPartition::isWriting);
   }
 
-  /** Returns the number of records held. */
   long size() {
     return turns.stream().mapToLong(ParkedPartition::size).sum();
   }
@@ -248,8 +247,9 @@ final class ParkedRecords {
   }
 
   /**
-   * Returns the offsets to commit, never beyond an unwritten record (REI-6). The metadata is the
-   * plugin version, since Connect does not commit the initial offset without metadata (CONNECT-24).
+   * Returns the offsets to commit, never beyond an unwritten record (REI-6). The plugin version
+   * serves as metadata, without which Connect would not commit a partition's starting offset
+   * (CONNECT-24).
    */
   Map<TopicPartition, OffsetAndMetadata> committable(
       Map<TopicPartition, OffsetAndMetadata> consumed) {

@@ -60,7 +60,7 @@ final class RedriveEngine implements TaskEngine {
   /** How many dead letters of each revoked partition already count towards {@code redrive.max}. */
   private final Map<TopicPartition, Long> counted = new HashMap<>();
 
-  /** When a partition was last started, or a record seen or held, in ms since the epoch. */
+  /** When a put last found unfinished work, in ms since the epoch. */
   private long busyAt;
 
   /**
@@ -268,7 +268,6 @@ final class RedriveEngine implements TaskEngine {
     }
   }
 
-  /** One partition of this task. */
   private final class Assigned {
     private final TopicPartition at;
 

@@ -181,8 +181,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       if (!TopicLedger.isForbidden(e)) {
         throw e;
       }
-      // Continue without a ledger: users who set up their ACLs for release 1.0.0 have none for the
-      // ledger topic.
+      // Continue without a ledger: ACLs set up for release 1.0.0 do not cover the ledger topic.
       LOG.warn(
           "Kafka denies access to topic {}, which tracks redriven dead letters. So this redrive copies skipped dead letters to the end of {}, and another redrive returns the same dead letters again. Grant Create, Read and"
               + " Write on the denied topic to the user of {}*",
@@ -194,7 +193,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   }
 
   /**
-   * Marks in the ledger what this connector redrove before it had a ledger, if Kafka permits. Only
+   * Imports into the ledger what this connector redrove without a ledger, if ACLs permit. Only
    * other redrives need this, since the connector resumes at its committed offsets.
    */
   private void takeOver(TopicLedger ledger, boolean store)

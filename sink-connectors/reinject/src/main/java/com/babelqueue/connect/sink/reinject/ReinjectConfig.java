@@ -65,7 +65,6 @@ final class ReinjectConfig extends RotatableConfig {
                   + " message.timestamp.type=LogAppendTime, as many partitions as the work topic has"
                   + " and the cluster's default replication.");
 
-  /** The prefix of all redrive settings. */
   static final String REDRIVE_PREFIX = "redrive.";
 
   private static final Setting<List<String>> REDRIVE_REASONS =
@@ -212,7 +211,7 @@ final class ReinjectConfig extends RotatableConfig {
     return CREATE_TOPICS.of(this);
   }
 
-  /** Returns the topics that {@code topics} lists, without matches of {@code topics.regex}. */
+  /** Returns the value of {@code topics}; {@code topics.regex} is not resolved. */
   List<String> topics() {
     return ConnectorSettings.of(this).list(Keys.TOPICS);
   }
@@ -315,7 +314,7 @@ final class ReinjectConfig extends RotatableConfig {
     REDRIVE
   }
 
-  /** Which timestamp a redriven record gets. */
+  /** Which timestamp a redriven envelope gets. */
   enum RecordTime {
     CREATED_AT,
     NOW

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReinjectSinkTask extends SinkTask {
   private static final EscapingLogger LOG = EscapingLogger.of(ReinjectSinkTask.class);
 
-  /** The mode's engine. The engine, writer and registration are null until {@code start}. */
+  /** Null until {@code start}, like the writer and the registration. */
   private TaskEngine engine;
 
   /** The redrive's ledgers, or null in mode retry. */

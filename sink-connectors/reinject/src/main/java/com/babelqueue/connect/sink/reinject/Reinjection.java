@@ -52,7 +52,8 @@ final class Reinjection {
   /**
    * Decides a record's target and due time.
    *
-   * @throws org.apache.kafka.connect.errors.ConnectException if it cannot be copied
+   * @throws org.apache.kafka.connect.errors.ConnectException if the record cannot be copied, or its
+   *     topic is no retry tier
    */
   Decision decide(TopicPartition partition, SinkRecord record) {
     RetryTopic parked =

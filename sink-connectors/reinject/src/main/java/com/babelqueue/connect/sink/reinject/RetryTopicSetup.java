@@ -49,7 +49,10 @@ final class RetryTopicSetup {
     }
   }
 
-  /** Tries the setup once. Returns the failure if topics must be created, and otherwise null. */
+  /**
+   * Tries the setup once. Returns a failure only with {@code retry.topics.create}; otherwise logs
+   * it and returns null.
+   */
   private static @Nullable BrokerException attempt(ReinjectConfig config)
       throws InterruptedException {
     try (KafkaAdmin topics = KafkaAdmin.open(config.kafka(), config.connectorName() + "-setup")) {

@@ -34,7 +34,7 @@ final class TargetOutages {
   }
 
   /**
-   * Records a failed write. Writes that were in flight together count once.
+   * Records a failed write. Further failures before the next retry do not extend the backoff.
    *
    * @param now in ms since the epoch
    * @return the failure as {@link Backoff#judge} classifies it; a non-retriable one is not recorded

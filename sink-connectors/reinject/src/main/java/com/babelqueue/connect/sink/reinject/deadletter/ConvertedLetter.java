@@ -71,8 +71,8 @@ final class ConvertedLetter {
   static @Nullable CarriedRecord original(CarriedRecord stored) {
     byte[] value = stored.value();
     Diagnosis why = Diagnosis.of(stored, null);
-    // A dead letter whose origin is a Kafka topic stays unchanged, even if the record consumed
-    // there was a source's converted dead letter.
+    // A sink's dead letter stays unchanged, even if the sink had consumed a dead letter that a
+    // source's converter serialized.
     if (value == null
         || why.originTopic() != null
         || stored.header(DeadLetterHeaders.REASON) == null) {

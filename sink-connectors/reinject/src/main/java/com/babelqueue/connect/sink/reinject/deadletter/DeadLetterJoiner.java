@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns the records of one partition into dead letters, and joins dead letters that a source wrote
  * in parts (POI-2). Parts come in order, but other records may lie between them, a producer may
- * repeat a part, and a crashed source restarts from the first part. Not thread-safe.
+ * repeat a part, and after a crash a source writes all parts again. Not thread-safe.
  */
 public final class DeadLetterJoiner {
   /**
@@ -40,7 +40,7 @@ public final class DeadLetterJoiner {
 
   private static final Pattern PART = Pattern.compile("([1-9]\\d{0,8})/([1-9]\\d{0,8})");
 
-  /** The key that a source generates to keep the parts in one partition. */
+  /** Matches the key that a source generates to keep the parts in one partition. */
   private static final Pattern GENERATED_KEY = Pattern.compile("delivery-\\d+");
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -263,8 +263,8 @@ public final class DeadLetterJoiner {
     byte[] original = null;
     if (envelope != null
         && content.headers().stream().anyMatch(header -> Diagnosis.owns(header.key()))) {
-      // In a record with error headers, the body is the original message unless bq-error-encoding
-      // says that a connector has spliced or wrapped it.
+      // With error headers, the body is the original message unless bq-error-encoding says that a
+      // connector added a dead_letter block or a wrapper.
       original = PoisonRecord.original(envelope, content.header(DeadLetterHeaders.ENCODING));
     } else if (envelope != null && envelope.isDeadLettered()) {
       // Scan leniently: the writer of the dead_letter block may have accepted an envelope that the

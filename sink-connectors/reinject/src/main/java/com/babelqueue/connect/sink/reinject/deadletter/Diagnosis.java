@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * error headers, or an envelope's {@code dead_letter} block. All fields are untrusted input.
  *
  * @param reason the most specific code, such as {@code missing_urn}; {@link #UNKNOWN} without one
- * @param category the reason in a {@code dead_letter} block's terms (DL-4), such as {@code poison}
+ * @param category the broader reason that a {@code dead_letter} block uses (DL-4), such as {@code
+ *     poison}
  * @param detail the error's text; empty without one
- * @param origin where it was read, such as {@code sqs:orders} or {@code kafka:orders}; {@link
- *     #UNKNOWN} without one
+ * @param origin where the message was read, such as {@code sqs:orders} or {@code kafka:orders};
+ *     {@link #UNKNOWN} without one
  * @param messageId the message's id at its origin; empty without one
  */
 public record Diagnosis(
@@ -49,7 +50,7 @@ public record Diagnosis(
 
   /**
    * Returns the newest diagnosis of a record, which may have been dead-lettered twice. Headers are
-   * appended, so the last one counts.
+   * appended, so the last error header counts.
    */
   static Diagnosis of(CarriedRecord record, @Nullable Envelope envelope) {
     List<Header> headers = record.headers();
@@ -117,8 +118,8 @@ public record Diagnosis(
   }
 
   /**
-   * Whether one of our sinks wrote the {@code dead_letter} block. The SDKs write an exception's
-   * message there, without a reason code.
+   * Whether one of our sinks wrote the {@code dead_letter} block. BabelQueue's SDKs write an
+   * exception's message there, without a reason code.
    */
   static boolean isBySink(Envelope letter) {
     JsonNode block = block(letter);

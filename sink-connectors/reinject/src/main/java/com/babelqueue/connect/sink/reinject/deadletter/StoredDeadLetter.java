@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param timestamp when it was written, in ms since the epoch; null if the record has none
  * @param content key, body and headers; without a body unless it is {@link State#WHOLE}
  * @param bytes the size of the body, or of the available parts
- * @param envelope what the scanner found in the stored body, acceptable or not; null without a body
- * @param converted the record as a source's converter, such as Avro's, serialized it, without a
- *     value if it is a part; null if no converter changed it
+ * @param envelope the stored body scanned as an envelope, even an invalid one; null without a body
+ * @param converted the record as serialized by a source's converter, such as Avro's; has no value
+ *     for a split dead letter; null if no converter changed it
  */
 public record StoredDeadLetter(
     TopicPartition partition,
@@ -36,7 +36,7 @@ public record StoredDeadLetter(
     WHOLE,
     /** The body is partly or wholly missing from the topic, or cannot be decoded. */
     INCOMPLETE,
-    /** All parts are in the topic, but the reader did not keep that many bytes. */
+    /** All parts are in the topic, but exceed the reader's memory limit. */
     NOT_LOADED
   }
 
@@ -59,8 +59,8 @@ public record StoredDeadLetter(
   }
 
   /**
-   * Whether the body was unwrapped from a {@code PoisonRecord}, the dead letter of a non-envelope.
-   * Such a body is redriven unchanged.
+   * Whether the original body was restored from a {@code PoisonRecord}, the dead letter of a
+   * non-envelope. Such a body is redriven unchanged.
    */
   public boolean isRestored() {
     return envelope != null && envelope.body() != content.value();
@@ -86,7 +86,6 @@ public record StoredDeadLetter(
     return owner;
   }
 
-  /** Returns the body's URN, or null if it has none. */
   public @Nullable String urn() {
     return envelope == null ? null : envelope.urn();
   }

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * order. Every reader computes the same state, so locks need no other coordination. Not
  * thread-safe.
  *
- * <p>A lock entry names the offset up to which its writer had read. The lock is granted unless
- * another lock was granted since that offset. A writer requests a lock only when the previous lock
- * was released or has expired.
+ * <p>A lock entry names the ledger offset up to which its writer had read. The lock is granted
+ * unless another lock was granted since that offset. A writer requests a lock only when the
+ * previous lock was released or has expired.
  */
 final class LedgerState {
   /** How long the lock of a crashed redrive blocks other redrives. */
@@ -141,8 +141,8 @@ final class LedgerState {
   }
 
   /**
-   * Marks offsets as redriven. It ignores those outside the range, which are deleted or not part of
-   * this run.
+   * Marks offsets as redriven. Offsets outside {@link #range} are ignored: their records are
+   * deleted or newer than this redrive.
    */
   void add(int partition, long first, long last) {
     long start = range.start(partition);

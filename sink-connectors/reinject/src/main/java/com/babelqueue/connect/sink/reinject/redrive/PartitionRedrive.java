@@ -48,7 +48,7 @@ public final class PartitionRedrive {
   /** The writes passed to the producer and not yet in the ledger, in order. */
   private final List<Write> batch = new ArrayList<>();
 
-  /** Whether the lock was taken and not released. */
+  /** Whether this redrive holds the partition's ledger lock. */
   private boolean locked;
 
   /** The lowest offset that this run skipped and a later redrive must read. */
@@ -58,7 +58,6 @@ public final class PartitionRedrive {
 
   private long redriven;
 
-  /** The result of {@link #flush}. */
   public enum Progress {
     DONE,
     /** Kafka has not responded to every write yet. */

@@ -24,7 +24,7 @@ public final class Recipients {
 
   /**
    * The maximum number of consumer group lookups per sink. Lookups are repeated because a redrive
-   * often follows a reconfiguration of the sink, while its tasks are still rejoining their group.
+   * often follows a reconfiguration of the sink, whose tasks may still be rejoining.
    */
   private static final int LOOKUPS = 20;
 
@@ -98,8 +98,7 @@ public final class Recipients {
           "No running sink with consumer group %s reads topic %s.".formatted(named.group(), work));
     } catch (BrokerException e) {
       if (!e.isRetriable() && chosen.isEmpty()) {
-        // Skip the check: users who set up their ACLs for earlier releases may not describe the
-        // group.
+        // Skip the check: ACLs set up for earlier releases lack Describe on the group.
         warnings.add(
             "Kafka denies access to group %s, so that sink's dead letters reach every sink of topic %s. Grant Describe on that group."
                 .formatted(named.group(), named.topic()));

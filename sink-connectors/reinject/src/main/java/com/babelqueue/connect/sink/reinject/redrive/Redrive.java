@@ -141,8 +141,8 @@ public final class Redrive {
   }
 
   /**
-   * Whether a body is an envelope. An empty list as data counts only if a consumer has accepted the
-   * message, as its {@code dead_letter} block shows.
+   * Whether a body is an envelope. {@code "data": []} is allowed only if a consumer has accepted
+   * the message, as its {@code dead_letter} block shows.
    */
   private static boolean isEnvelope(Envelope scanned) {
     return scanned.isAcceptable()

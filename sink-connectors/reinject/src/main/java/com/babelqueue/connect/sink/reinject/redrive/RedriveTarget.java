@@ -103,8 +103,8 @@ public record RedriveTarget(
   }
 
   /**
-   * Builds the record for an envelope, without its {@code dead_letter} block and attempts, and with
-   * {@code bq-} headers derived afresh from its fields (KFK-10).
+   * Builds the record for an envelope, without its {@code dead_letter} block, with attempts reset,
+   * and with {@code bq-} headers derived from its fields (KFK-10).
    *
    * @param keepHeaders whether the message's other headers follow the derived headers
    * @param now in ms since the epoch; Kafka rejects a timestamp that is far ahead

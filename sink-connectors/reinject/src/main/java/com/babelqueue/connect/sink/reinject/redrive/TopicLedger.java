@@ -55,7 +55,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   private final LedgerState state;
 
   /**
-   * The ledger topic's partition. It may switch to the fallback topic until {@link #exists} is set.
+   * The ledger topic's partition. Until {@link #exists} is set, it may change to that of {@link
+   * #fallbackTopicOf}.
    */
   private TopicPartition log;
 

@@ -40,8 +40,8 @@ public record TopicRange(String topic, String id, List<Long> starts, List<Long> 
     return Optional.of(
         new TopicRange(
             topic,
-            // Unless another topic may share the ledger, keep Kafka's topic id even if it is all
-            // zeros, since earlier releases stored that id.
+            // Keep Kafka's topic id even if it is all zeros, since earlier releases stored that id.
+            // Only topics that may share a ledger need distinct ids.
             TopicLedger.mayBeShared(topic)
                 ? PartitionIds.ofTopic(description)
                 : description.topicId().toString(),
