@@ -71,7 +71,7 @@ final class QueueRules {
             broker.queuesKey(),
             String.join(", ", counts.stream().limit(MAX_PER_KIND).toList())
                 + (counts.size() > MAX_PER_KIND
-                    ? ", like " + Terminal.count(counts.size() - MAX_PER_KIND, "more queue")
+                    ? ", and likewise " + Terminal.count(counts.size() - MAX_PER_KIND, "more queue")
                     : "")
                 + ". Each message goes to one consumer only, so the other consumers no longer get the messages that the source takes",
             SourceQueue.remedyForSharing(connector, "Stop the other consumers")));

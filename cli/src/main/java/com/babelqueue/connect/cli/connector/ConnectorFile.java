@@ -135,7 +135,7 @@ public final class ConnectorFile {
     Path file = saved.file();
     if (saved.text().isBlank()) {
       throw new CommandFailure(
-          file + " is empty. babelqueue-connect init writes a connector.");
+          file + " is empty. Create a connector file with babelqueue-connect init.");
     }
     List<Entry> connectors =
         switch (formOf(saved)) {

@@ -253,7 +253,7 @@ public final class Terminal {
   /** Writes exact bytes to a pipe or a file. */
   public void bytes(byte[] content) {
     if (interactive) {
-      throw new IllegalStateException("bytes must not reach a terminal");
+      throw new IllegalStateException("internal error: raw bytes must not reach a terminal");
     }
     out.writeBytes(content);
     if (out.checkError()) {

@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "redrive",
-    description = "Send each dead letter back to its topic once. A dry run without --yes.",
+    description = "Send each dead letter back to its topic once. Needs --yes to write.",
     footer = {
       "",
       "Examples:",

@@ -105,7 +105,7 @@ final class LocalWorker {
     if (type != null
         && settings.has("idempotency.store")
         && !settings.is("idempotency.store", "none")) {
-      unknown.accept("idempotency.store is not asked, so no sample counts as a duplicate.");
+      unknown.accept("idempotency.store is not queried, so no sample counts as a duplicate.");
     }
   }
 

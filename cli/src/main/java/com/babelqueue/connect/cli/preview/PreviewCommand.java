@@ -184,7 +184,7 @@ public final class PreviewCommand implements Callable<Integer> {
     } else if (samples != null && body != null) {
       throw usage("Give either a body or --samples");
     } else if (fromTopic.isGiven() && (samples != null || body != null)) {
-      throw usage("--from-topic takes neither a body nor --samples");
+      throw usage("--from-topic cannot be combined with BODY or --samples");
     } else if (fromTopic.isGiven()) {
       return fromTopic.read(context, common.timeout(), connector, flags, unknown::add);
     } else if (samples != null) {
@@ -195,7 +195,7 @@ public final class PreviewCommand implements Callable<Integer> {
     byte[] bytes = SampleFile.bytes(body == null ? SampleFile.STANDARD_INPUT : body);
     if (TextEncoding.explain(bytes).isPresent()) {
       unknown.add(
-          "The body has a byte order mark or is UTF-16, and is taken as it is. If an editor changed the encoding, save the file as plain UTF-8.");
+          "The body has a byte order mark or is UTF-16, and is used unchanged. If an editor changed the encoding, save the file as plain UTF-8.");
     }
     return List.of(flags.withBody(bytes));
   }
@@ -247,7 +247,7 @@ public final class PreviewCommand implements Callable<Integer> {
       }
     }
     unknown.add(
-        "Each queue and topic is taken to exist, and to accept every message that the connector's settings allow. %s stands for the current time, and %s for a generated id."
+        "Each queue and topic is assumed to exist, and to accept every message that the connector's settings allow. %s stands for the current time, and %s for a generated id."
             .formatted(Preview.TIME, Preview.ID));
   }
 

@@ -51,7 +51,7 @@ final class RecordPart {
             .filter(found -> found.getName().startsWith("org.apache.kafka."));
     if (name.isEmpty() && setting.equals(Keys.HEADER_CONVERTER)) {
       unknown.accept(
-          "header.converter is not set, so the worker is taken to have Connect's default, SimpleHeaderConverter.");
+          "header.converter is not set, so the worker is assumed to use Connect's default, SimpleHeaderConverter.");
       type = Optional.of(SimpleHeaderConverter.class);
     }
     Map<String, Object> own = new HashMap<>(connector.settings().withPrefix(setting + "."));
@@ -63,7 +63,7 @@ final class RecordPart {
     String instead =
         connector.isSource()
             ? ". The typed data that it would get is shown."
-            : ". The sample is read as JSON that stands for the converter's result.";
+            : ". The sample is parsed as JSON in place of running that converter.";
     this.notRun = () -> unknown.accept(cause + instead);
   }
 
@@ -97,7 +97,7 @@ final class RecordPart {
                   false));
     } catch (ClassNotFoundException e) {
       throw new IllegalStateException(
-          "The command line's jar lacks JsonConverter", e);
+          "internal error: the command line's jar lacks JsonConverter", e);
     }
   }
 

@@ -69,7 +69,7 @@ final class SampleFile {
       throw new CommandFailure("Cannot read " + name(file) + ": " + TextFile.why(e) + ".", e);
     } catch (InvalidPathException e) {
       throw new CommandFailure(
-          "The sample's argument is not the name of a file. Give a file, or - for standard input.", e);
+          "BODY or --samples is not a valid file name. Give a file, or - for standard input.", e);
     }
     if (bytes.length > MAX_BYTES) {
       throw new CommandFailure(name(file) + " is larger than 16 MiB. Use smaller samples.");

@@ -119,7 +119,8 @@ public final class StatusCommand implements Callable<Integer> {
 
   private void printConnectors(BridgeStatus status) {
     if (status.connectors().isEmpty()) {
-      terminal.say("The worker has no connectors. babelqueue-connect init writes one.");
+      terminal.say(
+          "The worker has no connectors. Create one with babelqueue-connect init and apply.");
       return;
     }
     Table table =

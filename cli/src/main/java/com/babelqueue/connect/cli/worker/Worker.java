@@ -257,7 +257,7 @@ public final class Worker {
       return "connection refused. Start the worker, or check --worker.";
     }
     return base.startsWith("https") || Causes.find(failure, SSLException.class).isPresent()
-        ? "the connection ended. Check --worker, and --keystore if the worker demands a certificate."
+        ? "the connection failed. Check --worker, and --keystore if the worker demands a certificate."
         : "no HTTP response. Check --worker; the port may expect https.";
   }
 

@@ -147,7 +147,7 @@ final class ReinjectConfig extends RotatableConfig {
           .low(
               "Timestamp",
               "The timestamp of a redriven envelope: created-at uses meta.created_at; now uses the current time, so that retention does not delete old messages at once."
-                  + " Messages that are not envelopes get the current time.");
+                  + " Non-envelopes and format raw use the current time.");
 
   static final ConfigDef CONFIG_DEF = define();
 
@@ -191,7 +191,7 @@ final class ReinjectConfig extends RotatableConfig {
         KafkaSettings.addTo(
             new ConfigSection(def, "Kafka"),
             ConfigDef.NO_DEFAULT_VALUE,
-            "to which the connector itself writes records back to their topics"));
+            "that the connector uses to return records to their topics"));
     return def;
   }
 
