@@ -59,8 +59,7 @@ public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable Stri
       JsonFactory.builder()
           .streamReadConstraints(
               // Removes the parser's limits: a large body is one long string, and its size is
-              // limited
-              // elsewhere.
+              // limited elsewhere.
               StreamReadConstraints.builder()
                   .maxStringLength(Integer.MAX_VALUE)
                   .maxNumberLength(Integer.MAX_VALUE)
