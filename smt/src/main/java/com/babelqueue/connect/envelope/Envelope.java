@@ -180,7 +180,7 @@ public final class Envelope {
   public EnvelopeEdit edit() {
     if (refusal != null && !refusal.isAfterDecoding()) {
       throw new IllegalStateException(
-          "A body that does not decode cannot be edited: " + refusal.code());
+          "internal error: cannot edit a body that is not a JSON object: " + refusal.code());
     }
     return new EnvelopeEdit(this, JsonOutline.of(reading.body, maxDepth));
   }

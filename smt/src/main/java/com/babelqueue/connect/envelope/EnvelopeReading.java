@@ -235,7 +235,7 @@ final class EnvelopeReading {
       return "Key /job is not a string and is ignored";
     }
     return job != null && urn != null
-        ? "Key /urn is ignored beside /job and is not written again when the envelope is re-encoded"
+        ? "Key /urn is ignored because /job is present, and is not written again when the envelope is re-encoded"
         : null;
   }
 

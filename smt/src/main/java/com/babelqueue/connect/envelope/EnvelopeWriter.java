@@ -178,7 +178,9 @@ public final class EnvelopeWriter {
       }
       if (META_KEYS.contains(key)) {
         throw new IllegalArgumentException(
-            "meta." + key + " has its own setting and cannot be added as an extra meta key");
+            "meta."
+                + key
+                + " is a standard envelope field and cannot be added as an extra meta key");
       }
       if (extraMeta.containsKey(key)) {
         throw new IllegalArgumentException("meta." + key + " is given twice");

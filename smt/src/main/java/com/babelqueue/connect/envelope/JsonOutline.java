@@ -32,7 +32,7 @@ final class JsonOutline {
       outline.readMembers(reader, outline.root);
     } catch (BrokenJson e) {
       throw new IllegalStateException(
-          "An envelope's body no longer parses; its byte array must not be changed after the scan",
+          "internal error: an envelope's body no longer parses; its bytes changed after the scan",
           e);
     }
     return outline;

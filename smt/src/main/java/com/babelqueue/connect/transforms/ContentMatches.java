@@ -56,7 +56,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
               ConfigDef.NO_DEFAULT_VALUE,
               ConfigDef.LambdaValidator.with(ContentMatches::checkContent, () -> "a template"))
           .high(
-              "The part of the record that is compared with values: ${body.PATH}, ${header.NAME}, ${property.NAME}, ${key} or"
+              "The part of the record that must match the values setting: ${body.PATH}, ${header.NAME}, ${property.NAME}, ${key} or"
                   + " ${key.PATH}, or text with several variables.");
 
   private static final Setting<List<String>> VALUES =

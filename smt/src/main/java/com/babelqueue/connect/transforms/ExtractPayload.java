@@ -78,13 +78,13 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<NoSchema> NO_SCHEMA =
       Setting.oneOf("no.schema", NoSchema.FAIL)
           .medium(
-              "What happens with format=struct to a message whose URN has no schema with properties:"
+              "With format=struct, what happens if a URN has no schema with properties:"
                   + " fail raises an error, pass leaves the record as it is.");
 
   private static final Setting<UnknownMembers> UNKNOWN_MEMBERS =
       Setting.oneOf("unknown.members", UnknownMembers.DROP)
           .medium(
-              "What happens with format=struct to a member of data that the schema does not name:"
+              "What happens with format=struct to a data member that the schema does not name:"
                   + " drop leaves it out, so that a producer may add members; fail raises an error.");
 
   private static final Setting<InexactNumbers> INEXACT_NUMBERS =

@@ -27,7 +27,7 @@ record MeshMessage(
     }
     JsonMembers members = members(body);
     if (members != null && isEnvelope(members)) {
-      throw new MeshViolation("has an envelope nested in its payload");
+      throw new MeshViolation("has a mesh event nested in its payload; send the payload alone");
     }
     return new MeshMessage(subject, headers, body, others);
   }

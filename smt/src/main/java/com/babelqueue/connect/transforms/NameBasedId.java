@@ -18,7 +18,7 @@ final class NameBasedId {
     try {
       sha1 = MessageDigest.getInstance("SHA-1");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java platform has SHA-1", e);
+      throw new IllegalStateException("internal error: SHA-1 is not available", e);
     }
     sha1.update(
         ByteBuffer.allocate(Long.BYTES * 2)

@@ -100,7 +100,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       Setting.optionalText("schema.name")
           .medium(
               "The Struct's name, such as com.example.Order, which also names the Avro record or"
-                  + " Protobuf message. By default the schema's title, or else the file's name (Message with schema.json)."
+                  + " Protobuf message. Defaults to the schema's title, or else the file name, or Message if the setting schema.json is used."
                   + " Ignored for an Avro schema.");
 
   private static final Setting<FieldNames> FIELD_NAMES =
@@ -120,7 +120,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
               "What happens to a number that neither a 64-bit integer nor a double holds exactly:"
                   + " fail refuses the record, text gives its digits (in a Struct all number fields except decimals are"
                   + " then strings), round gives the nearest double. With schema.types=full,"
-                  + " round also fits a decimal to its scale and cuts a timestamp to milliseconds, and"
+                  + " round also rounds decimals to their scale and cuts timestamps to milliseconds, and"
                   + " text leaves timestamps as strings.");
 
   private static final Setting<Integer> MAX_INFLATED_BYTES =
@@ -137,7 +137,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   static final Setting<Integer> MAX_ABSENT_FIELDS =
       Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))
           .low(
-              "The most schema fields, including nested fields, that one body may omit. Each takes heap as null or a default, so a body omitting more is refused.");
+              "The most schema fields, including nested fields, that a body may omit without being refused. This limits memory, since omitted fields are still stored.");
 
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(
@@ -177,7 +177,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     String file = SCHEMA_FILE.of(config);
     String inline = SCHEMA_JSON.of(config);
     if (file != null && inline != null) {
-      throw new ConfigException("Set either " + SCHEMA_FILE + " or " + SCHEMA_JSON);
+      throw new ConfigException("Set either " + SCHEMA_FILE + " or " + SCHEMA_JSON + ", not both");
     }
     try {
       structs = inline == null ? null : load(SchemaFile.tree(inline), "Message", config);

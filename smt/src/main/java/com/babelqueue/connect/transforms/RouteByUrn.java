@@ -53,9 +53,9 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
   private static final Setting<List<String>> ALLOWED =
       Setting.list("topics" + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
           .high(
-              "The topics that dynamic routing may reach: names, or patterns such as orders.*. Required if routes or default.topic use a variable from the message. Kafka cannot create"
-                  + " a topic whose name differs from another's only in . and _, which stalls a source. This"
-                  + " project's sources check for such topics during validation, if they have"
+              "The topics that dynamic routing may reach: names, or patterns such as orders.*. Required if routes or default.topic use a variable from the message. A source stalls"
+                  + " if Kafka cannot create a topic because an existing name differs only in . and _. This"
+                  + " project's sources check this during validation if they have"
                   + " kafka.bootstrap.servers.");
 
   private static final Setting<List<String>> DENIED =
@@ -178,7 +178,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
       return refused(
           record,
           "topic_not_allowed",
-          "chooses a topic that is not in topics.allowed, or is reserved");
+          "is routed to a topic that is not in topics.allowed, or is reserved (see topics.denied)");
     }
     return ChangedRecord.topic(record, legal);
   }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class SchemaVersionGate<R extends ConnectRecord<R>> extends RecordTransform<R> {
   /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
-      "Fail on, drop or route to another topic the records whose schema version header is present, not"
+      "Refuse (fail, drop or route) records whose schema version header is present, not"
           + " blank and not 1, before their value is decoded.";
 
   private static final EscapingLogger LOG = EscapingLogger.of(SchemaVersionGate.class);

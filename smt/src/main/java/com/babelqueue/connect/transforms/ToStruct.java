@@ -59,7 +59,7 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
               List.of(),
               ConfigDef.LambdaValidator.with(ToStruct::partsOf, () -> "as for fields"))
           .low(
-              "The fields of a Struct that replaces the record key, written as in fields. If empty, the key is unchanged.");
+              "The fields of a Struct that replaces the record key, with the same syntax as for fields. If empty, the key is unchanged.");
 
   private static final Setting<String> KEY_SCHEMA_NAME =
       Setting.text("key.schema.name", "MessageKey").low("The name of the key's Struct.");

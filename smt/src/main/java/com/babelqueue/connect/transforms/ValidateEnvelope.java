@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ValidateEnvelope<R extends ConnectRecord<R>> extends ValidatingTransform<R> {
   /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
-      "Fail on, drop or route to another topic the records whose value is not an acceptable BabelQueue"
+      "Refuse (fail, drop or route) records whose value is not an acceptable BabelQueue"
           + " envelope or, with schema=producer, not one that the producer's JSON Schema allows.";
 
   private enum EnvelopeSchema {
@@ -30,8 +30,8 @@ public final class ValidateEnvelope<R extends ConnectRecord<R>> extends Validati
   private static final Setting<EnvelopeSchema> SCHEMA =
       Setting.oneOf("schema", EnvelopeSchema.NONE)
           .medium(
-              "Extra checks on an acceptable envelope: none, or producer for BabelQueue's JSON Schema for producers, which requires the field job (urn alone is not enough), attempts, all five meta keys, UUIDs as"
-                  + " trace_id and meta.id, a known meta.lang, a complete dead_letter.");
+              "Extra checks on an acceptable envelope: none, or producer to apply BabelQueue's producer schema. That requires job (urn alone is not enough), attempts, all five meta keys, UUIDs as"
+                  + " trace_id and meta.id, and a known meta.lang. A dead_letter block must be complete.");
 
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(Setting.define(new ConfigDef(), SCHEMA));

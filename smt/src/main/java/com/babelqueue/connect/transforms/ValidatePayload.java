@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class ValidatePayload<R extends ConnectRecord<R>> extends ValidatingTransform<R> {
   /** The summary of this transform for the generated docs. */
   public static final String OVERVIEW_DOC =
-      "Fail on, drop or route to another topic the records whose BabelQueue envelope is not acceptable or"
+      "Refuse (fail, drop or route) records whose BabelQueue envelope is not acceptable or"
           + " has data that the JSON Schema of its URN refuses.";
 
   private static final EscapingLogger LOG = EscapingLogger.of(ValidatePayload.class);

@@ -48,7 +48,9 @@ abstract class ValidatingTransform<R extends ConnectRecord<R>> extends RecordTra
     } catch (DataException e) {
       return new Fault(
           Refusal.NOT_AN_OBJECT.code(),
-          "has a value of " + record.value().getClass().getName() + " that is not an envelope");
+          "has a value of type "
+              + record.value().getClass().getName()
+              + " that is not an envelope");
     }
     Envelope envelope = scanner.scan(body.bytes());
     Refusal refusal = envelope.refusal();

@@ -76,13 +76,13 @@ final class WrapSettings {
   private static final Setting<String> DATA_FROM =
       Setting.text("data.from", VALUE, RecordSource.validator(DATA_WORDS))
           .medium(
-              "What becomes the envelope's data: value, or a part of the record as in urn.from. A Map or Struct is"
+              "What becomes the envelope's data: value, header:name, field:path, key or key:path. A Map or Struct is"
                   + " encoded; text or bytes that hold a JSON object are copied unchanged.");
 
   private static final Setting<String> WRAP_FIELD =
       Setting.text("wrap.field", null, new ConfigDef.NonEmptyString())
           .medium(
-              "The field of the envelope's data that holds content other than a JSON object. Text and JSON lists are kept; other bytes become Base64. If unset, such content fails.");
+              "The field of the envelope's data that holds content other than a JSON object. Text and JSON lists are kept; other bytes become Base64. If unset, such content is an error.");
 
   private static final Setting<String> QUEUE =
       Setting.text("queue", "${topic}", new NameTemplate.Validator(VARIABLES))
