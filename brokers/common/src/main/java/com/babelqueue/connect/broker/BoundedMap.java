@@ -14,7 +14,7 @@ public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
     this.limit = limit;
   }
 
-  /** Returns a map that drops the entry that was added first. */
+  /** Returns a map that drops the earliest added entry. */
   public static <K, V> Map<K, V> byInsertion(int limit) {
     return new BoundedMap<>(limit, false);
   }

@@ -22,10 +22,7 @@ public final class BrokerException extends Exception {
   private final boolean destinationSpecific;
   private final @Nullable String setting;
 
-  /**
-   * The queue at fault. Like {@code attempted}, {@code timeout} and {@code onlyWithMessages}, it is
-   * set before the exception is thrown.
-   */
+  /** The queue at fault. All mutable fields are set before the exception is thrown. */
   private @Nullable String queue;
 
   private @Nullable String attempted;
@@ -129,10 +126,7 @@ public final class BrokerException extends Exception {
     return setting;
   }
 
-  /**
-   * Returns a copy that names the queue at fault. It is for errors that appear only when that queue
-   * is read.
-   */
+  /** Returns a copy that names the queue at fault, for a failure that affects only that queue. */
   public BrokerException ofQueue(String name) {
     BrokerException copy = new BrokerException(retriable, true, setting, getMessage(), getCause());
     copy.queue = name;
@@ -167,7 +161,10 @@ public final class BrokerException extends Exception {
     return this;
   }
 
-  /** Whether an empty poll or an idle connection succeeds while this failure lasts. */
+  /**
+   * Whether this failure affects only requests with messages, so empty polls and idle connections
+   * still work.
+   */
   public boolean isOnlyWithMessages() {
     return onlyWithMessages;
   }

@@ -73,7 +73,8 @@ public final class CallPool {
 
   /**
    * A bounded pool that reuses idle threads first. The JDK's bounded pool starts a thread for each
-   * call until it is full, however many are idle, and then keeps them all alive by rotation.
+   * call until it is full, however many are idle, and then uses the threads in turn, so none times
+   * out.
    */
   private static final class GrowingPool extends ThreadPoolExecutor {
     private final int maxThreads;

@@ -41,7 +41,7 @@ public enum CheckKey {
    */
   SESSIONS(false),
 
-  /** Gives the id of the worker's Kafka cluster, which a plugin cannot see. Since 1.4.0. */
+  /** Passes the worker's Kafka cluster id to the plugin, which cannot look it up. Since 1.4.0. */
   CLUSTER(false),
   /**
    * The response to {@link #CLUSTER} if {@code kafka.bootstrap.servers} names a different cluster
@@ -53,7 +53,8 @@ public enum CheckKey {
   /** Asks for the depth of a source's queues, if it has no wildcards and its validation passes. */
   DEPTH(true),
   /**
-   * Gives a running connector's name and asks why it stalls, unless {@link #DEPTH} is asked for.
+   * Asks why the connector named in the value stalls. Has no response if {@link #DEPTH} is also
+   * requested.
    */
   TASKS(true),
   /**
@@ -92,7 +93,9 @@ public enum CheckKey {
     return new ConfigValue(key(), value, List.of(), new ArrayList<>(asErrors ? lines : List.of()));
   }
 
-  /** Returns the entry for one subject of a response that has several, as for {@link #UNKNOWN}. */
+  /**
+   * Returns one entry of a multi-entry response, such as the {@link #UNKNOWN} warning for one key.
+   */
   public ConfigValue answerOn(String subject, String text) {
     return new ConfigValue(key() + "." + subject, text, List.of(), new ArrayList<>());
   }

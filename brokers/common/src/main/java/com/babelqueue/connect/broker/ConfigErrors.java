@@ -13,7 +13,7 @@ import org.apache.kafka.common.config.ConfigValue;
 public final class ConfigErrors {
   private final Config config;
 
-  /** Wraps the result of the keys' validators, and adds further errors to that result. */
+  /** Creates a collector that adds errors to an existing validation result. */
   public ConfigErrors(Config config) {
     this.config = config;
     config.configValues().forEach(value -> value.errorMessages().replaceAll(PrintableText::of));

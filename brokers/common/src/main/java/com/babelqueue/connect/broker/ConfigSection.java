@@ -46,8 +46,8 @@ public final class ConfigSection {
    * Adds settings that user interfaces may hide while they have no effect. A setting that is set is
    * always shown, since it may have an error.
    *
-   * @param others maps each setting that enables the added settings to a regular expression. The
-   *     added settings take effect if any of those values contains a match
+   * @param others the controlling settings, each with a regular expression. The added settings take
+   *     effect if any controlling setting's value contains a match
    */
   public ConfigSection addWith(Map<?, String> others, Setting<?>... settings) {
     return embed(others, Setting.define(new ConfigDef(), settings));

@@ -42,7 +42,8 @@ public final class EnvironmentFault {
       return Optional.empty();
     }
     String root = Causes.last(cause).toString().lines().findFirst().orElse("");
-    // Matches the text, since after a failed initializer the JVM keeps only the first error's text.
+    // Match by text: after a failed static initializer, the JVM keeps only the original error's
+    // text.
     return Optional.of(
         snappy || root.matches(".*(UnsatisfiedLinkError|Cannot unpack).*")
             ? "the JVM cannot load a native library ("

@@ -203,8 +203,8 @@ public final class OAuth2Login {
   }
 
   /**
-   * Returns the failure, or a clearer outage if the endpoint speaks another protocol. Skips the
-   * check once a token has been issued.
+   * Returns the failure, or a wrong-protocol error if the endpoint speaks another protocol. Skips
+   * the check once a token has been issued.
    */
   private BrokerException explained(BrokerException failure) {
     return token.isEmpty()

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a server of another protocol at a broker's address, which the client would report as a
- * timeout or a closed connection. Only a response in another protocol counts: a silent port may be
- * a busy broker. Immutable; a check usually takes up to two seconds for each address.
+ * timeout or a closed connection. A silent port is not reported, since it may be a busy broker.
+ * Immutable; a check usually takes up to two seconds for each address.
  *
  * @param setting the key that holds the addresses. Errors name only the key, since its value may be
  *     a secret
@@ -66,7 +66,9 @@ public record ProtocolCheck(
     return found != null;
   }
 
-  /** Returns a client's failure, or a clearer outage if a server of another protocol caused it. */
+  /**
+   * Returns a client's failure, or a wrong-protocol error if the server speaks another protocol.
+   */
   public BrokerException explain(BrokerException failure) {
     WireProtocol found = failure.isRetriable() ? found() : null;
     return found == null || found == expected

@@ -140,7 +140,7 @@ final class AmqpDecimals {
               .or(coefficient.clearBit(coefficientBits));
     }
 
-    /** Extracts the {@code width} bits below a bit position. */
+    /** Extracts the {@code width} bits just below bit number {@code below}. */
     private static BigInteger field(BigInteger encoded, int below, int width) {
       return encoded
           .shiftRight(below - width)

@@ -52,7 +52,7 @@ public enum AmqpValues {
   STANDARD,
 
   /**
-   * The types of Service Bus and its SDKs: .NET's described types and range of times, and {@code
+   * The types of Service Bus and its SDKs: .NET's described types and date range, and {@code
    * decimal128} for every {@code BigDecimal}.
    */
   DOT_NET;
@@ -187,7 +187,10 @@ public enum AmqpValues {
     return Arrays.copyOf(bytes.array(), bytes.position());
   }
 
-  /** Whether a value has no described type, and no map that {@link #typed} turns into a list. */
+  /**
+   * Whether {@link #typed} preserves a value's structure: it has no described type, and no map that
+   * becomes a list.
+   */
   public boolean keepsShape(@Nullable Object value) {
     if (value == null || value instanceof Binary) {
       return true;

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * (IDM-1 to IDM-5).
  *
  * <p>A message waits while another with the same id is in flight. If that delivery succeeds, the
- * waiting message is a duplicate; otherwise it runs next. Tasks do not coordinate this, so two
- * tasks that get an id at the same moment may both deliver it (IDM-5). A message with a null or
- * blank id always runs, and is not remembered (IDM-2). Owned by one thread.
+ * waiting message is a duplicate; otherwise it is delivered next. Tasks do not coordinate this, so
+ * two tasks that get an id at the same moment may both deliver it (IDM-5). A message with a null or
+ * blank id is always delivered, and is not remembered (IDM-2). Owned by one thread.
  *
  * @param <T> the type of the waiting messages
  */
@@ -66,8 +66,8 @@ public final class Deduplicator<T> implements AutoCloseable {
    * messages before the next lookup.
    *
    * @param ids may hold null and blank ids, which are skipped
-   * @throws BrokerException when the store cannot be read, or does not accept the unstored ids: try
-   *     again later, and admit nothing until then (IDM-4)
+   * @throws BrokerException when reading the store or a required {@link #flush} fails: try again
+   *     later, and admit nothing until then (IDM-4)
    */
   public void lookUp(Collection<String> ids) throws BrokerException {
     if (unwritten.size() >= MAX_UNWRITTEN) {
@@ -83,7 +83,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * Decides whether a message runs, waits or is a duplicate.
+   * Decides whether a message is delivered, waits or is a duplicate.
    *
    * @param id null or blank if the message has no id
    * @param message kept when the verdict is {@link Verdict#WAIT}
@@ -138,7 +138,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   /**
    * Records that a message failed and this task will not retry it. Its id is not remembered.
    *
-   * @return the next message with that id, which must run now; null if none waits
+   * @return the next message with that id, which must be delivered now; null if none waits
    */
   public @Nullable T failed(@Nullable String id) {
     Deque<T> followers = isId(id) ? inFlight.get(id) : null;
@@ -182,7 +182,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * Writes the unstored ids to the store.
+   * Writes the buffered ids of delivered messages to the store.
    *
    * @throws BrokerException when the write fails. No message needs redelivery (IDM-4): the ids
    *     still count as remembered here, and the next call writes them. Back off before calling

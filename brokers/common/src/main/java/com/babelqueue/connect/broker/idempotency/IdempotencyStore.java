@@ -12,7 +12,7 @@ import java.util.Set;
  */
 public interface IdempotencyStore extends AutoCloseable {
   /**
-   * Returns the subset of the ids that is stored.
+   * Returns the given ids that are stored.
    *
    * @throws BrokerException when the store cannot be read; the caller must not assume that the ids
    *     are new (IDM-4)

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.idempotency;
 
-/** The place where the ids of delivered messages are stored. */
+/** Where the ids of delivered messages are stored. */
 enum StoreKind {
   NONE,
   /** Each task keeps the ids in memory while it runs. */

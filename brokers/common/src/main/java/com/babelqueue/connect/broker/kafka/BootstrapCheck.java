@@ -42,7 +42,10 @@ final class BootstrapCheck {
 
   private static final short METADATA = 3;
 
-  /** The first Metadata version that can request no topics and create none. */
+  /**
+   * The first Metadata request version that supports both an empty topic list and disabling
+   * auto-creation.
+   */
   private static final short METADATA_VERSION = 4;
 
   /** How long to wait for the remaining probes after Kafka has responded at one address. */
@@ -156,7 +159,8 @@ final class BootstrapCheck {
       }
       ByteBuffer versions = versions(address, socket);
       if (!usesSasl() && supportsMetadataVersion(versions)) {
-        // A SASL listener answers ApiVersions for anybody, and disconnects at any other request.
+        // Without authentication, a SASL listener answers ApiVersions but disconnects on a Metadata
+        // request.
         advice =
             "if Kafka demands authentication, set %s=SASL_%s, %ssasl.mechanism and %ssasl.jaas.config"
                 .formatted(
@@ -230,8 +234,8 @@ final class BootstrapCheck {
   }
 
   /**
-   * Whether an ApiVersions response includes our Metadata version. After an error code and a count,
-   * it lists the key and version range of each request.
+   * Whether an ApiVersions response includes our Metadata version. The response has an error code,
+   * a count, and each API's key and version range.
    */
   private static boolean supportsMetadataVersion(ByteBuffer versions) {
     for (int at = 6; at + 6 <= versions.limit(); at += 6) {

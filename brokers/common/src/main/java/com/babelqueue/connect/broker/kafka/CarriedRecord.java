@@ -81,7 +81,6 @@ public final class CarriedRecord {
             + "; use org.apache.kafka.connect.converters.ByteArrayConverter");
   }
 
-  /** The key; null when the record has none. */
   public byte @Nullable [] key() {
     return key;
   }
@@ -110,7 +109,6 @@ public final class CarriedRecord {
     return last == null ? null : new String(last, UTF_8);
   }
 
-  /** Creates a header, whose value may be null. */
   public static Header header(String name, byte @Nullable [] value) {
     return new Carried(name, value);
   }

@@ -25,7 +25,9 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
    * methods stay out of the public API.
    */
   abstract static class Client {
-    /** Whether the client must be replaced for a reason that no request has reported. */
+    /**
+     * Whether the client must be replaced before the next request, as after a credential rotation.
+     */
     boolean isStale() {
       return false;
     }
@@ -131,7 +133,7 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
     } else if (!(cause instanceof AuthenticationException)) {
       authenticated = true;
     } else if (authenticated || !quiet) {
-      // A client with cached metadata may not authenticate again until the metadata expires.
+      // A client with cached metadata might not retry authentication until the metadata expires.
       close();
     }
     return failure;

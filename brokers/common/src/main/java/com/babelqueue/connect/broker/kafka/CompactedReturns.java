@@ -15,8 +15,8 @@ import org.apache.kafka.common.header.Header;
 
 /**
  * Removes the {@code bq-sink} header from a retried or redriven record for a compacted topic
- * (RTY-7). That header makes all other sinks skip the record. Compaction deletes the original
- * record, so a slower sink would otherwise receive neither version. Not thread-safe.
+ * (RTY-7). With that header, other sinks skip the returned copy while compaction deletes the
+ * original, so a slower sink would receive neither. Not thread-safe.
  */
 final class CompactedReturns {
   private static final EscapingLogger LOG = EscapingLogger.of(CompactedReturns.class);

@@ -205,7 +205,9 @@ public final class KafkaAdmin implements AutoCloseable {
         e -> resultIfExpected(e, isWithheld(e), ""));
   }
 
-  /** Whether the brokers create a topic on first use; empty if this user cannot read that. */
+  /**
+   * Whether the brokers create a topic on first use; empty if this user cannot read the setting.
+   */
   public Optional<Boolean> createsTopics() throws BrokerException, InterruptedException {
     return Optional.ofNullable(brokerSettings().get(AUTO_CREATE)).map(Boolean::valueOf);
   }
@@ -292,14 +294,14 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Looks up a topic's existence, compaction and size limit, but not its write permissions. The
-   * facts are unknown without the {@code DescribeConfigs} permission.
+   * Looks up a topic's existence, compaction and size limit, but not its write permissions.
+   * Compaction and limit are unknown without the {@code DescribeConfigs} permission.
    */
   public TopicFacts facts(String topic) throws BrokerException, InterruptedException {
     return only(facts(List.of(topic)));
   }
 
-  /** Returns the facts of several topics, sorted by name. */
+  /** Returns the {@link TopicFacts} of several topics, sorted by name. */
   public Map<String, TopicFacts> facts(Collection<String> topics)
       throws BrokerException, InterruptedException {
     Map<String, TopicFacts> facts = new TreeMap<>();
@@ -427,7 +429,7 @@ public final class KafkaAdmin implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Creates a topic with the broker's timestamps, on which retry delays rely (TIER-2). */
+  /** Creates a topic with LogAppendTime timestamps, on which retry delays rely (TIER-2). */
   public void createWithLogAppendTime(String topic, Optional<Integer> partitions)
       throws BrokerException, InterruptedException {
     create(topic, partitions, Map.of(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, LOG_APPEND_TIME));

@@ -73,7 +73,7 @@ final class KafkaClients {
   }
 
   /**
-   * Checks the settings of a client that is made later, without connecting.
+   * Checks a client's settings without connecting.
    *
    * @throws BrokerException naming the setting at fault
    */
@@ -84,7 +84,10 @@ final class KafkaClients {
     }
   }
 
-  /** Whether the settings name plugins, whose effect only the client itself knows. */
+  /**
+   * Whether the settings name an SSL engine factory, security provider or config provider, which
+   * only the client can evaluate.
+   */
   private static boolean hasPlugins(Map<String, Object> properties) {
     return Stream.of(
             SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, "security.providers", "config.providers")

@@ -236,7 +236,7 @@ public final class KafkaSettings {
     return properties;
   }
 
-  /** The properties of an idempotent producer whose writes all replicas acknowledge (REI-6). */
+  /** The properties of an idempotent producer with {@code acks=all} (REI-6). */
   Map<String, Object> producerProperties(String clientId) {
     Map<String, Object> properties = adminProperties(clientId);
     properties.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, MAX_BLOCK_MS);

@@ -25,7 +25,8 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Writes records to retry, dead-letter and work topics, and reports when all replicas have them.
+ * Writes records to retry, dead-letter and work topics, and reports when all in-sync replicas have
+ * them.
  *
  * <p>The producer is created for the first write, and closed when its authentication or
  * authorization fails. It would otherwise request its producer id in a tight loop, and log each
@@ -157,8 +158,8 @@ public final class KafkaWriter implements AutoCloseable {
   }
 
   /**
-   * Returns a usable producer. If the last producer failed to authenticate, discards it and throws.
-   * A producer does not recover from failed authentication during its request for a producer id.
+   * Returns a usable producer. If the last producer failed to authenticate, discards it and throws,
+   * since a producer never recovers if that happens while it requests its producer id.
    */
   private Connection connection() throws BrokerException {
     Connection last = connections.current();
@@ -190,8 +191,8 @@ public final class KafkaWriter implements AutoCloseable {
   /**
    * Writes one record without waiting for the result. Connecting may take a few seconds.
    *
-   * @param result receives null once all replicas have the record, or else the failure. It runs on
-   *     the producer's thread, or on the caller's if the write fails at once
+   * @param result receives null once all in-sync replicas have the record, or else the failure. It
+   *     runs on the producer's thread, or on the caller's if the write fails at once
    * @throws BrokerException when the client does not accept the record; {@code result} is not
    *     called then
    */

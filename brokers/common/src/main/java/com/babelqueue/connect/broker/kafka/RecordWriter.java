@@ -10,8 +10,8 @@ public interface RecordWriter {
   /**
    * Writes without waiting for the acknowledgement.
    *
-   * @param result receives null once all replicas have the record, or else the failure. It is
-   *     called exactly once, on any thread
+   * @param result receives null once all in-sync replicas have the record, or else the failure. It
+   *     is called exactly once, on any thread
    * @throws BrokerException when the record is not accepted; {@code result} is not called then
    */
   void write(ProducerRecord<byte[], byte[]> record, Consumer<BrokerException> result)

@@ -20,7 +20,7 @@ public final class RetryTiers {
   private static final Map<String, Long> UNIT_MILLIS =
       Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
-  /** The maximum delay, which is far from an overflow. */
+  /** The maximum delay, low enough to rule out overflow. */
   private static final long MAX_MILLIS = 365L * 86_400_000L;
 
   private static final RetryTiers NONE = new RetryTiers(List.of());

@@ -20,7 +20,6 @@ public record RetryTopic(String workTopic, int tier) {
    */
   private static final int MAX_DIGITS = 3;
 
-  /** Rejects an empty work topic and a tier below 1. */
   public RetryTopic {
     if (workTopic.isEmpty() || tier < 1) {
       throw new IllegalArgumentException(

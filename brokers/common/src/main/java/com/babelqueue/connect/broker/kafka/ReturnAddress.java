@@ -20,7 +20,7 @@ public record ReturnAddress(String topic, String group) {
    */
   public static final String INFIX = ".return-to.";
 
-  /** The setting that gives a sink another consumer group. */
+  /** The setting that overrides a sink's consumer group. */
   public static final String GROUP = "consumer.override.group.id";
 
   private static final String GROUP_PREFIX = "connect-";
@@ -37,8 +37,8 @@ public record ReturnAddress(String topic, String group) {
   }
 
   /**
-   * Returns a sink's address for a work topic: the work topic's first return topic in {@code read},
-   * or else the work topic itself.
+   * Returns a sink's address for a work topic: its first return topic among the sink's topics
+   * ({@code read}), or else the work topic itself.
    */
   public static ReturnAddress of(String work, Collection<String> read, String group) {
     return new ReturnAddress(
@@ -64,7 +64,7 @@ public record ReturnAddress(String topic, String group) {
     return infix > 0 ? topic.substring(0, infix) : topic;
   }
 
-  /** The connector whose default group this is; null for any other group. */
+  /** The connector's name, taken from a default group name; null for any other group. */
   public @Nullable String connector() {
     return group.startsWith(GROUP_PREFIX) ? group.substring(GROUP_PREFIX.length()) : null;
   }

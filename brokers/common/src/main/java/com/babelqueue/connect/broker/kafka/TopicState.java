@@ -17,7 +17,7 @@ public enum TopicState {
    */
   ILLEGAL,
 
-  /** The user of {@code kafka.client.*} may not write to the topic, or create it. */
+  /** The user of {@code kafka.client.*} lacks permission to write to or create the topic. */
   FORBIDDEN,
 
   /** The lookup failed, or this user may not read the topic's settings. */

@@ -14,7 +14,8 @@ public final class WorkerVersion {
   private WorkerVersion() {}
 
   /**
-   * Whether a version is older than Kafka 4.2. False if it cannot be parsed, so nothing is refused.
+   * Whether a version is older than Kafka 4.2. An unparsable version counts as newer, so no setting
+   * is refused.
    */
   public static boolean isBefore42(String version) {
     Matcher parts = VERSION.matcher(version);

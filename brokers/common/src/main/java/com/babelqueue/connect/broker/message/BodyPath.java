@@ -26,7 +26,7 @@ public final class BodyPath {
     return new BodyPath(path.substring(VARIABLE.length()));
   }
 
-  /** The member names between the dots of the path. */
+  /** The path's dot-separated member names. */
   public List<String> steps() {
     return MemberPath.steps(text);
   }

@@ -43,7 +43,7 @@ public final class CarrierHeaders {
     return restored(header, types(types));
   }
 
-  /** Whether a sink or a redrive acts on a Kafka header of this name. */
+  /** Whether this Kafka header controls a sink or a redrive. */
   static boolean isInstruction(String name) {
     return name.startsWith("bq-")
         && (name.equals(ContractHeaders.ATTEMPTS)
@@ -97,8 +97,8 @@ public final class CarrierHeaders {
   }
 
   /**
-   * Restores a header's value to its listed type; returns the value unchanged if it cannot be
-   * parsed as that type.
+   * Restores a header's value to its type in {@code types}; returns the value unchanged if it
+   * cannot be parsed as that type.
    */
   static @Nullable Object restored(NativeHeader header, @Nullable Map<?, ?> types) {
     Object type = types == null ? null : types.get(header.name());

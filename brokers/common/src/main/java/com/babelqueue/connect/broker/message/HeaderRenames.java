@@ -183,7 +183,7 @@ public final class HeaderRenames {
 
     /**
      * Whether a wildcard rule may rename this header. A wildcard must not accidentally turn a
-     * producer's header into a property, or a header that sinks act on.
+     * producer's header into a property, or into a header that sinks act on.
      */
     private static boolean mayCover(String prefix, String name) {
       return !name.isBlank()

@@ -67,7 +67,7 @@ public final class MessageProperties {
   /**
    * The inverse of {@link Builder#bodyValue}: restores a body's original map, list or single value.
    *
-   * @return null when the types are unknown, or the body has changed so that they no longer match
+   * @return null if no types were recorded, or the body no longer matches them
    */
   public @Nullable Object bodyValue(byte[] body) {
     String types = text(MessageProperty.BODY_TYPES);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The properties of a message, named alike for all brokers. */
+/** The properties of a message, with broker-independent names. */
 public enum MessageProperty {
   CONTENT_TYPE(Form.TEXT),
   CONTENT_ENCODING(Form.TEXT),
@@ -41,7 +41,7 @@ public enum MessageProperty {
   /** The prefix of a template variable that names a property. */
   public static final String VARIABLE = "property.";
 
-  /** All properties, without the copy that {@link #values} makes. */
+  /** All properties, cached since {@link #values} copies its array. */
   public static final List<MessageProperty> ALL = List.of(values());
 
   /**
@@ -94,8 +94,8 @@ public enum MessageProperty {
   }
 
   /**
-   * Whether this property is derived from the body of a BabelQueue envelope, and so is not copied
-   * separately.
+   * Whether this property is not copied for BabelQueue envelopes, since the envelope determines its
+   * value.
    */
   public boolean isOfEnvelope() {
     return switch (this) {

@@ -57,7 +57,7 @@ public final class MetadataHeaders {
     return Stream.of(names.split(" ", -1)).map(name -> prefix + name);
   }
 
-  /** Whether the source of the given broker adds this header. SNS headers count as SQS's. */
+  /** Whether the source of the given broker adds this header. SNS headers belong to SQS. */
   public static boolean isOf(String broker, String name) {
     return NAMES.contains(name) && name.replaceFirst("^sns\\.", "sqs.").startsWith(broker + ".");
   }

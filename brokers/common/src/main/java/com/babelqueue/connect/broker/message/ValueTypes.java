@@ -17,9 +17,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the type of a value, and restores the value from its {@link NativeText} and that name. A
- * list's type is the list of its items' types. A map's type maps each key to its value's type.
- * Stateless.
+ * Describes a value's type, and restores the value from its {@link NativeText} and that
+ * description. A list's type is the list of its items' types. A map's type maps each key to its
+ * value's type. Stateless.
  */
 final class ValueTypes {
 

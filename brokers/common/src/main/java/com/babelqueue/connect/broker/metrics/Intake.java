@@ -23,8 +23,8 @@ public enum Intake {
   BOUND_REACHED,
 
   /**
-   * A sink still reads records, but one of them has not been delivered for 20 s, or its first
-   * message is being refused.
+   * A sink still reads records, but one of them has not been delivered for 20 s, or the broker is
+   * refusing the sink's first message.
    */
   BLOCKED,
 

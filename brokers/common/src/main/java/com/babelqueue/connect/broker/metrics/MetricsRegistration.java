@@ -15,8 +15,8 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * Publishes a task's metrics over JMX while it runs. A failed task's metrics stay until it is
- * restarted, on any worker, or deleted. A failed registration is only logged: metrics never affect
+ * Publishes a task's metrics over JMX while it runs. A failed task's metrics stay until the task is
+ * deleted, or restarted on any worker. A failed registration is only logged: metrics never affect
  * messages.
  */
 public final class MetricsRegistration implements AutoCloseable {

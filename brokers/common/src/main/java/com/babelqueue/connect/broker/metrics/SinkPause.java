@@ -81,8 +81,8 @@ public final class SinkPause {
    * Rewinds one partition by one record, so that Connect calls the task on resume. Call it at the
    * end of {@code put} if the connector is paused.
    *
-   * @param holds whether a partition has unfinished records. Only such a partition stays rewound,
-   *     since a rewind keeps the last record from being committed
+   * @param holds whether a partition has unfinished records. Other partitions are not kept rewound,
+   *     since a rewind blocks the commit of the last record
    * @param restored as for {@link #resume}
    */
   public void awaitResume(Predicate<TopicPartition> holds, Consumer<TopicPartition> restored) {

@@ -22,7 +22,7 @@ public record SkippedMatches(SkipReason reason, long count, List<String> names) 
    */
   private static final int MAX_NAME_LENGTH = 260;
 
-  /** Groups skipped queues by reason, in the order of the reasons. */
+  /** Groups skipped queues by reason, in enum order. */
   public static List<SkippedMatches> of(Map<String, SkipReason> queues) {
     Map<SkipReason, List<String>> names = new EnumMap<>(SkipReason.class);
     queues.forEach(

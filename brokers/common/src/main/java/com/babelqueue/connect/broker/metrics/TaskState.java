@@ -32,7 +32,7 @@ public class TaskState implements TaskStateMXBean {
    */
   private static final Duration UNDELIVERED_EXPIRY = Duration.ofMinutes(15);
 
-  // The counters that both a source and a sink show.
+  // The counters common to sources and sinks.
   public final LongAdder gateRefusals = new LongAdder();
   public final TopicCounters deduplicated = new TopicCounters();
   public final LongAdder idempotencyStoreFailures = new LongAdder();
@@ -64,7 +64,7 @@ public class TaskState implements TaskStateMXBean {
   /** The total time that settled messages spent in flight. One thread writes it. */
   private volatile long settledAfterNanos;
 
-  // The message counts at the time of the last delivery.
+  // The delivered and undelivered counts at the last delivery.
   private volatile long deliveredBefore;
   private long undeliveredBefore;
 

@@ -83,8 +83,8 @@ public final class WorkerMetrics {
   }
 
   /**
-   * One task's plugin metrics. A separate class, so that no other class needs the API of newer
-   * workers.
+   * One task's plugin metrics. Kept in a separate class, so that no other class needs Kafka 4.1's
+   * API.
    */
   private record Registration(PluginMetrics metrics, Map<String, Long> depths) {
     static Registration of(SourceTaskContext context) {

@@ -12,10 +12,9 @@ import org.apache.kafka.common.config.AbstractConfig;
  * Decides how long to wait before the next attempt to reach a broker, and when to stop trying.
  * Delays are exponential and capped, with jitter so that tasks do not retry in step.
  *
- * <p>An outage is never a reason to stop. A misconfiguration is fatal only after the broker has
- * reported nothing else for {@link ConnectionKeys#FATAL_AFTER}: brokers also refuse a valid
- * password while their authentication backend is down, and report a queue as missing while it is
- * being recreated.
+ * <p>An outage is never a reason to stop. A misconfiguration is fatal only after it has lasted for
+ * {@link ConnectionKeys#FATAL_AFTER} without an outage: brokers also refuse a valid password while
+ * their authentication backend is down, and report a queue as missing while it is being recreated.
  *
  * <p>Each refusal, meaning a reported misconfiguration, makes the task read its credentials again,
  * so that the next attempt uses a rotated secret.
@@ -24,9 +23,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * max}. Not thread-safe.
  */
 public final class Backoff {
-  /**
-   * The maximum exponent, which prevents an overflow. The delay reaches its maximum much earlier.
-   */
+  /** The maximum exponent, which prevents an overflow. */
   private static final int MAX_DOUBLINGS = 30;
 
   private final long initialMillis;
@@ -57,7 +54,7 @@ public final class Backoff {
   private long refusedFrom = -1;
 
   /**
-   * Creates the backoff of a connector's settings. The maximum also limits the first delay.
+   * Creates a backoff from a connector's settings. The maximum delay also caps the first delay.
    *
    * @param random yields values in [0, 1)
    */

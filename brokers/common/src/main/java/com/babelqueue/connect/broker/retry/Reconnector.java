@@ -36,14 +36,15 @@ public final class Reconnector {
 
   private long lostAt;
 
-  /** How many attempts have failed in this outage. */
+  /** The failed attempts in this outage. */
   private int attempts;
 
   /** Whether the start of this outage was logged, and not suppressed as a repeated warning. */
   private boolean logged;
 
   /**
-   * Whether the latest failure occurs only with messages, so an idle connection proves no recovery.
+   * Whether the latest failure affects only requests with messages, so an idle connection cannot
+   * end the outage.
    */
   private boolean needsMessage;
 
@@ -66,7 +67,6 @@ public final class Reconnector {
     return open;
   }
 
-  /** Whether the broker has failed and has not worked since. */
   public boolean isInOutage() {
     return retries.hasFailed();
   }
@@ -92,8 +92,8 @@ public final class Reconnector {
   }
 
   /**
-   * Ends an outage once the connection has stayed open long enough, unless the failure occurs only
-   * with messages.
+   * Ends an outage once the connection has stayed open long enough, unless {@link #needsMessage} is
+   * set.
    */
   public void check() {
     if (isInOutage()

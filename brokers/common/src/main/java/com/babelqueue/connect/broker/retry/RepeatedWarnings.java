@@ -29,7 +29,7 @@ public final class RepeatedWarnings {
    */
   private long due;
 
-  /** Creates an instance for a logger. The ticker gives monotonic nanoseconds. */
+  /** Wraps a logger. The ticker gives monotonic nanoseconds. */
   public RepeatedWarnings(EscapingLogger log, LongSupplier ticker) {
     this.log = log;
     this.ticker = ticker;

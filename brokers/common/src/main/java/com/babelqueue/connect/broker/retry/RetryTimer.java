@@ -12,7 +12,7 @@ public final class RetryTimer {
   /** The monotonic time of the next attempt; valid only if the last attempt failed. */
   private long dueAt;
 
-  /** Creates a timer from an unused backoff and a ticker of monotonic nanoseconds. */
+  /** Creates a timer from a new backoff and a ticker of monotonic nanoseconds. */
   public RetryTimer(Backoff backoff, LongSupplier ticker) {
     this.backoff = backoff;
     this.ticker = ticker;

@@ -25,7 +25,7 @@ public final class StoreRetries {
   /**
    * Creates the retries of one task.
    *
-   * @param backoffs supplies a new backoff for each call
+   * @param backoffs supplies separate backoffs for reads and writes
    * @param ticker monotonic nanoseconds
    * @param countFailure runs for each failed call
    */

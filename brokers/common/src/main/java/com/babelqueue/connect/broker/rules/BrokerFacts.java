@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes one broker's setting keys and capabilities, so that validation rules and the command
  * line can work without its plugin. The test {@code SettingsReferenceContract} checks each
- * description against the real configuration. A key that the broker lacks is empty. Immutable.
+ * description against the real configuration. Keys that the broker lacks are empty strings.
+ * Immutable.
  *
  * @param name the broker's name as its connector classes spell it
  * @param fields the message properties that the broker has a field for, apart from those in {@code
@@ -64,7 +65,6 @@ public record BrokerFacts(
     Set<MessageProperty> fields,
     Map<MessageProperty, String> fieldKeys) {
 
-  /** A property that a broker has or lacks. */
   public enum Trait {
     /** A URL, an ARN or a namespace may come before a queue's name. */
     QUALIFIED_NAMES,
@@ -287,7 +287,7 @@ public record BrokerFacts(
     return ALL.contains(this);
   }
 
-  /** Returns the start of the broker's keys, without the dot, such as {@code sqs}. */
+  /** Returns the prefix of the broker's keys, without the dot, such as {@code sqs}. */
   public String prefix() {
     return name.toLowerCase(Locale.ROOT);
   }

@@ -176,8 +176,8 @@ public final class ConverterRules {
    * does.
    */
   public static boolean isTyped(ConnectorSettings settings) {
-    // An unknown converter counts only if transforms change the body. Otherwise dead letters and
-    // ordinary records have the same type.
+    // An unknown converter is assumed to wrap bytes only if transforms change the body. Otherwise
+    // dead letters and ordinary records have the same type.
     return settings.has(VALUE)
         && !uses(settings, VALUE, BYTE_ARRAY, STRING)
         && (settings.transforms().changesBody()
@@ -438,10 +438,7 @@ public final class ConverterRules {
                         "add " + lacking)));
   }
 
-  /**
-   * Returns the JSON setting {@code message.format=auto} to suggest if a source or sink sets no
-   * format.
-   */
+  /** Suggests {@code message.format=auto}, as JSON, if a source or sink sets no format. */
   public static Optional<String> lackingFormat(ConnectorSettings settings) {
     boolean bridge = settings.has(Keys.CLASS) && !settings.isReinjector();
     return bridge && !settings.has(FORMAT)

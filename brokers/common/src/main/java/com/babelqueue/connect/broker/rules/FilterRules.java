@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Finds filters whose settings alone decide the outcome for every record. A filter that drops all
- * records is refused unless that may be intended, since a source acknowledges what it drops. A
- * header or content filter that drops none gets a warning. Stateless.
+ * Finds filters whose settings alone decide the outcome for every record. Since a source
+ * acknowledges what it drops, a filter that drops all records is refused unless that looks
+ * intentional. A header or content filter that drops none gets a warning. Stateless.
  */
 final class FilterRules {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
@@ -97,8 +97,8 @@ final class FilterRules {
     List<String> values = ConnectorSettings.entries(predicate.get("values", ""));
     boolean inverted = predicate.is("invert", "", "true");
     boolean missingMatches = predicate.is("missing", "", "match");
-    // The checks below must consider the missing setting, since a record without the content's
-    // value may get the opposite outcome.
+    // The predicate's "missing" setting matters below: a record that lacks the compared value may
+    // get the opposite outcome.
     String setting = predicate.prefix() + "values";
     if (values.contains("*") && (missingMatches || (missingFails && !inverted))) {
       Finding why =

@@ -20,7 +20,8 @@ public record Finding(String setting, String cause, String remedy, Severity seve
     /** The connector may work, so nothing refuses it. */
     WARNING,
     /**
-     * The command line refuses the connector. A worker must accept it, since earlier releases did.
+     * The command line refuses the connector. A worker still accepts it, for compatibility with
+     * earlier releases.
      */
     PROBLEM,
     /** Both the command line and a worker's validation refuse the connector. */

@@ -100,8 +100,8 @@ public final class GroupRules {
   }
 
   /**
-   * Whether {@link #ofSink} can judge this sink from sampled records, so that sampling is
-   * worthwhile.
+   * Whether sampled records would let {@link #ofSink} predict which messages get no group or
+   * session.
    *
    * @param sessions whether the broker was seen to refuse messages without a session
    */
@@ -194,8 +194,8 @@ public final class GroupRules {
   }
 
   /**
-   * Returns the group template that is tried last. If it has no value for a record, the message
-   * gets no group from the settings.
+   * Returns the sink's lowest-precedence group template. If it has no value for a record, the
+   * message gets no group from the settings.
    */
   private static String template(ConnectorSettings sink) {
     return sink.has(ANY_GROUP) ? sink.text(ANY_GROUP) : sink.text(sink.broker().groupKey());

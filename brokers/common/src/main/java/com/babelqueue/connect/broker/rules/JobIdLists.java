@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class JobIdLists {
   private static final String SETTING = BrokerFacts.REDIS.queuesKey();
 
-  /** Matches BullMQ's keys under its default prefix, and its waiting list under any other. */
+  /** Matches BullMQ's keys under its default prefix, and its waiting list under any prefix. */
   private static final Pattern BULLMQ = Pattern.compile("(.*:)?\\{?bull}?:.+|[^:]+:.+:wait");
 
   private static final Pattern RQ = Pattern.compile("rq:.+|.*:rq:queue:.+");

@@ -29,8 +29,8 @@ public final class ProducerSettings {
   private static final String SEND_BUFFER = PREFIX + "send.buffer.bytes";
 
   /**
-   * The batch size in bytes of the example configurations. It fits a topic limited to 128 KB, and
-   * 512 such batches fit the producer's buffer.
+   * The example configurations' batch size in bytes. It fits a topic limited to 128 KB, and 512
+   * such batches fit the producer's buffer.
    */
   public static final int EXAMPLE_BATCH = 65_536;
 
@@ -40,7 +40,7 @@ public final class ProducerSettings {
   private static final int DEFAULT_BUFFER = 32 << 20;
   private static final int DEFAULT_REQUEST = 1 << 20;
 
-  /** The total size of all partitions' batches, unless the examples' batch size needs more. */
+  /** The target total size of all partitions' batches; {@link #EXAMPLE_BATCH} may override it. */
   private static final int ALL_BATCHES = 4 << 20;
 
   /** The minimum of {@code max.record.bytes}. */
@@ -228,7 +228,7 @@ public final class ProducerSettings {
     if (!fallbackReason.isEmpty()) {
       wanted = EXAMPLE_BATCH;
     } else if (buffer() / written < EXAMPLE_BATCH) {
-      // The examples' batch would exhaust the buffer, which is slower than no override at all.
+      // Batches of EXAMPLE_BATCH would exhaust the buffer, which is slower than no override at all.
       wanted = Math.max(DEFAULT_BATCH, half(buffer() / written));
     } else if (settings.toleratesErrors()) {
       wanted = EXAMPLE_BATCH;
@@ -286,8 +286,8 @@ public final class ProducerSettings {
   }
 
   /**
-   * Whether the recommendation is much faster than the current settings: over a high-latency link,
-   * or because the current batches exhaust the producer's buffer.
+   * Whether the recommendation is much faster than the current settings, either on a high-latency
+   * link or because the current batches exhaust the producer's buffer.
    */
   public boolean areMuchFaster() {
     // If a config provider hides the batch size, assume the recommended size.

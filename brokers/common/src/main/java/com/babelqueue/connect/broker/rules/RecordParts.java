@@ -13,9 +13,8 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Finds the keys, headers and properties that no record can have when it reaches a transform, and
- * the setting that is responsible. Each finding's cause is printed after a predicate's name.
- * Immutable.
+ * Detects that a key, header or property is always absent when records reach a transform, and names
+ * the responsible setting. Each finding's cause is printed after a predicate's name. Immutable.
  *
  * @param before the transforms that the record has passed
  */
@@ -80,7 +79,8 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
       }
     }
     boolean unknown = settings.hasUnknownUnder("headers.");
-    // A source writes its bq- headers whatever the settings say. A sink's settings apply later.
+    // A source writes its bq- headers whatever the settings say. A sink's header settings apply
+    // after its transforms.
     return !settings.isSource() || unknown || name.isEmpty() || name.startsWith("bq-")
         ? Optional.empty()
         : ofSource(name);

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rules that need only a connector's settings. Validation applies their refusals, a starting
- * connector logs their findings, and {@code check}, {@code apply} and {@code status} print them.
- * Stateless.
+ * The rules that need only a connector's settings. Validation fails on a {@code REFUSAL}; a
+ * starting connector logs the findings, and {@code check}, {@code apply} and {@code status} print
+ * them. Stateless.
  */
 public final class SettingRules {
   private SettingRules() {}
@@ -50,7 +50,7 @@ public final class SettingRules {
       }
     }
     if (ConverterRules.lackingFormat(settings).isPresent()) {
-      // Keeps the released wording, so that check prints it once with another release's plugin.
+      // Do not reword: the check command de-duplicates this warning by text across releases.
       found.add(
           Finding.warning(
               MessageFormat.SETTING.key(),

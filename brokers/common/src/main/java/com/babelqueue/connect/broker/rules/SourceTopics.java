@@ -188,8 +188,8 @@ public final class SourceTopics {
   }
 
   /**
-   * Applies a router to the dead-letter topics. A name that would become the ordinary records'
-   * topic stays unchanged, since a source prevents that.
+   * Applies a router to the dead-letter topics. Skips a rename to the ordinary records' topic, as a
+   * source does at run time.
    */
   private static Map<String, String> renamed(
       Map<String, String> letters, Step router, String ordinary) {
@@ -246,7 +246,8 @@ public final class SourceTopics {
             .findFirst()
             .orElse("default");
     String value = settings.text(CREATION + group + "." + key);
-    // A group inherits the default's partitions, but none of its topic settings.
+    // A topic.creation group inherits the default group's partition count, but not its topic
+    // settings.
     return value.isEmpty() && key.equals("partitions")
         ? settings.text(CREATION + "default." + key)
         : value;

@@ -23,8 +23,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for the topics that a connector writes. Validation applies their refusals, a starting
- * connector logs their findings, and the command line prints the findings. Each caller passes a
+ * The rules for the topics that a connector writes. Validation fails on a {@code REFUSAL}; a
+ * starting connector logs the findings, and the command line prints them. Each caller passes a
  * {@link Lookup}, since callers differ in what they may see in Kafka. Immutable.
  */
 public final class TopicRules {
@@ -244,7 +244,7 @@ public final class TopicRules {
     return "Topic " + target.topic() + (facts.exists() ? "" : ", if Connect creates it,");
   }
 
-  /** Warns of trouble with the retries and dead letters of a topic that a sink reads. */
+  /** Returns warnings about the retries and dead letters of a sink's input topic. */
   public static List<Finding> ofInput(ConnectorSettings sink, String topic, KafkaAdmin kafka)
       throws BrokerException, InterruptedException {
     List<Finding> found = new ArrayList<>();

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * Follows a record's value and headers through the known transforms, ours and Connect's, to find
- * what fails or garbles every record. The output of any other transform counts as unknown.
- * Immutable.
+ * transforms that would fail on or garble every record. The output of any other transform counts as
+ * unknown. Immutable.
  */
 public final class TransformChain {
 
@@ -251,10 +251,7 @@ public final class TransformChain {
       return get(key, fallback).equalsIgnoreCase(value);
     }
 
-    /**
-     * The simple name of our or Kafka's transform, which Connect also accepts; the full name of
-     * others.
-     */
+    /** The transform's class name, without the package if the transform is ours or Kafka's. */
     String name() {
       return get("type", "").replace(OUR_PACKAGE, "").replace(KAFKA_PACKAGE, "");
     }

@@ -29,7 +29,7 @@ public record ValueCheck<T>(
     return new ValueCheck<>(description, value -> (Password) value, valid, (key, value) -> {});
   }
 
-  /** Returns a validator for a list, which checks a missing list as an empty one. */
+  /** Returns a list validator, which treats a missing list as empty. */
   public static ValueCheck<List<String>> ofList(
       String description, BiConsumer<String, List<String>> valid) {
     return new ValueCheck<>(description, ValueCheck::entries, valid, (key, value) -> {});

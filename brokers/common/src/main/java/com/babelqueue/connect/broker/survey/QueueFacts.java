@@ -43,7 +43,7 @@ public final class QueueFacts {
   /** The explanation of the state for users. */
   public @Nullable String reason;
 
-  /** The existing queue that may have been meant, if this one is missing. */
+  /** An existing queue with a similar name, if this one is missing. */
   public @Nullable String similar;
 
   /** The partition count, set when the command line uses this class to describe a Kafka topic. */
@@ -62,7 +62,7 @@ public final class QueueFacts {
 
   public @Nullable Integer consumers;
 
-  /** Whether other consumers may read without taking the source's messages, as with a selector. */
+  /** Whether other consumers might not compete for the source's messages, as with a selector. */
   public @Nullable Boolean independentConsumers;
 
   public @Nullable Boolean sessions;

@@ -21,13 +21,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the facts that a broker reports about a connector's queues. Each fact is kept once it is
- * added, so a request that fails or hangs does not affect other facts. The survey's threads add
- * facts, and the validation's thread ends the survey. All state is guarded by this object's lock.
+ * Collects the {@link QueueFacts} of a connector's queues. Results are kept as they arrive, so a
+ * request that fails or hangs does not affect the others. The survey's threads add facts, and the
+ * validation's thread ends the survey. All state is guarded by this object's lock.
  */
 public final class QueueSurvey {
   /**
-   * The maximum number of used queues that a result lists. The same limit applies to skipped
+   * The maximum number of queues that a result lists, counted separately for used and skipped
    * queues.
    */
   public static final int MOST_LISTED = 1_000;
@@ -124,7 +124,7 @@ public final class QueueSurvey {
   }
 
   /**
-   * Notes facts that the broker does not reveal.
+   * Records that some information could not be read.
    *
    * @param what the missing information and what is needed to read it, as in "message counts (needs
    *     the Manage permission)"
@@ -145,7 +145,7 @@ public final class QueueSurvey {
       throw e;
     } catch (BrokerException | RuntimeException e) {
       LOG.debug("The broker does not report {}", what, e);
-      // An interrupt at the timeout says nothing about permissions.
+      // An interrupt means that the survey timed out, not that a permission is missing.
       if (!Thread.currentThread().isInterrupted()) {
         unseen(what);
       }
@@ -184,7 +184,7 @@ public final class QueueSurvey {
   }
 
   private static boolean resembles(String name, String other) {
-    // Frameworks put a prefix before the name that their users know, as in queue:default.
+    // Job frameworks prefix queue names, so default may mean queue:default.
     return other.equalsIgnoreCase(name)
         || other.endsWith(":" + name)
         || (Math.abs(name.length() - other.length()) <= 2

@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.ConfigValue;
 /**
  * The result of a {@link QueueSurvey}, as a plugin sends it to the command line.
  *
- * @param queues the facts of a bounded number of queues
+ * @param queues the queues' descriptions; the list may be truncated
  * @param queueCount the number of all queues that the connector uses
  * @param unseen the information that the broker did not reveal, and what is needed to read it
  */

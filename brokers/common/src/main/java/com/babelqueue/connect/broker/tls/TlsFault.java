@@ -32,7 +32,7 @@ public record TlsFault(Kind kind, @Nullable String said) {
           "unknown_ca",
           "unsupported_certificate");
 
-  /** The alerts that mean that the two sides have no TLS parameters in common. */
+  /** The alerts for incompatible TLS parameters. */
   private static final Set<String> ABOUT_PROTOCOL =
       Set.of("handshake_failure", "insufficient_security", "protocol_version");
 

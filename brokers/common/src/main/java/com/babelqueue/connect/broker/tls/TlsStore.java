@@ -78,7 +78,7 @@ public final class TlsStore {
         : "PKCS12";
   }
 
-  /** Returns the keys of the location and password settings, where set. */
+  /** Returns the keys of those location and password settings that are set. */
   List<String> given() {
     return Stream.of(
             location() == null ? null : locationKey(), password() == null ? null : passwordKey())

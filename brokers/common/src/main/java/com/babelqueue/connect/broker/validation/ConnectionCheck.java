@@ -26,7 +26,7 @@ import org.apache.kafka.common.config.Config;
  */
 public final class ConnectionCheck {
 
-  /** How an attempt failed. The command line reads these names, so they must stay. */
+  /** How an attempt failed. The command line reads these names; do not rename them. */
   public enum Code {
     /** The time ran out; the server may only be slow. */
     TIMEOUT,
@@ -62,7 +62,7 @@ public final class ConnectionCheck {
   /** When the loaded-class count last rose sharply, or else when the attempt began. */
   private long loadedAt;
 
-  /** The setting of the server at which the last attempt failed. */
+  /** The address setting of the server at which the last attempt failed. */
   private String lastTried;
 
   /**

@@ -35,7 +35,8 @@ final class RestErrors {
 
   /**
    * Adds a hint on {@code message.format}, and moves errors to keys that Connect defines. Results
-   * for the command line are unchanged, since it shows any key and has warnings.
+   * for the command line are unchanged, since it shows errors of any key, and warns about the
+   * format itself.
    */
   static void complete(Config checked, Map<String, String> props, ConfigDef def) {
     List<ConfigValue> wrong = ConfigErrors.in(checked);
@@ -58,7 +59,7 @@ final class RestErrors {
         def.names().contains(Keys.KAFKA_TOPIC) ? CONNECT_SOURCE_KEYS : CONNECT_SINK_KEYS;
     for (ConfigValue value : wrong) {
       String key = value.name();
-      // Connect gives any other key a null definition, on which some tools fail.
+      // Connect returns a null definition for an undefined key, which breaks some tools.
       if (!def.names().contains(key)
           && !CONNECT_KEYS.matcher(key).matches()
           && !ofType.matcher(key).matches()) {
@@ -99,7 +100,7 @@ final class RestErrors {
         values.stream().filter(entry -> entry.name().equals(setting)).findFirst().orElse(null);
     if (value == null) {
       value = new ConfigValue(setting);
-      // This entry replaces Connect's entry, from which a UI form takes the value.
+      // Set the value too: this entry replaces Connect's, and UI forms read it.
       value.value(
           ConfigDef.parseType(
               setting,

@@ -28,9 +28,9 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Validates a connector's settings as a whole, the same way for sources and sinks. It checks single
- * and unknown keys first, and then combinations of keys. It connects to the broker last, and only
- * if nothing else is wrong. Stateless.
+ * Validates a connector's settings as a whole, the same way for sources and sinks. It checks
+ * individual and unknown keys first, and then combinations of keys. It connects to the broker last,
+ * and only if nothing else is wrong. Stateless.
  */
 public final class SettingsValidation {
   private static final EscapingLogger LOG = EscapingLogger.of(SettingsValidation.class);
@@ -254,7 +254,7 @@ public final class SettingsValidation {
     List<Finding> checkRaw(ConnectorSettings settings);
 
     /**
-     * Parses settings whose keys are each valid.
+     * Parses settings that have passed their individual validators.
      *
      * @throws ConfigException naming the key at fault
      */
@@ -273,8 +273,8 @@ public final class SettingsValidation {
     void connect(T parsed) throws BrokerException, InterruptedException;
 
     /**
-     * Collects the facts that only {@code check} needs, on a separate thread after {@link #connect}
-     * has succeeded. It may also report {@link PluginFindings}.
+     * Describes the connector's queues for {@code check}, on a separate thread after {@link
+     * #connect} has succeeded. It may also report {@link PluginFindings}.
      */
     default void survey(T parsed, QueueSurvey survey) throws BrokerException {}
 

@@ -8,7 +8,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.transforms.Transformation;
 
 /**
- * Configures this project's transforms during validation. Connect checks their keys only one by
+ * Validates this project's transforms by configuring them. Connect checks their keys only one by
  * one, so an invalid combination would otherwise fail the task at its start. Stateless.
  */
 final class TransformRules {

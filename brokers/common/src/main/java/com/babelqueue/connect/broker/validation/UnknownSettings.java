@@ -92,8 +92,8 @@ public final class UnknownSettings {
   private static final String EXCLUDE = "queues.exclude";
 
   /**
-   * Our keys that are ignored when an unknown key's prefix is compared with ours. Before 1.6.0,
-   * Pulsar's source had no {@code queues.} key, and accepted unknown keys with that prefix.
+   * Our keys whose prefix does not make an unknown key an error. Before 1.6.0, Pulsar's source had
+   * no {@code queues.} key, and accepted unknown keys with that prefix.
    */
   private static final Set<String> ADDED_IN_1_6 = Set.of(EXCLUDE, "queues.include.dead.letters");
 
