@@ -18,7 +18,7 @@ public final class DigestedId {
       return HexFormat.of()
           .formatHex(MessageDigest.getInstance("SHA-256").digest(ExactText.bytes(id)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("internal error: this JVM has no SHA-256", e);
     }
   }
 }

@@ -198,7 +198,7 @@ public final class OAuth2Login {
         "the address in "
             + keys.endpoint
             + " refuses "
-            + (scope ? "the scope" : "the client or its secret"),
+            + (scope ? "the scope" : "the client id or secret"),
         null);
   }
 

@@ -30,10 +30,10 @@ public final class OAuth2Settings {
             .medium("Token endpoint", "The URL of the identity provider's OAuth 2 token endpoint.");
     clientId =
         Setting.text(prefix + "oauth2.client.id")
-            .medium("Client id", "The client id for the client credentials grant.");
+            .medium("Client id", "The OAuth 2 client id (client credentials grant).");
     clientSecret =
         Setting.secret(prefix + "oauth2.client.secret")
-            .medium("Client secret", "The client secret for the OAuth 2 client credentials grant.");
+            .medium("Client secret", "The OAuth 2 client secret.");
     scope =
         Setting.text(prefix + "oauth2.scope")
             .medium("Scope", "The OAuth 2 scopes to request, separated by spaces.");

@@ -45,9 +45,9 @@ public final class IdempotencySettings {
   private static final Setting<Integer> MAX_ENTRIES =
       Setting.integer("idempotency.max.entries", 100_000, Range.atLeast(1))
           .low(
-              "Messages in memory",
+              "Ids in memory",
               "How many message ids a task's memory store keeps, about 150 bytes each. "
-                  + "The oldest are evicted first, which the metric IdempotencyEvictions counts.");
+                  + "The oldest are evicted first (metric IdempotencyEvictions).");
 
   public static final Setting<String> NAMESPACE =
       Setting.text("idempotency.namespace", null, new NonEmptyString())

@@ -154,7 +154,8 @@ final class KafkaClients {
       advice = "correct the value of " + setting;
     } else if (message.contains("No serviceName defined")) {
       setting = "sasl.mechanism";
-      advice = "sasl.mechanism is GSSAPI unless it is set; set it, to SCRAM-SHA-512 for example";
+      advice =
+          "sasl.mechanism defaults to GSSAPI (Kerberos); set it to Kafka's mechanism, such as SCRAM-SHA-512";
     } else if (message.contains("No LoginModule found")) {
       setting = "sasl.jaas.config";
       advice = "the login module of sasl.jaas.config is not on the class path; add its jar";

@@ -42,7 +42,7 @@ public final class KafkaSettings {
               "Any setting of the Kafka clients that connect to "
                   + BOOTSTRAP_SERVERS
                   + ", such as kafka.client.security.protocol."
-                  + " The connector sets acks, idempotence, serializers, client.id and some consumer settings itself, and refuses transactional.id.");
+                  + " The connector sets client.id and some consumer settings itself, and refuses acks, enable.idempotence, serializers, bootstrap.servers and transactional.id.");
 
   /** See {@link CheckKey#TOPICS}. */
   public static final String CHECK_TOPICS = CheckKey.TOPICS.key();

@@ -100,7 +100,8 @@ public final class RetryTiers {
    */
   public int afterFailure(int attemptsBefore) {
     if (delays.isEmpty()) {
-      throw new IllegalStateException("cannot choose a retry topic, since retry.tiers is empty");
+      throw new IllegalStateException(
+          "internal error: cannot choose a retry topic, since retry.tiers is empty");
     }
     return Math.min(Math.max(attemptsBefore, 0), delays.size() - 1) + 1;
   }

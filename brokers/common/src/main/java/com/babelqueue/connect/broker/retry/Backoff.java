@@ -87,7 +87,7 @@ public final class Backoff {
       IntSupplier credentials,
       DoubleSupplier random) {
     if (initial.toMillis() < 1 || max.compareTo(initial) < 0) {
-      throw new IllegalArgumentException("backoff needs 1 ms <= initial <= max");
+      throw new IllegalArgumentException("internal error: backoff needs 1 ms <= initial <= max");
     }
     this.initialMillis = initial.toMillis();
     this.maxMillis = max.toMillis();

@@ -85,7 +85,8 @@ public final class RepeatedWarnings {
   }
 
   private void logSum(Repeated repeated) {
-    log.warn("{} more like the last: {}", repeated.count, repeated.line());
+    log.warn(
+        "{} similar warnings were suppressed; the latest: {}", repeated.count, repeated.line());
     repeated.count = 0;
     repeated.arguments = new Object[0];
   }

@@ -32,8 +32,8 @@ public abstract class BridgeConfig extends RotatableConfig {
   private static final Setting<Boolean> SDK_POISON =
       Setting.flag("poison.sdk.format", false)
           .low(
-              "Poison in the SDKs' format",
-              "Whether an invalid envelope goes to dead.letter.topic in the BabelQueue SDKs' format: JSON with a dead_letter block. If false, the dead letter keeps the original body. Headers give the reason either way.");
+              "Dead letters in SDK format",
+              "Whether an invalid envelope goes to dead.letter.topic in the BabelQueue SDKs' format (JSON with a dead_letter block) instead of unchanged. Headers give the reason either way. Ignored by a source with a schema-based converter.");
 
   /**
    * The connector's name, cached since senders read it for each message and {@link #originals}

@@ -67,7 +67,8 @@ public record SurveyResult(
    */
   public static SurveyResult in(List<ConfigValue> validation, List<String> named) {
     Optional<String> answer = CheckKey.QUEUES.firstLineIn(validation);
-    String unseen = "more facts (needs a plugin of 1.6.0 or later, and validate.connection=true)";
+    String unseen =
+        "queue details (needs a plugin of 1.6.0 or later, and validate.connection=true)";
     if (answer.isPresent()) {
       try {
         return JSON.readValue(answer.get(), SurveyResult.class);

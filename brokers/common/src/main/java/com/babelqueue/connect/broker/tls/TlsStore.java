@@ -98,7 +98,7 @@ public final class TlsStore {
     factory.init(store);
     X509TrustManager trusted = (X509TrustManager) factory.getTrustManagers()[0];
     if (store != null && trusted.getAcceptedIssuers().length == 0) {
-      throw lacks("certificate that could be trusted", null);
+      throw lacks("trusted certificate", null);
     }
     return trusted;
   }
@@ -115,7 +115,7 @@ public final class TlsStore {
     try {
       factory.init(store, keyPassword());
     } catch (UnrecoverableKeyException e) {
-      throw lacks("private key that the store's password can decrypt", e);
+      throw lacks("decryptable private key", e);
     }
     if (store != null && !holdsKey(store)) {
       throw lacks("private key", null);
@@ -196,8 +196,13 @@ public final class TlsStore {
     return password() == null
         ? BrokerException.misconfigured(
             passwordKey(),
-            "this password is not set, and without it the store has no " + what,
+            "found no "
+                + what
+                + " in "
+                + locationKey()
+                + "; check that file, or set this password if the file has one",
             cause)
-        : BrokerException.misconfigured(locationKey(), "the store has no " + what, cause);
+        : BrokerException.misconfigured(
+            locationKey(), "the store has no " + what + "; check the file and its password", cause);
   }
 }

@@ -204,11 +204,11 @@ public final class ConnectionCheck {
     return BrokerException.timeout(
         lastTried.equals(addressSetting)
             ? "the broker did not answer within " + time
-            : "the queue broker answered, but the server of "
+            : "the queue broker answered, but the server in "
                 + lastTried
-                + " did not answer within the rest of "
+                + " did not answer within the total limit of "
                 + time
-                + "; check that server, or allow more time");
+                + "; check that server, or raise that limit");
   }
 
   private boolean completes(FutureTask<Void> task) throws ExecutionException, InterruptedException {

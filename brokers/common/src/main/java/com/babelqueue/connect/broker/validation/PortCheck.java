@@ -53,11 +53,11 @@ public final class PortCheck {
     }
     if (refusal != null) {
       throw BrokerException.outage(
-          "nothing takes connections at the address in "
+          "cannot connect to the address in "
               + setting
               + " ("
               + refusal.getClass().getSimpleName()
-              + ")",
+              + "); check the host, port and firewall",
           refusal);
     }
     return 0;

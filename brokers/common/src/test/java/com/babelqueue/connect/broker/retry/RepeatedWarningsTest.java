@@ -34,10 +34,10 @@ class RepeatedWarningsTest {
           .map(line -> line.substring(line.indexOf(" - ") + 3))
           .containsExactly(
               "message 0 of {} is odd",
-              "60999 more like the last: message 60 of {} is odd",
-              "60000 more like the last: message 120 of {} is odd",
+              "60999 similar warnings were suppressed; the latest: message 60 of {} is odd",
+              "60000 similar warnings were suppressed; the latest: message 120 of {} is odd",
               "message 7 is late",
-              "29000 more like the last: message 149 of {} is odd");
+              "29000 similar warnings were suppressed; the latest: message 149 of {} is odd");
     }
   }
 

@@ -25,7 +25,7 @@ class PulsarProxyTest {
   void namesAProxyThatIsDown() {
     BrokerException failure = failureAt(FreePorts.next());
 
-    assertThat(failure).hasMessageContainingAll(PROXY, "nothing takes connections");
+    assertThat(failure).hasMessageContainingAll(PROXY, "cannot connect to the address");
     assertThat(failure.isRetriable()).isTrue();
   }
 
