@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The base of all source connectors: it validates the settings as a whole and assigns queues to
- * tasks. A broker's connector adds its definition, its cross-key checks and a connection test.
+ * tasks. A broker's connector adds its {@code ConfigDef}, its cross-key checks and a connection
+ * test.
  *
  * <p>Called by the worker's threads. Each task also creates an instance, whose queue listing, probe
  * and depth check run on the task's own threads.
@@ -87,7 +88,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   protected abstract void tryConnection(SourceConfig parsed)
       throws BrokerException, InterruptedException;
 
-  /** The key that holds the broker's address, blamed when the broker cannot be reached. */
+  /** The key that holds the broker's address; validation reports an unreachable broker under it. */
   protected abstract String addressSetting();
 
   /**
@@ -143,9 +144,10 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Adds the broker's facts about the queues to the survey, under their names in {@link
-   * SourceConfig#queues}, and changes nothing. Only {@code check} and {@code apply} call it, and a
-   * failure only leaves facts out. By default it adds depths and consumer counts. Any thread.
+   * Adds what the broker reports about each queue to the survey, keyed as in {@link
+   * SourceConfig#queues}. Must not modify the broker. Only {@code check} and {@code apply} call it;
+   * a failure leaves the survey incomplete. By default it adds depths and consumer counts. Any
+   * thread.
    */
   protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
     countConsumers(parsed)
@@ -390,8 +392,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
       if (!patterns.any()) {
         tryConnection(parsed);
       } else if (!patterns.names().isEmpty()) {
-        // Tests the listing and the named queues, which must exist now. Tasks probe the matches
-        // before reading them.
+        // Test only the named queues, which must exist now. Tasks probe the wildcard matches before
+        // reading them.
         SourceConfig named = configure(patterns.with(parsed.originalsStrings(), patterns.names()));
         tryConnection(named);
         PluginFindings.of(parsed).addAll(PluginFindings.of(named));

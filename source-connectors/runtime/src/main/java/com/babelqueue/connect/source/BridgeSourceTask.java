@@ -40,8 +40,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   private static final EscapingLogger LOG = EscapingLogger.of(BridgeSourceTask.class);
 
   /**
-   * The start-up duration above which a task warns. The worker first reads its offsets topic from
-   * the beginning.
+   * The start-up duration above which a task warns. Start-up includes the worker reading its whole
+   * offsets topic.
    */
   private static final Duration LONG_START = Duration.ofSeconds(10);
 
@@ -52,10 +52,7 @@ public abstract class BridgeSourceTask extends SourceTask {
 
   private final long createdNanos = System.nanoTime();
 
-  /**
-   * The engine's thread. Set by {@code start} on the task's thread; {@code commitRecord} reads it
-   * afterwards.
-   */
+  /** Set by {@code start} on the task's thread; {@code commitRecord} reads it afterwards. */
   private volatile EngineThread engine;
 
   /** Finds the queues to read; null for a task with one named queue. Owned by the task's thread. */
@@ -110,7 +107,7 @@ public abstract class BridgeSourceTask extends SourceTask {
    * Builds the receiver for this task's queues without connecting.
    *
    * @param config the settings, as {@link BridgeSourceConnector#configure} made them
-   * @param clock the wall clock, for receivers that stamp times
+   * @param clock the wall clock
    */
   protected abstract Receiver receiver(SourceConfig config, Clock clock);
 

@@ -90,9 +90,9 @@ public final class Delivery {
   }
 
   /**
-   * Builds a delivery from a client's message, even a malformed one, so that it cannot block other
-   * messages. An exception from {@code reading} becomes the delivery's {@link #fault}, and the
-   * fields read before it are kept. So read the body first, then the ids.
+   * Builds a delivery from a client's message, even a malformed one, which would otherwise block
+   * later messages. An exception from {@code reading} becomes the delivery's {@link #fault}, and
+   * the fields read before it are kept. So read the body first, then the ids.
    *
    * @param queue the queue as the settings name it
    * @param handle what the receiver needs to settle the message; opaque to the engine
@@ -181,7 +181,7 @@ public final class Delivery {
     return position;
   }
 
-  /** Every native header, contract ones included, in the order the broker gave. */
+  /** Every native header, including those of the envelope contract, in the broker's order. */
   public List<NativeHeader> headers() {
     return headers;
   }
@@ -197,7 +197,7 @@ public final class Delivery {
   }
 
   /**
-   * Broker metadata (sent time, exchange, sequence number), under the names of its record headers.
+   * Broker metadata (sent time, exchange, sequence number), named as the record headers will be.
    */
   public List<NativeHeader> metadata() {
     return metadata;

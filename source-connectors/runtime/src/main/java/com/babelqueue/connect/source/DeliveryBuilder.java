@@ -154,7 +154,7 @@ public final class DeliveryBuilder {
     return this;
   }
 
-  /** Sets the properties from the native fields that the binding declares; none by default. */
+  /** Sets the message properties that the broker carries in native fields; none by default. */
   public DeliveryBuilder properties(MessageProperties inFields) {
     this.properties = inFields;
     return this;
@@ -174,7 +174,8 @@ public final class DeliveryBuilder {
 
   /**
    * Sets the message group or key whose order the broker guarantees; null for none. While this
-   * message is held, later ones of the group wait, unless other messages need the capacity.
+   * message awaits a retry, later ones of the group wait, unless other messages need the in-flight
+   * capacity.
    */
   public DeliveryBuilder orderedGroup(@Nullable String name) {
     this.orderedGroup = name;
@@ -183,7 +184,7 @@ public final class DeliveryBuilder {
 
   /**
    * Sets a FIFO group or session: an {@link #orderedGroup} whose later messages always wait. While
-   * a message is held, the broker must stop delivering its group, by itself or after {@link
+   * a message awaits a retry, the broker must stop delivering its group, by itself or after {@link
    * Receiver#pauseGroup}. Each message needs an {@link #identity}.
    */
   public DeliveryBuilder lockedGroup(@Nullable String name) {

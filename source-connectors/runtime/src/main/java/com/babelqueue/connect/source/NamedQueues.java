@@ -15,14 +15,13 @@ public final class NamedQueues {
 
   private NamedQueues() {}
 
-  /** Returns a copy of the settings with these names under {@link #KEY}. */
   static Map<String, String> addTo(Map<String, String> props, List<String> names) {
     Map<String, String> noted = new HashMap<>(props);
     noted.put(KEY, String.join(",", names));
     return noted;
   }
 
-  /** Whether a task reads one of its queues only because a wildcard matches it. */
+  /** Whether a task reads this queue only because a wildcard matches it. */
   public static boolean isMatch(SourceConfig task, String queue) {
     return task.originals().get(KEY) instanceof String names
         && !List.of(names.split(",", -1)).contains(queue);

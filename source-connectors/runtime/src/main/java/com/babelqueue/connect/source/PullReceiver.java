@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * all idle queues together, so an idle queue costs neither a thread nor a connection. With a {@link
  * #longPoll}, an idle queue needs no thread either.
  *
- * <p>Each pull needs credit, which {@link #receive} grants from the engine's free capacity, so the
- * in-flight limit covers the pull threads too. {@link #suspend()} withdraws the credit; a pull in
- * flight still adds its messages to the buffer.
+ * <p>Each pull needs credit (a number of messages), which {@link #receive} grants from the engine's
+ * free capacity, so the in-flight limit covers the pull threads too. {@link #suspend()} withdraws
+ * the credit; a pull in flight still adds its messages to the buffer.
  *
  * <p>Subclasses implement {@link #connect}, {@link #pull}, {@link #pullBatch} and {@link
  * #disconnect}; {@code pull}, {@link #filled} and long polls run on pull threads. Otherwise the
@@ -158,7 +158,7 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
     return budget.takeRequeued();
   }
 
-  /** Returns false, since each pull either gets a response or fails. */
+  /** Returns false, since a pull cannot stall unnoticed: it gets a response or fails. */
   @Override
   public final boolean mayBeStalled() {
     return false;

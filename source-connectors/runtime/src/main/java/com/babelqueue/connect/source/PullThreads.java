@@ -41,8 +41,8 @@ final class PullThreads {
   private static final long SHUTDOWN_WAIT_SECONDS = 2;
 
   /**
-   * The pause between two polls of the idle queues; it is four times as long with 1,000 idle
-   * queues.
+   * The pause between two polls of the idle queues; each 1,000 idle queues add three times this
+   * value.
    */
   private static final int PAUSE_MILLIS = 50;
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * from an overflow spans a reconnect. The thread rules of {@link Receiver} apply.
  *
  * @param <C> the broker's own settings
- * @param <Q> what gets credit: a queue, or a link to one
+ * @param <Q> the type that identifies a queue, or the link to one, for flow control
  * @param <S> the state of one connection
  */
 public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushReceiver.Session>
@@ -35,7 +35,7 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
     this.credit = CreditAllocator.of(config, terms);
   }
 
-  /** Connects, in the new {@link #epoch}, and gives no credit yet. */
+  /** Connects without granting credit; {@link #epoch} has already been incremented. */
   protected abstract S connect() throws BrokerException;
 
   /** Checks that every queue can be read. The session is closed if this fails. */
@@ -113,7 +113,7 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
     }
   }
 
-  /** One connection, from its opening to its end. */
+  /** One connection to the broker. */
   public interface Session {
     /** Returns the signal on which the engine's thread waits for messages. Any thread. */
     WakeupSignal signal();

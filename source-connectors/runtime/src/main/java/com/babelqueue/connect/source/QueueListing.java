@@ -31,8 +31,7 @@ public interface QueueListing {
   String setting();
 
   /**
-   * Returns the queues that match a pattern, except those in which a connector keeps its own
-   * messages.
+   * Returns the queues that match a pattern, except the connectors' internal queues.
    *
    * @param config the connector's settings, with example names in place of each pattern
    * @param pattern a name in which {@code *} stands for any text; the result may also hold queues
@@ -42,9 +41,9 @@ public interface QueueListing {
   Collection<String> list(SourceConfig config, String pattern) throws BrokerException;
 
   /**
-   * Lists the matching queues, and reports why it skips any; by default it reports none. A
-   * connector's own queues need no reason. {@link SkipReason#DEAD_LETTERS} must be a queue's only
-   * reason, since the user may choose to read such queues.
+   * Lists the matching queues, and reports why it skips any; by default it reports none. The
+   * connectors' internal queues need not be reported. Report {@link SkipReason#DEAD_LETTERS} only
+   * if no other reason applies, since the user may choose to read such queues.
    */
   default Collection<String> list(
       SourceConfig config, String pattern, BiConsumer<String, SkipReason> skipped)
@@ -85,8 +84,8 @@ public interface QueueListing {
   default void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {}
 
   /**
-   * Returns a predicate for the queues that a name or wildcard means, in any spelling that the
-   * broker has for them.
+   * Returns a predicate for the queues that match a name or wildcard, in any of the broker's
+   * notations.
    */
   default Predicate<String> matcher(String entry) {
     return new WildcardPattern(entry)::matches;

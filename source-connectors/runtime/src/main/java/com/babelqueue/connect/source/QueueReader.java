@@ -3,8 +3,8 @@ package com.babelqueue.connect.source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the tasks that read a queue. The number stays the same when the queue moves to another
- * task, so that the broker's state for that reader is found again.
+ * One of the tasks that read a queue. A reader keeps its number when another task takes it over, so
+ * that task finds the reader's state on the broker.
  *
  * @param number the reader's index, from 0
  * @param count how many tasks read the queue
@@ -15,7 +15,10 @@ public record QueueReader(int number, int count) {
    */
   static final String TASKS = "task.count";
 
-  /** The hash multiplier. It spreads names evenly, numbered or not, over any number of tasks. */
+  /**
+   * The hash multiplier, chosen so that even numbered queue names spread evenly over any number of
+   * tasks.
+   */
   private static final int SPREAD = 1_000_003;
 
   /**

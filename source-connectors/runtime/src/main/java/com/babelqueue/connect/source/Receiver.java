@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * poison messages.
  *
  * <p><b>Where to start.</b> Extend {@link PullReceiver} for a client that blocks in its receive
- * call, and {@link PushReceiver} for one that pushes. Methods with a default serve features that
- * only some brokers have.
+ * call, and {@link PushReceiver} for one that pushes. Default methods are for features that only
+ * some brokers have.
  *
  * <p><b>Order of calls.</b> First {@link #open()}, then any of the others, then {@link #close()}. A
  * reconnect opens the same receiver again. A stopping task calls {@link #drain}, settles what it
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * may take a few.
  *
  * <p><b>Failures.</b> After a retriable {@link BrokerException} the engine closes the receiver and
- * opens it again with backoff. Any other one is retried too, and fails the task once it has lasted
- * for {@code fatal.after.ms}. Deliveries of an older {@link #epoch()} are never settled; the broker
- * redelivers them.
+ * opens it again with backoff. A non-retriable one is retried too, and fails the task once it has
+ * lasted for {@code fatal.after.ms}. Deliveries of an older {@link #epoch()} are never settled; the
+ * broker redelivers them.
  */
 public interface Receiver extends AutoCloseable {
   /**
@@ -70,7 +70,7 @@ public interface Receiver extends AutoCloseable {
    * Limits the prefetch to the number of bytes in flight that keeps Kafka busy. Called before each
    * {@link #receive}; must not call the broker.
    *
-   * @param bytes {@link Long#MAX_VALUE} for all that the in-flight limits allow
+   * @param bytes {@link Long#MAX_VALUE} if only the in-flight limits apply
    * @return whether the engine should apply this limit too. The default, false, suits clients that
    *     would keep prefetching while the engine takes no messages
    */
@@ -156,7 +156,7 @@ public interface Receiver extends AutoCloseable {
    * True by default. False while the broker waits for more acknowledgements, as for the rest of a
    * producer's batch.
    *
-   * @param settled a message of the last call
+   * @param settled a message of the last {@link #accept} call
    */
   default boolean isGoneForGood(Delivery settled) {
     return true;
@@ -181,7 +181,7 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * Whether the last {@link #open()} found a queue in an earlier state, as after a crash or a
+   * Whether the last {@link #open()} found the queue rolled back, as after a broker crash or a
    * failover. Acknowledged messages may then be redelivered without a flag. False by default.
    */
   default boolean hasRolledBack(String queue) {
@@ -218,9 +218,9 @@ public interface Receiver extends AutoCloseable {
   List<Unsettled> release(List<Delivery> deliveries) throws BrokerException;
 
   /**
-   * Pauses or resumes fetching for the {@link Delivery#orderedGroup} of a held message. Does
-   * nothing by default, which suits a broker that delivers no more of a group while one of its
-   * messages is in flight.
+   * Pauses or resumes fetching for the {@link Delivery#orderedGroup} of a message that awaits a
+   * retry. Does nothing by default, which suits a broker that delivers no more of a group while one
+   * of its messages is in flight.
    */
   default void pauseGroup(Delivery held, boolean paused) {}
 
@@ -264,8 +264,9 @@ public interface Receiver extends AutoCloseable {
 
   /**
    * Whether a queue may hold messages that should have been delivered by now, as when the client
-   * has lost its credit or the broker a consumer (SOURCE-13). Called after minutes without a
-   * message; true makes the engine reconnect. True by default, for brokers that cannot tell.
+   * has lost its credit or the broker has dropped a consumer (SOURCE-13). Called after minutes
+   * without a message; true makes the engine reconnect. True by default, for brokers that cannot
+   * report it.
    *
    * @throws BrokerException on an outage
    */

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sample message for {@code preview}, in the terms that all brokers share.
+ * A sample message for {@code preview}, independent of the broker.
  *
  * @param queue as {@link Delivery#queue} names it
  * @param body null for a message without a body

@@ -10,12 +10,15 @@ import java.util.Set;
 
 /**
  * The wildcard matches that a task skips on purpose. Each queue is logged once, and {@code status}
- * shows it while it is skipped. Updated by one thread at a time, read by any.
+ * shows it meanwhile. Updated by one thread at a time, read by any.
  */
 public final class SkippedQueues {
   private static final EscapingLogger LOG = EscapingLogger.of(SkippedQueues.class);
 
-  /** How many vanished queues are remembered, since a Redis list vanishes whenever it is empty. */
+  /**
+   * How many queues stay marked as logged after they vanish, since a Redis list vanishes whenever
+   * it is empty.
+   */
   private static final int MAX_VANISHED = 10_000;
 
   /** The skip reasons that are logged at INFO, since the user seldom needs to act. */

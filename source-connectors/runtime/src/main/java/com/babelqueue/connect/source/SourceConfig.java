@@ -67,8 +67,8 @@ public abstract class SourceConfig extends BridgeConfig {
   static final Set<String> DEAD_LETTER_VARIABLES = Set.of(VARIABLE_TOPIC, VARIABLE_QUEUE);
 
   /**
-   * The values of {@code kafka.timestamp}. They keep the underscore, like the envelope's {@code
-   * created_at}.
+   * The values of {@code kafka.timestamp}. They are spelled with an underscore, like the envelope's
+   * {@code created_at}.
    */
   static final EnumSetting<TimestampSource> TIMESTAMPS =
       EnumSetting.of(TimestampSource.class, source -> source.name().toLowerCase(Locale.ROOT));
@@ -278,13 +278,13 @@ public abstract class SourceConfig extends BridgeConfig {
   public static final String TASK_READERS = "task.readers";
 
   /**
-   * The key prefix under which a task gets its assigned queues. If the user's queue list holds a
-   * placeholder, Connect restores the whole list under the unprefixed key (CONNECT-25), and each
-   * task would read all queues.
+   * The key prefix under which a task gets its assigned queues. The plain key is not enough: if the
+   * queue list has a config provider's placeholder, Connect restores the whole list there
+   * (CONNECT-25), and each task would read all queues.
    */
   public static final String TASK_SHARE = "task.share.";
 
-  /** The {@link #TOPIC_VARIABLES} whose values come from the settings, not from a message. */
+  /** The {@link #TOPIC_VARIABLES} that a message's producer does not control. */
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_QUEUE);
 
   /**
@@ -418,7 +418,7 @@ public abstract class SourceConfig extends BridgeConfig {
     return queues();
   }
 
-  /** Returns the protected {@link #queueNames()} to the runtime's other packages. */
+  /** Exposes {@link #queueNames()} to the runtime's other packages. */
   public final List<String> deliveryQueues() {
     return queueNames();
   }
@@ -471,14 +471,14 @@ public abstract class SourceConfig extends BridgeConfig {
   }
 
   /**
-   * The key of the setting behind {@link #queues()}, so that a connector can assign queues to
-   * tasks.
+   * The key of the setting that lists the {@link #queues()}; the connector overrides it for each
+   * task.
    */
   public abstract String queuesSetting();
 
   /**
-   * Returns this task's index among the tasks that read a queue. Outside a task, the result is
-   * reader 0 of 1.
+   * Returns this task's index among the tasks that read a queue. Outside a task, that is index 0 of
+   * 1 reader.
    */
   protected final QueueReader readerOf(String queue) {
     String readers = originalsStrings().get(TASK_READERS);
@@ -550,14 +550,12 @@ public abstract class SourceConfig extends BridgeConfig {
     return HeaderFormat.AUTO.resolve(originalsStrings().get(Keys.KEY_CONVERTER));
   }
 
-  /** The values of {@code kafka.timestamp}. */
   public enum TimestampSource {
     CREATED_AT,
     RECEIVED,
     MESSAGE
   }
 
-  /** The values of {@code poison.policy}, for messages that cannot become an acceptable record. */
   public enum PoisonPolicy {
     DEAD_LETTER_TOPIC,
     REJECT,
@@ -565,21 +563,18 @@ public abstract class SourceConfig extends BridgeConfig {
     FORWARD
   }
 
-  /** The values of {@code oversize.policy}, for messages larger than {@code max.record.bytes}. */
   public enum OversizePolicy {
     HOLD,
     REJECT,
     FAIL
   }
 
-  /** The values of {@code dropped.records}, for messages whose record Connect dropped. */
   public enum DroppedRecords {
     SETTLE,
     REJECT,
     RELEASE
   }
 
-  /** The values of {@code attempts.write}: where the reconciled attempt count is written. */
   public enum AttemptsWrite {
     HEADER,
     BOTH

@@ -91,7 +91,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   long getRedeliveriesAssumed();
 
   /**
-   * Messages in Kafka that exactly-once had to forget before they were certainly settled. Each
+   * Messages in Kafka that exactly-once stopped tracking before they were certainly settled. Each
    * could still cause a duplicate.
    */
   long getForgottenMessages();

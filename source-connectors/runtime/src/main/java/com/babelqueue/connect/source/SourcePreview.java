@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The plugin's side of {@code preview}: turns a sample into a delivery and maps it as a task does,
- * without any I/O. The command line calls {@link #open} by reflection, so its signature must stay
- * (see {@link Preview}). For a connector named XConnector, the command line uses the subclass
- * XPreview if there is one. This class is not part of the promised API. For one thread.
+ * without any I/O. The command line calls {@link #open} by reflection, so its signature must not
+ * change (see {@link Preview}). For a connector named XConnector, the command line uses the
+ * subclass XPreview if there is one. This class has no compatibility guarantee. For one thread.
  */
 public class SourcePreview {
 

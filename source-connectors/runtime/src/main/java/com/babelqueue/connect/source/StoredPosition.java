@@ -21,16 +21,16 @@ public final class StoredPosition {
   private static final String NEXT = "next";
 
   /**
-   * The key of the placeholder offset that records from an ordinary queue have; see
-   * AtLeastOnceTracking.
+   * The key of the placeholder offset that {@code AtLeastOnceTracking} gives records from ordinary
+   * queues.
    */
   private static final String ORDINARY_QUEUE_KEY = "delivery";
 
   private StoredPosition() {}
 
   /**
-   * Reads the positions that any earlier task stored. Called on the task's thread while it starts,
-   * and on the engine's when its queues change.
+   * Reads the stored positions. Called on the task's thread while it starts, and on the engine's
+   * when its queues change.
    *
    * @param queues as {@link Delivery#queue} names them
    * @return the number of the next message, for each queue that has one stored
@@ -60,7 +60,7 @@ public final class StoredPosition {
     return next;
   }
 
-  /** The source partition and offset that say which message of a stream is read next. */
+  /** Returns the source partition and offset for a stream's next message. */
   public static Map.Entry<Map<String, String>, Map<String, Object>> of(String queue, long next) {
     return Map.entry(partition(queue), Map.of(NEXT, next));
   }

@@ -56,15 +56,15 @@ public final class UnreadableQueues {
   }
 
   /**
-   * Clears the failures after a reconnect, since the first polls detect them again. A failure is
-   * kept if its queue is in {@code queues} and fails only while holding messages.
+   * Clears the failures after a reconnect, since the first polls detect them again. It keeps those
+   * of {@code queues} that an empty poll would not detect.
    */
   public void reconnected(Collection<String> queues) {
     causes.keySet().retainAll(queues);
     causes.values().removeIf(cause -> !cause.isOnlyWithMessages());
   }
 
-  /** Notes that a queue can be read, or is no longer wanted. */
+  /** Clears the failure of a queue that is readable again or no longer read. */
   public void remove(String queue) {
     if (causes.remove(queue) != null) {
       LOG.info("Queue {} is no longer skipped", queue);

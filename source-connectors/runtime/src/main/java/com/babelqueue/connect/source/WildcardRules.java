@@ -17,7 +17,7 @@ public final class WildcardRules {
   /**
    * Refuses contradictory settings, and reports ineffective ones as {@link PluginFindings}.
    *
-   * @param named the queues that are listed by name, spelled as the matcher takes them
+   * @param named the queues that are listed by name, spelled as in the broker's listing
    * @param matcher as {@link QueueListing#matcher}
    */
   public static void check(

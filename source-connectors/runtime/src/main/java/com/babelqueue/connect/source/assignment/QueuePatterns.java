@@ -73,7 +73,7 @@ public record QueuePatterns(
   /**
    * Asks a broker for the queues that match and are not excluded.
    *
-   * @param config the connector's settings with examples
+   * @param config the connector's settings from {@link #withExamples}
    * @return a new set
    */
   public Set<String> in(QueueListing listing, SourceConfig config) throws BrokerException {
@@ -134,7 +134,7 @@ public record QueuePatterns(
   /**
    * Adds the matches to a survey, with the reason for each that a task would skip.
    *
-   * @return the first matches that a task would read, as many as a survey describes
+   * @return the matches that a task would read, at most {@link QueueSurvey#MOST_DESCRIBED}
    */
   public List<String> survey(QueueListing listing, SourceConfig config, QueueSurvey survey)
       throws BrokerException {
@@ -170,7 +170,7 @@ public record QueuePatterns(
   /**
    * Returns the queues that are configured by name or URL, spelled as in the broker's listing.
    *
-   * @param config the connector's settings with examples
+   * @param config the connector's settings from {@link #withExamples}
    */
   public List<String> named(SourceConfig config) {
     return any() ? config.deliveryQueues().subList(0, names.size()) : config.deliveryQueues();

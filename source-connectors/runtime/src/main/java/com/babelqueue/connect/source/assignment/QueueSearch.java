@@ -43,9 +43,7 @@ public final class QueueSearch implements AutoCloseable {
   /** The number of listings after which dead-letter queues are checked again. */
   private static final int DEAD_LETTER_RECHECK_LISTINGS = 15;
 
-  /**
-   * The refresh interval of a task without wildcards; skipped queues are probed in these rounds.
-   */
+  /** How often a task without wildcards probes its skipped queues. */
   private static final Duration RETRY = Duration.ofSeconds(10);
 
   /** Connects to the broker and checks the configured queues. */
@@ -72,10 +70,13 @@ public final class QueueSearch implements AutoCloseable {
   private final Thread thread;
   private final SkippedQueues skipped = new SkippedQueues();
 
-  /** Gets a permit whenever the broker refuses a queue, which starts the next round at once. */
+  /** Released whenever the broker refuses a queue, so that the search probes the queues at once. */
   private final Semaphore refusals = new Semaphore(0);
 
-  /** The task's latest failure that the search has not seen. Set by the engine's thread. */
+  /**
+   * The task's latest connection or queue failure, until the search handles it. Set by the engine's
+   * thread.
+   */
   private final AtomicReference<@Nullable BrokerException> lost = new AtomicReference<>();
 
   private volatile boolean closed;
@@ -108,7 +109,7 @@ public final class QueueSearch implements AutoCloseable {
    * Creates the search without starting its thread.
    *
    * @param config the task's settings, with example names in place of each wildcard
-   * @param prepare gets the settings with new queues before the task reads them
+   * @param prepare called with the new settings before the task reads changed queues
    */
   public QueueSearch(
       QueuePatterns patterns,
@@ -154,8 +155,8 @@ public final class QueueSearch implements AutoCloseable {
   }
 
   /**
-   * Returns the task's settings with the queues to read, and clears {@link #hasChanged}. Engine's
-   * thread, and only if there are queues.
+   * Returns the task's settings with the queues to read, and clears {@link #hasChanged}. Call it on
+   * the engine's thread, unless {@link #isEmpty}.
    */
   public SourceConfig take() {
     changed = false;
@@ -171,7 +172,7 @@ public final class QueueSearch implements AutoCloseable {
     refusals.release();
   }
 
-  /** Reports an outage; the next round finds out whether it affects only one queue. Any thread. */
+  /** Reports an outage; the next probe finds out whether it affects only one queue. Any thread. */
   public void unavailable(BrokerException failure) {
     lost.compareAndSet(null, failure);
   }
@@ -268,7 +269,6 @@ public final class QueueSearch implements AutoCloseable {
     }
   }
 
-  /** Brings {@link #matches} up to date. */
   private void refreshMatches() throws BrokerException, InterruptedException {
     if (++listings % DEAD_LETTER_RECHECK_LISTINGS == 0) {
       deadLetterQueues.clear();
@@ -311,7 +311,7 @@ public final class QueueSearch implements AutoCloseable {
   }
 
   /**
-   * Reports the skipped wildcard matches. Only a queue's first task reports it, so no queue is
+   * Reports the skipped wildcard matches. Only a queue's reader 0 reports it, so no queue is
    * counted twice.
    */
   private void reportSkipped(Map<String, SkipReason> reasons) {

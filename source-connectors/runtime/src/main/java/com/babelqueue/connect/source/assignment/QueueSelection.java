@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class QueueSelection {
   /**
    * How many refresh intervals a queue is skipped after a broker error names it; half as many if
-   * the error is retriable. Retries are rare because a probe may miss the error, and each failed
-   * retry then costs a reconnect.
+   * the error is retriable. The wait is long because a probe may pass although reading still fails,
+   * which costs a reconnect.
    */
   private static final int BLAMED_SKIP_ROUNDS = 6;
 
@@ -35,7 +35,7 @@ final class QueueSelection {
   private final UnreadableQueueFinder.Attempt attempt;
   private final UnreadableQueues unreadable = new UnreadableQueues();
 
-  /** The round from which each unreadable queue is tried again. */
+  /** The refresh interval ({@link #round}) from which each unreadable queue is tried again. */
   private final Map<String, Long> retryAt = new HashMap<>();
 
   /** The queues being read: named ones until they fail, and matches once a probe has succeeded. */
@@ -70,7 +70,6 @@ final class QueueSelection {
     return unreadable.causes();
   }
 
-  /** Notes that a refresh interval has passed. */
   void nextRound() {
     round++;
   }

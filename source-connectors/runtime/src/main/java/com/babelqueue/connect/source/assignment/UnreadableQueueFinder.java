@@ -9,13 +9,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out by bisection which of many queues cannot be read (SOURCE-11). Whatever the error says,
- * a queue is to blame if another can be read at the same time. Used once, by one thread.
+ * Finds out by bisection which of many queues cannot be read (SOURCE-11). Whatever the error, a
+ * failing queue counts as unreadable if another queue can be read at the same time. Used once, by
+ * one thread.
  */
 final class UnreadableQueueFinder {
   /**
-   * How many queues of each list (read before, and probed now) have to fail individually before the
-   * failure counts as a broker failure.
+   * How many previously readable queues, and how many probed ones, must each fail before the
+   * failure counts as broker-wide.
    */
   private static final int SAMPLES = 3;
 
@@ -34,10 +35,10 @@ final class UnreadableQueueFinder {
   private @Nullable String control;
 
   /**
-   * Creates a probe without running it.
+   * Creates the finder.
    *
    * @param reading queues that could be read before
-   * @param round grows with each probe, so that each samples other queues
+   * @param round rotates the queues that are sampled
    */
   UnreadableQueueFinder(Attempt attempt, List<String> reading, int round) {
     this.attempt = attempt;

@@ -11,15 +11,15 @@ import java.util.Set;
  * <em>blamed</em> when judged bad. A <em>run</em> is the heads blamed since a record was last
  * written in order.
  *
- * <p>Each probe that Kafka accepts may be a duplicate. But with only one probe for a run, an outage
- * that begins inside the run would dead-letter the whole backlog. So a probe is due for the 1st,
- * 2nd, 4th, 8th... head, and such an outage costs at most as many good messages as the run had bad
- * ones. Owned by the engine's thread.
+ * <p>Probes should be rare, since each that Kafka accepts may cause a duplicate. But with only one
+ * probe for a run, an outage that begins inside the run would dead-letter the whole backlog. So a
+ * probe is due for the 1st, 2nd, 4th, 8th... head, and such an outage dead-letters at most as many
+ * good messages as the run had bad ones. Owned by the engine's thread.
  */
 final class BlamedHeads {
   /**
-   * The number of consecutive bad records, by topic, since a router may spread a stopped queue's
-   * messages over several topics.
+   * The number of consecutive bad records, by topic, since a routing transform may spread a stopped
+   * queue's messages over several topics.
    */
   private final Map<String, Integer> runLengths = new HashMap<>();
 
@@ -69,8 +69,8 @@ final class BlamedHeads {
   }
 
   /**
-   * Whether an earlier probe's result may be reused. Otherwise each short run of bad records would
-   * need a new probe.
+   * Whether an earlier probe's result may be reused. Reuse saves a new probe for each short run of
+   * bad records.
    */
   boolean mayReuseProbe() {
     return !isProbeDue(total);

@@ -61,7 +61,7 @@ final class Deduplication {
   /** Whether ids of written records have yet to be saved in the idempotency store. */
   private boolean unremembered;
 
-  /** The ticker value at which pending ids are stored, even without a settlement. */
+  /** The ticker value at which pending ids are stored, even if no settlement has triggered that. */
   private long rememberAt;
 
   Deduplication(
@@ -174,7 +174,7 @@ final class Deduplication {
         : deduplicator.admit(message.idempotencyKey(), message);
   }
 
-  /** Whether a redrive asks to write the message even if its id is stored (HDR-10). */
+  /** Whether the message has the replay header, which makes it bypass deduplication (HDR-10). */
   private static boolean isReplay(InFlightMessage message) {
     for (NativeHeader header : message.delivery().headers()) {
       if (header.name().equals(ContractHeaders.REPLAY_BYPASS) && header.value() != null) {
@@ -249,7 +249,6 @@ final class Deduplication {
     }
   }
 
-  /** Stores the ids of written records once the batching delay has passed. */
   void rememberIfDue() {
     if (unremembered && rememberAt - ticker.getAsLong() <= 0) {
       remember();

@@ -3,11 +3,13 @@ package com.babelqueue.connect.source.engine;
 import com.babelqueue.connect.source.Delivery;
 
 /**
- * Decides what the broker's delivery limit still allows for a message (SOURCE-14). A requeue costs
- * a delivery, and so can any wait, since a timeout or a restart may end it.
+ * Decides what the broker's delivery limit still allows for a message (SOURCE-14). A requeue raises
+ * the delivery count. So can holding a message, since a timeout or a restart meanwhile redelivers
+ * it.
  *
  * <p>The last quarter of the limit is a reserve for crashes and restarts ({@link
- * Delivery#isNearDeliveryLimit}). With a limit of 20 it begins at the 15th delivery. Stateless.
+ * Delivery#isNearDeliveryLimit}). With a limit of 20 the reserve begins at the 15th delivery.
+ * Stateless.
  */
 final class DeliveryBudget {
   private DeliveryBudget() {}
@@ -35,7 +37,7 @@ final class DeliveryBudget {
 
   /**
    * Whether a message without a record may be requeued. An incomplete body can never be written to
-   * Kafka, so it may use up all deliveries, unless the broker would then drop it.
+   * Kafka, so its message may use up all deliveries, unless the broker would then drop the message.
    */
   static boolean allowsRequeueOfUnwritable(Delivery delivery) {
     return delivery.isWhole()
@@ -55,7 +57,7 @@ final class DeliveryBudget {
   /**
    * Whether the delivery limit lets the message be held for this reason. Most holds allow one
    * delivery more than {@code allowsWait}, because the task's last requeue takes a message into the
-   * limit's reserved last quarter. These holds also allow a first delivery, however low the limit
+   * limit's reserved last quarter. They are also allowed on a first delivery, however low the limit
    * is.
    */
   static boolean allowsHold(Delivery delivery, Hold.Reason reason) {

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryProcessor {
   /**
    * How long an oversized message is held, and how long a record's refusal may be treated as an
-   * outage. Until then a restart with a higher limit can deliver the message. Some brokers close
-   * the connection if a message is unacknowledged for half an hour.
+   * outage. Meanwhile a restart with a higher size limit can deliver the message. It stays below
+   * the half hour after which some brokers close a connection with an unacknowledged message.
    */
   static final Duration HOLD = Duration.ofMinutes(10);
 
@@ -63,7 +63,6 @@ final class DeliveryProcessor {
   private final RepeatedWarnings warnings;
   private final SourceMetrics metrics;
 
-  /** How many messages are in Kafka, not counting dead letters. */
   long delivered;
 
   /** How many records the transforms have dropped without a failure. */
@@ -102,7 +101,8 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Processes deliveries in order. Once the task has failed they are only kept, to be requeued.
+   * Processes deliveries in order. Once the task has failed, they are only tracked for a later
+   * requeue.
    *
    * @param requestedAt ticker value before the receive call
    */
@@ -237,7 +237,10 @@ final class DeliveryProcessor {
     }
   }
 
-  /** Whether a refused record is retried; otherwise {@code dropped.records} decides. */
+  /**
+   * Whether a refused record is retried and then handled by {@code poison.policy}, rather than by
+   * {@code dropped.records}.
+   */
   boolean awaitsKafka() {
     return Fate.of(Cause.REFUSED, drops, false) == Fate.POISON;
   }
@@ -370,8 +373,8 @@ final class DeliveryProcessor {
    * (CONNECT-5).
    */
   private void dropped(InFlightMessage message) {
-    // FAILED and POISON are handled elsewhere: RecordWatch fails the task if offsets could skip the
-    // message, and blamed() applies poison.policy.
+    // FAILED and POISON are handled elsewhere: RecordWatch fails the task if a later offset could
+    // mark the message as written, and blamed() applies poison.policy.
     Fate fate = Fate.of(message.isRefused() ? Cause.LETTER_REFUSED : Cause.FILTERED, drops, false);
     if (fate == Fate.ACKNOWLEDGED) {
       if (message.drop == Drop.UNKNOWN) {
@@ -464,7 +467,6 @@ final class DeliveryProcessor {
         message, isOrdered(message) ? Reason.FIRST_OF_GROUP : Reason.BEFORE_REQUEUE);
   }
 
-  /** Describes the retry for the log. */
   private String describeRetry(InFlightMessage message, Duration delay) {
     return (isOrdered(message) ? "holds up its group and is tried again in " : "is requeued in ")
         + delay.toSeconds()

@@ -15,7 +15,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Keeps the later messages of a FIFO group or session (followers) behind a held message (SOURCE-6).
- * They wait unmapped and with their locks renewed, which does not raise their delivery count.
+ * They wait without a record and with their locks renewed, which does not raise their delivery
+ * count.
  *
  * <p>Held messages and followers together may take half of the in-flight limits (SOURCE-9). Beyond
  * that, followers of a broker-locked group are requeued, unless one of them is near its delivery
@@ -49,8 +50,8 @@ final class GroupOrder {
   /**
    * Creates the group tracker.
    *
-   * @param oneAtATime whether followers wait until Kafka has the preceding message, which may still
-   *     be held after Connect polled its record
+   * @param oneAtATime whether followers wait until Kafka has the preceding message, since Connect
+   *     may yet drop its record, and it would then be held
    */
   GroupOrder(
       Receiver receiver,
@@ -263,7 +264,6 @@ final class GroupOrder {
 
     private long bytes;
 
-    /** Whether the receiver has paused the group because its first message is held. */
     private boolean paused;
 
     private long pausedAt;

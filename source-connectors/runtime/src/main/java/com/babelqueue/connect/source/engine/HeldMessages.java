@@ -44,10 +44,10 @@ final class HeldMessages {
   private final Map<InFlightMessage, Hold> held = new LinkedHashMap<>();
   private long bytes;
 
-  /** The ticker value at which the first hold ends; meaningless while nothing is held. */
+  /** The ticker value at which the earliest hold ends; meaningless while nothing is held. */
   private long due;
 
-  /** The ticker value at which the first hold ends while other messages need the capacity. */
+  /** Like {@link #due}, while other messages need the capacity. */
   private long dueIfCrowded;
 
   private boolean crowded;
@@ -85,7 +85,7 @@ final class HeldMessages {
     return time;
   }
 
-  /** How often this task has held the message before a requeue, as far as it remembers. */
+  /** How many backoffs this task remembers for the message. */
   int requeues(InFlightMessage message) {
     return backoffCounts.getOrDefault(Identity.of(message.delivery()), 0);
   }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class InFlightMessage extends WatchedMessage {
   /**
-   * The states of a message, in their usual order. It may skip any, and return to {@link #HELD}
-   * after Connect dropped its record or the broker refused its rejection.
+   * The states of a message, in their usual order. A message may skip states, and returns to {@link
+   * #HELD} if its record is retried after a drop or the broker refuses its rejection.
    */
   enum State {
     /**
@@ -26,7 +26,10 @@ final class InFlightMessage extends WatchedMessage {
      * Connect has no record of it.
      */
     RECEIVED,
-    /** Waits in {@link HeldMessages} to be requeued or mapped again, or in {@link GroupOrder}. */
+    /**
+     * Waits in {@link HeldMessages} for a retry, or in {@link GroupOrder} behind an earlier
+     * message.
+     */
     HELD,
     /**
      * The message's records wait for a poll or have been polled by Connect, see {@link
@@ -88,7 +91,8 @@ final class InFlightMessage extends WatchedMessage {
   int refusals;
 
   /**
-   * The topic of the message's ordinary record when the message was last in a {@link StoppedQueue}.
+   * The topic of the message's record, not of its dead letter, when it was last in a {@link
+   * StoppedQueue}.
    */
   String refusedTopic = "";
 
@@ -251,8 +255,8 @@ final class InFlightMessage extends WatchedMessage {
   }
 
   /**
-   * Whether the message's ordinary record was refused. Any thread, once Connect has reported the
-   * record.
+   * Whether the message's record was refused and is not a dead letter. Any thread, once Connect has
+   * reported the record.
    */
   boolean stopsItsQueue() {
     return !deadLetter && hasFailed();
@@ -278,8 +282,8 @@ final class InFlightMessage extends WatchedMessage {
   }
 
   /**
-   * The topic of the message's first ordinary record, before the transforms; empty if there was no
-   * such record.
+   * The topic first chosen for the message, before the transforms; empty if it has only had dead
+   * letters.
    */
   String chosenTopic() {
     return chosenTopic;

@@ -31,7 +31,6 @@ final class InFlightMessages {
    */
   boolean extended;
 
-  /** The ticker value that new deliveries get as their time of receipt. */
   private long now;
 
   /** How many messages wait for the broker's response to their settlement. */
@@ -80,9 +79,7 @@ final class InFlightMessages {
     }
   }
 
-  /**
-   * Makes a {@link #settling} message unsettled again, and puts it last in the order of arrival.
-   */
+  /** Returns a {@link #settling} message to the unsettled ones, as the newest. */
   void reopen(InFlightMessage message) {
     message.resumed();
     awaitingResponse--;
@@ -91,7 +88,7 @@ final class InFlightMessages {
 
   /**
    * Closes messages that were {@link #settling}, once the broker has responded or the call was
-   * given up.
+   * abandoned.
    */
   void settled(List<InFlightMessage> messages) {
     for (InFlightMessage message : messages) {
@@ -122,7 +119,6 @@ final class InFlightMessages {
     return maxBytes - bytes + (extended ? Math.min(bytes, maxBytes / 10) : 0);
   }
 
-  /** The total bytes received since the task started. */
   long arrivedBytes() {
     return arrivedBytes;
   }

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits a source to one message at a time when its connection keeps failing (SOURCE-15). Each lost
- * connection raises the delivery count of every prefetched message; in isolation it raises only
- * that of the message causing the loss.
+ * connection raises the delivery count of every prefetched message; in isolation only the message
+ * that causes the loss is affected.
  *
  * <p>Settlements do not count as progress, since a dead channel discards acknowledgements without
  * an error. Owned by the engine's thread.
@@ -39,12 +39,10 @@ final class Isolation {
   /** How many consecutive connections were lost soon after opening. */
   private int losses;
 
-  /** How many consecutive lost connections brought no first delivery. */
+  /** How many consecutive lost connections delivered no message, or only redeliveries. */
   private int emptyLosses;
 
-  /**
-   * How many periods of one-at-a-time receiving have ended since the connection was last stable.
-   */
+  /** How often isolation has ended since the connection was last stable. */
   private int rounds;
 
   private boolean on;

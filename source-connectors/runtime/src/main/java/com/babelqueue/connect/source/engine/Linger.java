@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
  */
 final class Linger {
   /**
-   * The interval between transactions, as a multiple of their duration. Unless the maximum spacing
-   * applies, a task spends a tenth of its time in transactions.
+   * The interval between transactions, as a multiple of their duration. Unless the interval is
+   * capped, a task spends a tenth of its time in transactions.
    */
   private static final int SPACING_FACTOR = 10;
 

@@ -15,9 +15,7 @@ import java.util.stream.Collectors;
  * the connector is paused. Owned by the engine's thread.
  */
 final class LockRenewal {
-  /**
-   * A lock is extended when half of it is over, so that a failed renewal can be retried in time.
-   */
+  /** A lock is extended at half its duration, so that a failed renewal can be retried in time. */
   private static final int RENEW_AT_FRACTION = 2;
 
   /** A failed renewal is retried after the lock duration divided by this. */
@@ -26,7 +24,7 @@ final class LockRenewal {
   /** Renewals due within the lock duration divided by this join the same call. */
   private static final int BATCH_FRACTION = 6;
 
-  /** A delay in nanoseconds that never ends in practice; some 70 years. */
+  /** A delay in nanoseconds that stands for never; about 70 years. */
   private static final long NEVER = Long.MAX_VALUE / 4;
 
   private final Receiver receiver;
@@ -72,7 +70,6 @@ final class LockRenewal {
     return idle() ? Long.MAX_VALUE : Math.max(0, next - ticker.getAsLong());
   }
 
-  /** Renews the locks that are due. */
   void run() throws BrokerException {
     long now = ticker.getAsLong();
     if (idle() || next - now > 0) {

@@ -6,8 +6,8 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * Reads the metrics of Connect's producer over JMX. A task can reach neither that producer nor the
- * worker's settings for it, but its metrics are in the same JVM. Stateless.
+ * Reads the metrics of Connect's producer over JMX. A task cannot access that producer or its
+ * settings, but the metrics are in the same JVM. Stateless.
  */
 final class ProducerMetrics {
   private static final String PRODUCER = "kafka.producer:type=producer-metrics,client-id=";

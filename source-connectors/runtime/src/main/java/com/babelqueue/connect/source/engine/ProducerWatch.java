@@ -20,8 +20,8 @@ import java.util.function.LongSupplier;
  */
 final class ProducerWatch {
   /**
-   * The time without an acknowledged record after which a stall is logged; longer than a default
-   * transaction of an exactly-once worker.
+   * The time without an acknowledged record after which a stall is logged; longer than an
+   * exactly-once worker's default transaction timeout.
    */
   static final Duration SILENCE_THRESHOLD = Duration.ofSeconds(90);
 
@@ -49,19 +49,22 @@ final class ProducerWatch {
 
   private final String task;
 
-  /** The end of the stall warning, which names a setting that may be the cause; may be empty. */
+  /** A suffix for the stall warning that names a setting that may be the cause; may be empty. */
   private final String risk;
 
   private final RecordHandoff handoff;
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
-  /** The ticker value since which Connect has had records and reported none. */
+  /**
+   * The ticker value since which Connect has had polled records and reported none as written or
+   * dropped.
+   */
   private long since;
 
   private boolean silent;
 
-  /** Advice that would make the task faster; empty once it is logged. */
+  /** Tuning advice for the log; empty once it is logged. */
   private final List<String> advice = new ArrayList<>();
 
   /**
@@ -77,7 +80,10 @@ final class ProducerWatch {
 
   private boolean holdsBack;
 
-  /** Whether Connect has had records in this period. An idle task reads no metrics. */
+  /**
+   * Whether Connect has had unreported records in this period. If not, the producer's metrics are
+   * not read.
+   */
   private boolean busy;
 
   /** The producer's totals at the last sample. */
@@ -194,8 +200,8 @@ final class ProducerWatch {
   }
 
   /**
-   * Detects the loop of KAFKA-8350, in which the producer keeps splitting batches and gets none
-   * through.
+   * Detects the loop of KAFKA-8350, in which the producer keeps splitting batches and Kafka accepts
+   * none.
    */
   private void checkSplits(long now) {
     long interval = STALL.toNanos() / 2;

@@ -26,7 +26,6 @@ public final class QueueDepths implements AutoCloseable {
    */
   private static final int SLOWER_IF_REFUSED = 10;
 
-  /** Opens a depth check for the queues in the settings. */
   public interface Broker {
     DepthCheck open(SourceConfig config) throws BrokerException;
   }

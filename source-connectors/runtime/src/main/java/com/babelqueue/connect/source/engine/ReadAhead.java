@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.function.DoubleSupplier;
 
 /**
- * Decides how far a task reads ahead of Kafka, within its limits (SOURCE-3). Owned by the engine's
- * thread.
+ * Decides how far a task reads ahead of Kafka, within its in-flight limits (SOURCE-3). Owned by the
+ * engine's thread.
  *
  * <p>Reading more than Kafka can take adds no throughput, and the garbage collector copies the
  * waiting bodies repeatedly. So a task begins with a part of {@code max.in.flight.bytes}, and
- * measures where those bytes spend their time. If mostly in round trips, to the broker or to Kafka,
- * the read-ahead doubles; if mostly queued behind the producer's requests, it shrinks by a quarter.
+ * measures what those bytes wait for. If they mostly wait for round trips to the broker or Kafka,
+ * the read-ahead doubles. If they mostly queue in the producer, it shrinks by a quarter.
  */
 final class ReadAhead {
-  /** The measuring period, which covers several round trips to a distant broker. */
+  /** The shortest measuring period; it covers several round trips to a distant broker. */
   private static final long PERIOD = Duration.ofMillis(200).toNanos();
 
   /**
@@ -100,7 +100,9 @@ final class ReadAhead {
     return (int) Math.max(batch, Math.max(takenLastPeriod, taken - counted));
   }
 
-  /** How many bytes should be in flight; {@link Long#MAX_VALUE} for all that the limit allows. */
+  /**
+   * How many bytes should be in flight; {@link Long#MAX_VALUE} if only the in-flight limit applies.
+   */
   long bytes() {
     return bytes < maxBytes ? bytes : Long.MAX_VALUE;
   }

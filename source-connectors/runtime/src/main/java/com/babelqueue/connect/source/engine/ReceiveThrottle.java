@@ -10,12 +10,12 @@ import java.util.function.Supplier;
 
 /**
  * Receives as much as the limits allow, and suspends the receiver when the task wants no messages.
- * The metrics show why (SOURCE-3). Owned by the engine's thread.
+ * The metrics show the reason (SOURCE-3). Owned by the engine's thread.
  */
 final class ReceiveThrottle {
 
   /**
-   * How long a task may have capacity and get no message before the receiver is checked for a
+   * How long a task with free capacity may receive nothing before its receiver is checked for a
    * stall.
    */
   static final Duration SILENCE = Duration.ofMinutes(5);
@@ -72,7 +72,6 @@ final class ReceiveThrottle {
     this.ticker = ticker;
   }
 
-  /** Resets the state for a new connection. */
   void connected() {
     silent.connected();
     silentSince = ticker.getAsLong();
@@ -113,7 +112,7 @@ final class ReceiveThrottle {
 
   private void replaceIfAQueueIsSilent(long now) throws BrokerException {
     for (String queue : silent.overdue(now, () -> receiver.unreadable().keySet())) {
-      // A message in flight may hold up its queue.
+      // Skip a queue that has a message in flight, which may explain why it delivers no more.
       if (receiver.hasCredit(queue)
           && inFlight.select(message -> message.delivery().queue().equals(queue)).isEmpty()
           && receiver.mayBeStalled()) {
@@ -123,14 +122,17 @@ final class ReceiveThrottle {
     }
   }
 
-  /** Whether the connection has been silent for so long that it should be replaced (SOURCE-13). */
+  /**
+   * Whether the connection has delivered nothing for so long that it should be replaced
+   * (SOURCE-13).
+   */
   boolean isStalled() throws BrokerException {
     if (ticker.getAsLong() - silentSince < SILENCE.toNanos()) {
       return false;
     }
     silentSince = ticker.getAsLong();
     // Do not reconnect if the queues are known to be empty, since a standby consumer could take
-    // over a queue.
+    // over a queue during the reconnect.
     return metrics.depth() != 0 && receiver.mayBeStalled();
   }
 
@@ -139,7 +141,7 @@ final class ReceiveThrottle {
     int free = connection.isIsolating() ? (inFlight.isIdle() ? 1 : 0) : inFlight.freeMessages();
     Intake intake = intake(free, ahead);
     metrics.intake(intake);
-    // Kafka counts as the cause of a reached limit only if most messages wait for Kafka; others
+    // Blame the producer for a reached in-flight limit only if most messages wait for Kafka; others
     // may be held or wait for the broker.
     watch.holdsBack(
         intake == Intake.KAFKA_SLOW

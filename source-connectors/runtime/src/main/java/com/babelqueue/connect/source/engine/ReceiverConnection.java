@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens and closes the receiver with its current queues, when {@link Reconnector} says so. Owned by
- * the engine's thread.
+ * Opens and closes the receiver with its current queues, on the schedule of {@link Reconnector}.
+ * Owned by the engine's thread.
  */
 final class ReceiverConnection {
 
@@ -63,7 +63,10 @@ final class ReceiverConnection {
     return replacing || (search != null && search.hasChanged());
   }
 
-  /** Schedules a reconnect for a silent queue; it happens once Kafka has the messages in flight. */
+  /**
+   * Schedules a reconnect for a queue that does not deliver its messages; it happens once Kafka has
+   * the messages in flight.
+   */
   void replace(String queue) {
     warnings.warn(
         "silent",
@@ -135,7 +138,7 @@ final class ReceiverConnection {
     return search != null && isOpen() && failure.isOfPlace();
   }
 
-  /** Notes that a message got through, which ends an outage. */
+  /** Notes a successful settlement, which ends an outage. */
   void works() {
     reconnector.works();
   }
@@ -174,7 +177,6 @@ final class ReceiverConnection {
     }
   }
 
-  /** Closes the receiver; never throws. */
   void close() {
     reconnector.closed();
     receiver.close();

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * failure if there is one. Connect's reports come back through {@link #report} and {@link
  * #drainReports}.
  *
- * <p>It has no limit of its own: {@link ReceiveThrottle} receives only as much as fits, and only
+ * <p>It is unbounded: {@link ReceiveThrottle} receives only within the in-flight limits, and only
  * while Connect polls. The absence of polls is a task's only sign of a pause (CONNECT-8).
  */
 public final class RecordHandoff {
@@ -42,8 +42,8 @@ public final class RecordHandoff {
 
   /**
    * The shorter {@link #POLL_LEASE} after a transaction, when Connect polls again at once unless
-   * paused. It applies if a message prefetched during a pause could later be mistaken for a
-   * redelivery.
+   * paused. Used if redeliveries are recognized by content, since a message prefetched during a
+   * pause could later be mistaken for one.
    */
   static final Duration SHORT_LEASE = Duration.ofMillis(100);
 
@@ -110,8 +110,8 @@ public final class RecordHandoff {
   // Any thread adds to the following queues and counters.
 
   /**
-   * Written and refused records in the order of their reports, so that a queue stops before a later
-   * message is settled.
+   * Written and refused records in the order of their reports, so that the engine sees a refusal
+   * before it settles any later message.
    */
   private final Queue<BridgeSourceRecord> writtenOrRefused = new ConcurrentLinkedQueue<>();
 
@@ -133,7 +133,6 @@ public final class RecordHandoff {
   /** Whether the task's thread waits until all records are reported. Written by that thread. */
   private volatile boolean awaitsReports;
 
-  /** Creates an empty handoff whose records get their offsets from {@code tracking}. */
   public RecordHandoff(DeliveryTracking tracking, LongSupplier ticker) {
     this.tracking = tracking;
     this.ticker = ticker;
@@ -242,7 +241,7 @@ public final class RecordHandoff {
   }
 
   /**
-   * Notes the end of a transaction: records taken before the last poll and not reported were
+   * Notes the end of a transaction: records taken before the latest poll and not reported were
    * dropped (CONNECT-15). Task's thread.
    */
   public void transactionEnded() {
@@ -269,7 +268,8 @@ public final class RecordHandoff {
 
   /**
    * Waits for records like {@link #gather}, but stops when a new message equals one that a stored
-   * offset lists. A crash before the commit could lose that new message. Task's thread.
+   * offset lists. Until the commit, a crash could make the next task skip that message as a
+   * redelivery. Task's thread.
    */
   void linger(int max, Duration wait, Duration lull) throws InterruptedException {
     gatherUnless(() -> urgent, max, wait, lull);
@@ -424,7 +424,6 @@ public final class RecordHandoff {
     return reports.get() >= wakeAt;
   }
 
-  /** How many records Connect has taken since the start. Any thread. */
   long taken() {
     return taken;
   }

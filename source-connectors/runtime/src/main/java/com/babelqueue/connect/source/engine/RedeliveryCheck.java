@@ -14,8 +14,8 @@ import java.util.function.Consumer;
  */
 final class RedeliveryCheck {
   /**
-   * How long a possible redelivery waits for the next delivery. Redeliveries arrive together, so no
-   * further redelivery is expected after this time.
+   * How long a possible redelivery waits to be compared with the next delivery. Redeliveries arrive
+   * together, so none is expected later.
    */
   private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
 

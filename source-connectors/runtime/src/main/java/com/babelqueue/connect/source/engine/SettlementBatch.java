@@ -11,11 +11,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that one broker call settles, from the first decision to the response. Owned by the
- * engine's thread, and by the calling thread while the call is in flight.
+ * The messages that one broker call settles. Owned by the engine's thread, and by the calling
+ * thread while the call is in flight.
  */
 final class SettlementBatch {
-  /** The kinds of settlement. */
   enum Kind {
     ACCEPT("settled"),
     REJECT("rejected"),
@@ -58,7 +57,7 @@ final class SettlementBatch {
    *
    * @param part what its messages have in common: the reason of a rejection, or their queue if a
    *     call settles only one queue's messages
-   * @param due ticker value at which its linger ends
+   * @param due ticker value at which it is sent even if not full
    */
   SettlementBatch(Kind kind, String part, long due) {
     this.kind = kind;
@@ -66,7 +65,6 @@ final class SettlementBatch {
     this.due = due;
   }
 
-  /** Returns the key that the messages of one batch share. */
   static String key(Kind kind, String part) {
     return kind + part;
   }
@@ -97,7 +95,7 @@ final class SettlementBatch {
     return claimed.compareAndSet(false, true);
   }
 
-  /** Makes the call and keeps its outcome. */
+  /** Calls the broker and stores the result. */
   void settle(Receiver receiver) {
     try {
       unsettled = call(receiver);

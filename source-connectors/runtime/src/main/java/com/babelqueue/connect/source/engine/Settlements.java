@@ -48,8 +48,8 @@ final class Settlements {
   private static final int MAX_EARLY_BATCHES = 4;
 
   /**
-   * The most full batches in one call if there are several settle threads. One call for a whole
-   * transaction would leave the other threads idle, and time out.
+   * The most full batches in one call if there are several settle threads. One call for all
+   * messages of a Kafka transaction would leave the other threads idle, and time out.
    */
   private static final int MAX_BATCHES_PER_CALL = 8;
 
@@ -68,7 +68,7 @@ final class Settlements {
   /** Batches whose call has not begun, the oldest first. */
   private final Set<SettlementBatch> waiting = new LinkedHashSet<>();
 
-  /** The waiting batches that take more messages, by {@link SettlementBatch#key()}. */
+  /** The waiting batches that still accept messages, by {@link SettlementBatch#key()}. */
   private final Map<String, SettlementBatch> growing = new HashMap<>();
 
   /** How many messages are in settlement batches that have not been sent. */
@@ -83,15 +83,15 @@ final class Settlements {
    */
   private boolean steady;
 
-  /** The calls on settle threads that have no response and were not given up, oldest first. */
+  /** The calls on settle threads that have no response and were not abandoned, oldest first. */
   private final Map<SettlementBatch, FutureTask<?>> calls = new LinkedHashMap<>();
 
   /** The batches whose call has ended. Filled by whichever thread made the call. */
   private final BlockingQueue<SettlementBatch> completed = new LinkedBlockingQueue<>();
 
   /**
-   * Creates the settlements. They use {@code threads} only if {@link Receiver#settlementThreads()}
-   * is positive.
+   * Creates an instance that uses {@code threads} only if {@link Receiver#settlementThreads()} is
+   * positive.
    */
   Settlements(
       Receiver receiver,
@@ -114,7 +114,8 @@ final class Settlements {
   }
 
   /**
-   * Acknowledges the message as soon as that is safe. Kafka has its record, or there will be none.
+   * Acknowledges the message as soon as that is safe. Call it when Kafka has its record, or it
+   * needs none.
    */
   void acknowledge(InFlightMessage message) {
     tracking.whenSafe(message, () -> accept(message));
@@ -143,8 +144,8 @@ final class Settlements {
 
   /**
    * Notes whether acknowledgements come fast enough to wait for fuller batches ({@link #steady}).
-   * Waiting is ruled out if the linger is short, or if a batch would use most of the in-flight
-   * limits and stall the queue.
+   * It is false if the linger is short, or if a batch would use most of the in-flight limits and
+   * stall the queue.
    */
   private void notePace(Duration linger, Delivery delivery) {
     long now = ticker.getAsLong();
@@ -156,7 +157,6 @@ final class Settlements {
     acceptedAt = now;
   }
 
-  /** Leaves the message to the broker's own dead-letter queue. */
   void reject(InFlightMessage message, String reason) {
     add(Kind.REJECT, reason, LINGER, message);
   }
@@ -207,8 +207,8 @@ final class Settlements {
   }
 
   /**
-   * Whether lingering is pointless: all messages in flight await settlement, or such messages use
-   * more than half of the capacity.
+   * Whether lingering is pointless: the waiting batches hold all messages in flight, or over half
+   * of the in-flight limit.
    */
   private boolean isNothingToWaitFor() {
     return decided > 0
@@ -305,7 +305,7 @@ final class Settlements {
   boolean applyResponses() throws BrokerException {
     boolean done = false;
     for (SettlementBatch batch = completed.poll(); batch != null; batch = completed.poll()) {
-      // Ignore the late response to a call that was given up.
+      // Ignore the late response to a call that was abandoned.
       if (calls.remove(batch) != null) {
         done |= finish(batch, batch.failure()) && batch.kind() == Kind.ACCEPT;
         if (batch.failure() != null) {
@@ -335,7 +335,7 @@ final class Settlements {
 
   /**
    * Abandons a call without a response. A call that never started is repeated on the next
-   * connection. Otherwise the receiver might keep its messages from being redelivered for ever.
+   * connection, since its messages might otherwise never be redelivered.
    */
   private void giveUp(SettlementBatch batch, FutureTask<?> call) {
     if (batch.claim()) {

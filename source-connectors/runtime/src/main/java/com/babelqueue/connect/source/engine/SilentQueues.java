@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Finds queues that have messages but deliver none, even if other queues are busy (SOURCE-13). An
- * empty queue is no reason to reconnect, which would requeue the busy queues' prefetched messages.
+ * Finds queues that have messages but deliver none, even if other queues are busy (SOURCE-13).
+ * Empty queues are ignored, since a reconnect would requeue the busy queues' prefetched messages.
  * Owned by the engine's thread.
  */
 final class SilentQueues {
@@ -27,12 +27,14 @@ final class SilentQueues {
 
   private final Map<String, Silence> silences = new HashMap<>();
 
-  /** Each queue's lowest depth since it last delivered; that many messages may be deferred. */
+  /**
+   * Each queue's lowest depth since it last delivered; up to that many messages may be deferred,
+   * and so undeliverable.
+   */
   private final Map<String, Long> lowest = new HashMap<>();
 
   private final SourceMetrics metrics;
 
-  /** The ticker value of the last check. */
   private long checkedAt;
 
   private static final class Silence {
@@ -70,7 +72,8 @@ final class SilentQueues {
    * doubles, since another consumer may hold the messages. Time counts only while this method is
    * called, so a pause is excluded.
    *
-   * @param skipped queues that the receiver cannot read on this connection, whatever their depth
+   * @param skipped queues that the receiver cannot read on this connection, which count as
+   *     non-empty
    */
   List<String> overdue(long now, Supplier<Set<String>> skipped) {
     if (now - checkedAt < INTERVAL) {

@@ -40,8 +40,8 @@ public final class SourceEngine {
   private static final Duration DRAIN_WAIT = Duration.ofMillis(1_500);
 
   /**
-   * After one queue fails, the longest wait for Kafka to acknowledge the records in flight before
-   * reconnecting.
+   * After one queue fails, how long the reconnect waits for Kafka to acknowledge the records in
+   * flight.
    */
   private static final Duration POSTPONEMENT = Duration.ofSeconds(10);
 
@@ -244,8 +244,8 @@ public final class SourceEngine {
   }
 
   /**
-   * Whether a voluntary reconnect is due. The reconnect waits for Kafka's acknowledgements, since
-   * it requeues all unsettled messages.
+   * Whether a planned reconnect is due. A reconnect requeues all unsettled messages, so it waits
+   * for Kafka's acknowledgements.
    */
   private boolean isTimeToReconnect() {
     if (connection.isOutdated() && watch.isSilent()) {
@@ -287,7 +287,7 @@ public final class SourceEngine {
     warnings.close();
   }
 
-  /** Fails the task, since no step follows, and closes the engine. */
+  /** Fails the task and closes the engine, when the engine's thread ends unexpectedly. */
   void fail(Throwable cause) {
     handoff.fail(ConnectErrors.fatal("Task " + name + " failed unexpectedly", cause));
     close();

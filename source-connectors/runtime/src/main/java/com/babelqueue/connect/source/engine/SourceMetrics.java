@@ -74,7 +74,10 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
    */
   private volatile @Nullable Long backlogSince;
 
-  /** The backlog's age at the last lookup, in ns. Written by the thread of {@link QueueDepths}. */
+  /**
+   * How long the backlog had lasted at the last lookup, in ns. Written by the thread of {@link
+   * QueueDepths}.
+   */
   private volatile long backlogNanos;
 
   /**
@@ -273,7 +276,8 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   public long getWaitingMessages() {
     long own = unreadable().isEmpty() ? waiting.getAsLong() : -1;
     long measured = depth();
-    // The receiver's message count is only as recent as its last receive call.
+    // Prefer the measured depth unless the task is receiving, since the receiver's count dates from
+    // its last receive call.
     return measured < 0 || (own >= 0 && intake() == Intake.RECEIVING) ? own : measured;
   }
 
@@ -288,7 +292,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     return known.size() < queues || !unreadable().isEmpty() ? -1 : sum(known);
   }
 
-  /** The sum of the depths that are known. */
   long knownDepth() {
     return sum(depths);
   }
@@ -358,7 +361,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     }
   }
 
-  /** How many messages were first deliveries. Engine's thread. */
   long firstDeliveries() {
     return firstDeliveries;
   }

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * The unacknowledged messages that wait behind a refused record, and which of them is written next
  * (SOURCE-18).
  *
- * <p>Connect does not say whether a record or an outage is to blame. So each round tries the first
- * message, the head, and if that is refused, a later message of the same topic as a probe. If Kafka
- * takes the probe and then refuses the head again, the head is blamed. If Kafka takes neither, the
- * queue backs off. {@link BlamedHeads} saves most probes in a run of bad records. Owned by the
- * engine's thread.
+ * <p>Connect does not say whether a bad record or an outage caused a refusal. So each round tries
+ * the first message, the head, and if that is refused, a later message of the same topic as a
+ * probe. If Kafka takes the probe and then refuses the head again, the head is blamed (judged bad).
+ * If Kafka takes neither, the queue backs off. {@link BlamedHeads} saves most probes in a run of
+ * bad records. Owned by the engine's thread.
  */
 final class StoppedQueue {
   /** How often the 1 s backoff between rounds doubles, which gives 32 s at most. */
@@ -27,7 +27,10 @@ final class StoppedQueue {
   /** How long one retry round may keep sending untried messages as probes. */
   private static final long SEARCH = Duration.ofSeconds(2).toNanos();
 
-  /** The idle time that ends a run of bad records; a FIFO group's next messages arrive sooner. */
+  /**
+   * The idle time that ends a run of bad records. It exceeds the wait for a FIFO group's next
+   * messages.
+   */
   private static final long RUN_GAP = Duration.ofSeconds(5).toNanos();
 
   private enum Phase {
@@ -44,7 +47,7 @@ final class StoppedQueue {
     LAST_PROBE_SENT,
     /**
      * Kafka refused the first message and any probe, and also the dead letter if the first message
-     * was overdue.
+     * had waited for {@link DeliveryProcessor#HOLD}.
      */
     ROUND_FAILED,
     BACKOFF,
@@ -67,8 +70,8 @@ final class StoppedQueue {
   private @Nullable InFlightMessage head;
 
   /**
-   * The last message that Kafka accepted in order. Any later message that overtook it must be
-   * written again.
+   * The last message that Kafka accepted in order. A later message whose record was sent before
+   * this one's must be written again.
    */
   private @Nullable InFlightMessage lastAcknowledged;
 
@@ -100,8 +103,8 @@ final class StoppedQueue {
   }
 
   /**
-   * Notes that Kafka has taken an ordinary record of any queue, which may show that the refused
-   * message's topic works.
+   * Notes that Kafka has accepted a record (not a dead letter) of any queue, which may show that
+   * the refused message's topic is writable.
    */
   void written(InFlightMessage message) {
     if (head != null && phase != Phase.LAST_CHANCE && overtook(message, head)) {
@@ -141,7 +144,7 @@ final class StoppedQueue {
 
   /**
    * Whether the queue is no longer stopped. It stays stopped across a lost connection, so that
-   * redeliveries do not all go to Connect at once.
+   * Connect does not get all redeliveries at once.
    */
   boolean isOver(long now) {
     if (!messages.isEmpty()) {
@@ -288,7 +291,8 @@ final class StoppedQueue {
                         && message.sharesTopicWith(first))
             .findFirst();
     phase = untried.isPresent() ? Phase.PROBE_SENT : Phase.LAST_PROBE_SENT;
-    // The newest message is the likeliest to lie beyond a run of bad records.
+    // Without an untried message, pick the newest of the least refused: it is likeliest to follow
+    // the run of bad records.
     untried
         .or(
             () ->

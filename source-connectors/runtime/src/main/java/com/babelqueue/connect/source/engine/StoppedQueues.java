@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class StoppedQueues {
   private final Map<Scope, StoppedQueue> stopped = new HashMap<>();
 
-  /** The queues that a refusal stops for all their topics; see {@link #spansTopics}. */
+  /**
+   * The queues for which a refused record holds back the messages of all topics; see {@link
+   * #spansTopics}.
+   */
   private final Set<String> queuesThatStopWhole = new HashSet<>();
 
   private final RecordHandoff handoff;
@@ -32,15 +35,15 @@ final class StoppedQueues {
   private final LongSupplier ticker;
 
   /**
-   * The queue and topic whose messages stop together; an empty topic means all of the queue's
-   * topics.
+   * The queue and topic whose messages are held back together; an empty topic means all of the
+   * queue's topics.
    */
   private record Scope(String queue, String topic) {}
 
   StoppedQueues(SourceConfig config, RecordHandoff handoff, LongSupplier ticker) {
     this.handoff = handoff;
-    // Stop topics separately only if no transform renames topics: a router may merge two topics,
-    // whose records must then stay in order.
+    // Stop topics separately only if no transform renames topics: a routing transform may merge two
+    // topics, whose records must then stay in order.
     this.byTopic =
         config.messagesChooseTopics() && ConnectorSettings.of(config).transforms().keepsTopic();
     this.ticker = ticker;
@@ -96,7 +99,10 @@ final class StoppedQueues {
     handoff.add(passing);
   }
 
-  /** Takes a message that Connect has reported, and returns whether it stays in a stopped queue. */
+  /**
+   * Handles a message whose records Connect has reported, and returns whether it stays in a stopped
+   * queue.
+   */
   boolean keeps(InFlightMessage message) {
     boolean written = message.isInKafka() && !message.wasSentAsLetter();
     if (message.stopsItsQueue()) {
@@ -139,7 +145,6 @@ final class StoppedQueues {
     stopped.values().removeIf(queue -> queue.isOver(ticker.getAsLong()));
   }
 
-  /** Advances each stopped queue whose next step is due. */
   void advance(DeliveryProcessor processor) {
     for (StoppedQueue queue : stopped.values()) {
       queue.messages.stream()

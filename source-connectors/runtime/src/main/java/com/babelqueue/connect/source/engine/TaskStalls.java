@@ -16,10 +16,10 @@ import org.apache.kafka.common.config.Config;
 
 /**
  * Finds out why a source's tasks on this worker stall, for the command line's {@code status}.
- * Unlike a sink, a source cannot report stalls in its offset commits. Stateless.
+ * Unlike a sink, a source has no consumer offset commits in which to report stalls. Stateless.
  */
 public final class TaskStalls {
-  /** The wait for Kafka that counts as a stall; long enough to elect another leader. */
+  /** The wait for Kafka that counts as a stall; long enough for a leader election. */
   static final Duration KAFKA_GRACE_PERIOD = Duration.ofSeconds(20);
 
   /**
@@ -58,8 +58,8 @@ public final class TaskStalls {
   }
 
   /**
-   * Returns the stall as text to follow the task's name, for the command line of 1.1.0; empty
-   * unless the task is stalled.
+   * Returns the stall as text to follow the task's name, for release 1.1.0 of the command line;
+   * empty unless the task is stalled.
    */
   static Optional<String> of(SourceMetrics task) {
     TaskReport report = report(0, task);

@@ -12,12 +12,12 @@ import org.apache.kafka.connect.source.TransactionContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls for a task whose records Connect writes in transactions, and decides where those end. Owned
- * by the task's thread.
+ * Polls for a task whose records Connect writes in transactions, and decides where each transaction
+ * ends. Owned by the task's thread.
  *
- * <p>Each batch is one transaction, since one left open between two polls would stay open during a
- * pause (CONNECT-21). A poll without records also requests a commit; otherwise a batch that a
- * transform dropped would stay unsettled until the next batch (CONNECT-15).
+ * <p>Each batch is one transaction, since a transaction left open between two polls would stay open
+ * during a pause (CONNECT-21). A poll without records also requests a commit; otherwise a batch
+ * that a transform dropped would stay unsettled until the next batch (CONNECT-15).
  */
 public final class Transactions {
   /**
@@ -29,8 +29,8 @@ public final class Transactions {
   private static final Duration LULL = Duration.ofMillis(15);
 
   /**
-   * How long to wait for another message, so that the broker can widen the prefetch window; see
-   * {@link DeliveryTracking#needsSample}.
+   * How long sampling waits for another message, which leaves time for the prefetch window to grow;
+   * see {@link DeliveryTracking#needsSample}.
    */
   private static final Duration SAMPLE_LULL = Duration.ofMillis(250);
 
@@ -61,7 +61,6 @@ public final class Transactions {
   /** The ticker value of the last check for offsets to correct. */
   private long correctedAt;
 
-  /** Creates the poller. The context is null unless the task may end transactions. */
   public Transactions(
       RecordHandoff handoff,
       DeliveryTracking tracking,
@@ -90,8 +89,8 @@ public final class Transactions {
     }
     sample(max);
     List<SourceRecord> records = handoff.take(max, Duration.ZERO);
-    // Check for identical messages again, since a queue's first record may have arrived after the
-    // first check.
+    // Sample again for identical messages, since a queue's first record may have arrived after the
+    // sample above.
     sample(max);
     if (records != null) {
       linger.transactionBegins(records.size());
@@ -108,7 +107,6 @@ public final class Transactions {
     }
   }
 
-  /** How long the next batch may wait to fill. */
   Duration linger() {
     return linger.remaining();
   }
@@ -124,9 +122,9 @@ public final class Transactions {
   }
 
   /**
-   * Returns the records that carry corrected offsets, since Connect stores an offset only for a
-   * record that it sends. With transforms or keys these records copy the latest record, since a
-   * transform might drop an empty record and a compacted topic would refuse it.
+   * Returns the records, to be aborted, that carry corrected offsets, since Connect stores an
+   * offset only for a record that it sends. With transforms or keys these records copy the latest
+   * record, since a transform might drop an empty record and a compacted topic would refuse it.
    */
   private List<SourceRecord> corrections() {
     boolean busy = handoff.size() > 0;

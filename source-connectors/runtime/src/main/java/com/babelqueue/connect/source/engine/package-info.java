@@ -8,6 +8,9 @@
  * <p>The other classes serve that path: {@code ReceiveThrottle} says how much to receive, {@code
  * LockRenewal} and {@code HeldMessages} keep messages that wait, {@code StoppedQueues} keeps the
  * messages behind a refused record, and {@code ReceiverConnection} reconnects.
+ *
+ * <p>Connect <b>reports</b> a record, as written or dropped, through {@code commitRecord}. A
+ * <b>ticker value</b> is a {@code System.nanoTime} reading.
  */
 @NullMarked
 package com.babelqueue.connect.source.engine;

@@ -4,7 +4,10 @@ import com.babelqueue.connect.source.flow.CreditAllocator.Grant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Shares the capacity on brokers where a running consumer's window can change at no cost. */
+/**
+ * Shares the in-flight capacity on brokers where a running consumer's prefetch window can change at
+ * no cost.
+ */
 final class AdjustableWindows<Q> extends WindowSharing<Q> {
 
   AdjustableWindows(Windows<Q> windows) {

@@ -12,7 +12,7 @@ import com.babelqueue.connect.logging.EscapingLogger;
  *
  * <p><b>Recovery</b> follows, and lasts until requeued messages stop arriving. During recovery,
  * credit is calculated from the size of the largest message, and requeued messages are admitted
- * even during another overflow. So flow control costs a message one delivery at most (SOURCE-14).
+ * even during another overflow. So flow control redelivers a message at most once (SOURCE-14).
  *
  * <p>One budget serves all connections of a task. Thread-safe: the client's threads admit messages,
  * and the engine's thread takes them.
@@ -60,7 +60,6 @@ public final class ByteBudget {
   /** How many messages were requeued since the last {@link #takeRequeued}. */
   private long requeuedUnseen;
 
-  /** Creates the budget for a task with this {@code max.in.flight.bytes}. */
   public ByteBudget(long maxInFlightBytes) {
     this.maxInFlightBytes = maxInFlightBytes;
     this.limit =
@@ -178,7 +177,7 @@ public final class ByteBudget {
   }
 
   /**
-   * The most credit that all queues together may have during recovery; otherwise {@link
+   * The most credit that all queues together may have during overflow recovery; otherwise {@link
    * Integer#MAX_VALUE}.
    */
   public synchronized int safeCredit() {
@@ -187,7 +186,7 @@ public final class ByteBudget {
         : Integer.MAX_VALUE;
   }
 
-  /** Whether {@code count} messages of the usual size could wait at once. */
+  /** Whether {@code count} messages of the mean size fit into the {@link #limit}. */
   public synchronized boolean canHold(int count) {
     return canHold(count, usual.bytes());
   }
@@ -211,7 +210,7 @@ public final class ByteBudget {
     }
   }
 
-  /** How many messages of the usual size fit into {@code free} bytes, up to {@code max}. */
+  /** How many messages of the mean size fit into {@code free} bytes, up to {@code max}. */
   synchronized int fitting(long free, int max) {
     return usual.fitting(free, max);
   }

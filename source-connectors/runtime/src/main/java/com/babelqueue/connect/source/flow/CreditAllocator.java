@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides how many messages each queue may send ahead: its prefetch window (SOURCE-3). It does no
- * I/O. A receiver reports what it has {@link #received}, asks which changes are {@link #due},
- * applies those that are safe at that moment, and confirms them with {@link #granted} or {@link
- * #ended}. A change that the receiver leaves out is proposed again.
+ * Decides how many messages the broker may push from each queue: the prefetch window (SOURCE-3). It
+ * does no I/O. A receiver reports what it has {@link #received}, asks which changes are {@link
+ * #due}, applies those that are safe at that moment, and confirms them with {@link #granted} or
+ * {@link #ended}. A change that the receiver skips is proposed again.
  *
- * <p>The capacity is {@code max.in.flight.messages}, or as many messages of the usual size as fit
+ * <p>The capacity is {@code max.in.flight.messages}, or as many messages of the mean size as fit
  * into {@code max.in.flight.bytes}. {@code Windows} tracks the credit. One of two policies sizes
  * the windows: normally {@code WindowSharing}, and {@code Turns} when even one message from each
- * queue would exceed the safe credit.
+ * queue would exceed {@link #safeCredit}.
  *
  * <p>Owned by the engine's thread, unless the receiver guards it with a lock.
  *
@@ -27,8 +27,8 @@ import java.util.Set;
 public final class CreditAllocator<Q> {
 
   /**
-   * How long a queue's turn waits for a message. While queues take turns, a receiver calls {@link
-   * #due} again within this time.
+   * How long a queue may keep its turn without delivering (see {@link #takesTurns}). During turns,
+   * a receiver must call {@link #due} at least this often.
    */
   public static final Duration TURN = Turns.LENGTH;
 
@@ -53,7 +53,6 @@ public final class CreditAllocator<Q> {
     this.turns = new Turns<>(windows);
   }
 
-  /** Creates an allocator with its own budget, for a task with these settings. */
   public static <Q> CreditAllocator<Q> of(SourceConfig config, CreditTerms terms) {
     return new CreditAllocator<>(
         SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
@@ -61,7 +60,6 @@ public final class CreditAllocator<Q> {
         terms);
   }
 
-  /** The budget that limits the bytes of the prefetched messages. */
   public ByteBudget budget() {
     return windows.budget;
   }
@@ -134,7 +132,6 @@ public final class CreditAllocator<Q> {
     return paused.contains(queue);
   }
 
-  /** Whether any queue is {@link #pause paused}. */
   public boolean hasPaused() {
     return !paused.isEmpty();
   }
@@ -143,14 +140,15 @@ public final class CreditAllocator<Q> {
    * Sets the read-ahead. The windows are sized for this many bytes if that is less than the
    * capacity.
    *
-   * @return true if messages that the engine has taken no longer use their window's credit
+   * @return whether the engine must also apply the read-ahead, because the broker refills credit
+   *     before a message is settled
    */
   public boolean readAhead(long bytes) {
     windows.readAhead = bytes;
     return windows.terms.refill() != Refill.ON_SETTLEMENT;
   }
 
-  /** How many messages of the usual size fit into the read-ahead, up to {@link #safeCapacity}. */
+  /** How many messages of the mean size fit into the read-ahead, up to {@link #safeCapacity}. */
   public int usedCapacity() {
     return windows.budget.fitting(windows.readAhead, safeCapacity());
   }
@@ -160,7 +158,6 @@ public final class CreditAllocator<Q> {
     windows.isolated = oneAtATime;
   }
 
-  /** Whether {@link #isolate isolation} is on. */
   public boolean isIsolated() {
     return windows.isolated;
   }
@@ -178,12 +175,15 @@ public final class CreditAllocator<Q> {
     return Math.min(capacity(), safeCredit());
   }
 
-  /** How many messages all queues together may have in transit, in recovery or isolation. */
+  /**
+   * The most credit that all queues together may have during overflow recovery or isolation;
+   * otherwise {@link Integer#MAX_VALUE}.
+   */
   public int safeCredit() {
     return windows.safeCredit();
   }
 
-  /** Whether some queue has no credit, so that {@link #due} has to be asked again soon. */
+  /** Whether some queue has no credit, so that the receiver must call {@link #due} again soon. */
   public boolean hasWaiting() {
     return !windows.waiting.isEmpty();
   }
@@ -221,7 +221,6 @@ public final class CreditAllocator<Q> {
     turns.ended(window);
   }
 
-  /** Notes that all consumers have ended. */
   public void endedAll() {
     windows.all().forEach(window -> ended(window.queue));
   }
@@ -292,7 +291,9 @@ public final class CreditAllocator<Q> {
     return turns.areNeeded();
   }
 
-  /** Whether the task has so many queues that one message per queue is exempt from the capacity. */
+  /**
+   * Whether the task reads so many queues that each may prefetch one message beyond the capacity.
+   */
   public boolean isMany() {
     return windows.isMany();
   }

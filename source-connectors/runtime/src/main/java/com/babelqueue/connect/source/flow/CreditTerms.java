@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.flow;
 
 /**
- * How a broker grants credit, which is all that {@link CreditAllocator} knows of it.
+ * The properties of a broker's flow control that {@link CreditAllocator} needs.
  *
  * @param largestWindow the largest window that one queue can use
  * @param parts one queue gets at most the task's capacity divided by this number
@@ -27,18 +27,19 @@ public record CreditTerms(Refill refill, int largestWindow, int parts) {
   public enum Refill {
     /**
      * Credit returns when the message is settled. A window is fixed while its consumer lives, so
-     * each change costs round trips, and what the old consumer left unsettled still uses capacity.
+     * each change costs round trips, and the old consumer's unsettled messages still use capacity.
      */
     ON_SETTLEMENT,
 
     /**
      * Credit returns when the message is taken from the client. Prefetched messages then count in
      * addition to the unsettled ones, so all windows together get half of the capacity. Every queue
-     * always has a window, because a requeue costs no delivery on such a broker.
+     * always has a window, even during overflow recovery, since such a broker does not count a
+     * requeue as a delivery.
      */
     ON_TAKE,
 
-    /** Credit returns when the receiver requests it to fill the window again. */
+    /** Credit returns only when the receiver explicitly grants it again. */
     ON_REQUEST
   }
 }

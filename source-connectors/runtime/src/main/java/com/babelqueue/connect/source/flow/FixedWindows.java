@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shares the capacity on brokers where a window is fixed while its consumer lives ({@link
- * Refill#ON_SETTLEMENT}). A change needs a new consumer, and what the old one left unsettled still
- * uses capacity. So changes are few and large, and a queue may be <b>drained</b>: its next consumer
- * waits for those settlements.
+ * Refill#ON_SETTLEMENT}). A change needs a new consumer, and the old one's unsettled messages still
+ * use capacity. So changes are few and large, and a queue may be <b>drained</b>: its next consumer
+ * waits until those messages are settled.
  */
 final class FixedWindows<Q> extends WindowSharing<Q> {
   /** The most queues that count as busy, since each change of a window costs round trips. */
@@ -26,8 +26,8 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
   }
 
   /**
-   * Returns a busy queue's share of the capacity. Window changes are costly, so the share allows
-   * for queues that are about to become busy.
+   * Returns a busy queue's share of the capacity. Window changes are costly, so the share leaves
+   * capacity for queues that are about to become busy.
    */
   @Override
   int share(int held) {

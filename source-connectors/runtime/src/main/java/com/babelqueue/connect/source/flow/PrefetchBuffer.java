@@ -17,8 +17,8 @@ import java.util.function.ToIntFunction;
  * yet. It passes them from the client's threads to the engine's thread, within a {@link
  * ByteBudget}.
  *
- * <p>Messages leave in the order in which they arrived. Once a message is refused, all later
- * messages of its queue are refused too, since they would otherwise overtake it.
+ * <p>Messages leave in the order in which they arrived. Once the budget refuses a message, all
+ * later messages of its queue are refused too, since they would otherwise overtake it.
  *
  * <p>Thread-safe; only the engine's thread may wait.
  *
@@ -80,8 +80,8 @@ public final class PrefetchBuffer<T> {
   }
 
   /**
-   * Adds the messages of one receive call, and returns their total size. The caller has to signal
-   * the engine.
+   * Adds the messages of one receive call, and returns their total size. The caller has to call
+   * {@link WakeupSignal#signal}.
    */
   synchronized long addAll(List<T> messages, ToIntFunction<T> sizeOf) {
     long before = bytes;
@@ -126,7 +126,6 @@ public final class PrefetchBuffer<T> {
     entries.removeIf(entry -> condition.test(entry.message()));
   }
 
-  /** How many waiting messages match. */
   public synchronized int count(Predicate<T> condition) {
     return (int) entries.stream().filter(entry -> condition.test(entry.message())).count();
   }
@@ -136,12 +135,10 @@ public final class PrefetchBuffer<T> {
     entries.forEach(entry -> action.accept(entry.message()));
   }
 
-  /** How many messages wait. */
   public synchronized int size() {
     return entries.size();
   }
 
-  /** The bytes of the messages that wait. */
   public synchronized long bytes() {
     return bytes;
   }
@@ -151,12 +148,12 @@ public final class PrefetchBuffer<T> {
     return arrivals;
   }
 
-  /** Whether a message was refused. */
+  /** Whether the budget has refused a message. */
   public synchronized boolean hasRefused() {
     return !refusedQueues.isEmpty();
   }
 
-  /** The queues of which messages were refused. */
+  /** The queues with a message that the budget refused. */
   public synchronized Set<String> refusedQueues() {
     return Set.copyOf(refusedQueues);
   }
@@ -172,7 +169,7 @@ public final class PrefetchBuffer<T> {
   }
 
   /**
-   * Waits until nothing more is in transit.
+   * Waits until the broker has stopped sending.
    *
    * @param expected the number of {@link #arrivals} after which none can follow
    * @param quiet if that number is not reached, the wait ends when nothing has arrived for this

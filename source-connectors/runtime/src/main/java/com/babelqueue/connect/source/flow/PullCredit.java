@@ -14,11 +14,11 @@ import java.util.concurrent.locks.ReentrantLock;
  * request. Such brokers need no prefetch windows: each pull takes its credit from the engine's free
  * capacity, and returns what it has not used.
  *
- * <p>Pulls of empty queues hold little credit, however long the broker lets them wait. When there
- * are many queues, such pulls hold no credit and ask for one message, so a task may exceed its
- * limit by one message for each queue (SOURCE-3).
+ * <p>Pulls of empty queues may wait long, so they get little credit. When there are many queues,
+ * such pulls hold no credit and ask for one message, so a task may exceed its limit by one message
+ * for each queue (SOURCE-3).
  *
- * <p>Thread-safe: the engine's thread takes, pull threads acquire and complete.
+ * <p>Thread-safe: the engine's thread takes messages, and pull threads acquire credit.
  */
 public final class PullCredit {
 
@@ -29,7 +29,7 @@ public final class PullCredit {
   private static final int EMPTY_QUEUES_DIVISOR = 4;
 
   /**
-   * A pull gets at least this much of the available credit, since a call for fewer messages costs
+   * A pull gets at least this much credit if available, since a call for fewer messages costs
    * almost as much.
    */
   private static final int MIN_CREDIT_PER_PULL = 10;
@@ -54,7 +54,7 @@ public final class PullCredit {
    */
   private final Deque<Condition> waiters = new ArrayDeque<>();
 
-  /** The unused credit; negative when empty queues have brought messages without credit. */
+  /** The unused credit; negative after pulls without credit have returned messages. */
   private int credit;
 
   /** The free capacity in bytes; no pull begins once it is used up. */
@@ -67,7 +67,7 @@ public final class PullCredit {
   private boolean suspended = true;
   private boolean closed;
 
-  /** Creates the credit suspended: nothing is pulled before the first {@link #take}. */
+  /** Creates a suspended instance: nothing is pulled before the first {@link #take}. */
   public PullCredit(int queues, ByteBudget budget) {
     this.queues = queues;
     this.budget = budget;
@@ -144,9 +144,7 @@ public final class PullCredit {
     }
   }
 
-  /**
-   * Wakes all pull threads with {@link #CLOSED}, and ignores the messages that they still bring.
-   */
+  /** Wakes all pull threads with {@link #CLOSED}, and discards the results of pulls in flight. */
   public void close() {
     lock.lock();
     try {
@@ -251,7 +249,6 @@ public final class PullCredit {
     }
   }
 
-  /** How many pulls wait for credit. */
   public int waiting() {
     lock.lock();
     try {

@@ -13,7 +13,7 @@ import java.util.Set;
  * thread.
  */
 final class Turns<Q> {
-  /** How long a turn waits for a message; see {@link CreditAllocator#TURN}. */
+  /** See {@link CreditAllocator#TURN}. */
   static final Duration LENGTH = Duration.ofMillis(200);
 
   private final Windows<Q> windows;
@@ -21,7 +21,6 @@ final class Turns<Q> {
   /** Queues that have been given their turn to deliver and have delivered nothing yet. */
   private final Set<Window<Q>> awaited = new LinkedHashSet<>();
 
-  /** Queues whose turn is over. */
   private final Set<Window<Q>> served = new LinkedHashSet<>();
 
   Turns(Windows<Q> windows) {
@@ -62,11 +61,14 @@ final class Turns<Q> {
     return true;
   }
 
-  /** Proposes to end the finished turns, and to begin as many turns as the safe credit allows. */
+  /**
+   * Proposes to end the finished turns, and to begin as many turns as {@link Windows#safeCredit}
+   * allows.
+   */
   void propose(int held, long now, List<Grant<Q>> grants) {
     served.forEach(window -> grants.add(window.grant(0)));
-    // An idle queue keeps its credit, but stops counting against the safe credit once its turn
-    // times out.
+    // An idle queue keeps its credit, but stops counting against safeCredit once its turn times
+    // out.
     awaited.removeIf(window -> now - window.turnStart >= LENGTH.toNanos());
     int safe = windows.safeCredit() - windows.budget.messages() - awaited.size();
     int turns = Math.max(0, Math.min(safe, windows.unused(held)));

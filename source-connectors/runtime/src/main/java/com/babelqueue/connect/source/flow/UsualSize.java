@@ -11,7 +11,6 @@ final class UsualSize {
    */
   private static final int ASSUMED_BYTES = 2 * 1024 * 1024;
 
-  /** Weight of the newest message in the moving mean of sizes. */
   private static final double NEWEST_WEIGHT = 1.0 / 16;
 
   /**
@@ -21,7 +20,6 @@ final class UsualSize {
 
   private double meanBytes;
 
-  /** Adds a message's size to the moving mean. */
   void seen(int bytes) {
     meanBytes = meanBytes == 0 ? bytes : meanBytes + (bytes - meanBytes) * NEWEST_WEIGHT;
   }

@@ -44,7 +44,7 @@ public final class WakeupSignal {
     signal();
   }
 
-  /** Throws what {@link #fail} was given, if anything. */
+  /** Throws the cause passed to {@link #fail}, if any. */
   public void check() throws BrokerException {
     Throwable cause = failure.get();
     if (cause instanceof BrokerException broker) {

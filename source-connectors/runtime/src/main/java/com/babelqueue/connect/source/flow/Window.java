@@ -9,8 +9,8 @@ final class Window<Q> {
   private static final int MIN_BUSY_MESSAGES = 4;
 
   /**
-   * The number of messages whose mean size converts the read-ahead to a window; large enough to
-   * smooth out one large message.
+   * How many recent messages the mean for {@link #ahead} covers; enough to smooth out one large
+   * message.
    */
   private static final int STEADY_MESSAGES = 512;
 
@@ -42,8 +42,8 @@ final class Window<Q> {
   long turnStart;
 
   /**
-   * Whether the queue's consumer is to be cancelled, and the next consumer must wait for its
-   * settlements.
+   * Whether the queue's consumer is to be cancelled, and the next consumer must wait until the
+   * cancelled one's messages are settled.
    */
   boolean toDrain;
 
@@ -53,7 +53,6 @@ final class Window<Q> {
     this.queue = queue;
   }
 
-  /** Adds a message's size to this queue's moving means. */
   void seen(int bytes) {
     usual.seen(bytes);
     seen = Math.min(seen + 1, STEADY_MESSAGES);

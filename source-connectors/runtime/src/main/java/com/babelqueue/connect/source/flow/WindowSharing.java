@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Every queue has a window of one at least, so none starves. When there are many queues, that
  *       first credit is not counted, so idle queues cost busy ones nothing.
- *   <li>A queue that uses its window twice within a period is <b>busy</b>. Its window grows
- *       sixteenfold at a time, up to an even share among the busy queues.
- *   <li>Only when a busy queue lacks credit do the others give up what they do not use.
+ *   <li>A queue that uses its window twice within a period (one second) is <b>busy</b>. Its window
+ *       grows sixteenfold at a time, up to an even share among the busy queues.
+ *   <li>Other queues give up unused credit only when a busy queue lacks credit.
  * </ul>
  *
  * <p>How a window gets its new size depends on the broker: {@link AdjustableWindows} or {@link
@@ -29,10 +29,10 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   /** The capacity divided by this number stays free for the next queue that becomes busy. */
   static final int HEADROOM = 16;
 
-  /** A window is not enlarged if it lacks less than its wanted size divided by this number. */
+  /** A shortfall below a window's wanted size divided by this number is ignored. */
   static final int TOLERANCE = 64;
 
-  /** The credit that all queues together begin with. It is small, since any of them may be idle. */
+  /** The initial credit of all queues together. It is small, since any queue may be idle. */
   private static final int FIRST_CREDIT = 32;
 
   private static final long PERIOD = Duration.ofSeconds(1).toNanos();
@@ -74,7 +74,10 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   /** How many of the queues without a window may get one now. */
   abstract int startable(int held);
 
-  /** Whether a queue waits for settlements instead of starting with a smaller window. */
+  /**
+   * Whether a queue's next consumer waits for the previous one's messages to be settled, instead of
+   * starting with a smaller window.
+   */
   abstract boolean awaitsSettlements(Window<Q> window, int held, long now);
 
   /** Whether a window that would grow to {@code next} gets its full size, {@code max}, at once. */
@@ -178,7 +181,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     return windows.count() == 1 || skipsToMax(next, max) ? max : (int) Math.min(max, next);
   }
 
-  /** Shrinks windows that are larger than their share or their use, and ends one idle consumer. */
+  /** Shrinks windows that exceed their share or their recent demand, and ends one idle consumer. */
   private void reclaim(int held, List<Grant<Q>> grants) {
     int share = share(held);
     boolean all = clock - lastReclaim >= TICK;
@@ -215,7 +218,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   }
 
   /**
-   * Divides the total evenly among this many queues, and leaves headroom if the task has further
+   * Divides the total evenly among this many queues, and reserves some if the task has other
    * queues.
    */
   final int evenShare(int total, long queues) {

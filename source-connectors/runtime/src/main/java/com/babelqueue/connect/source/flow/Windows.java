@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * decisions. Owned by the engine's thread.
  */
 final class Windows<Q> {
-  /** From this many queues on, one message per queue is exempt from the capacity. */
+  /** From this many queues on, each may prefetch one message beyond the capacity. */
   private static final int MANY = 10;
 
   final int maxMessages;
@@ -31,7 +31,6 @@ final class Windows<Q> {
 
   private final Map<Q, Window<Q>> byQueue = new LinkedHashMap<>();
 
-  /** The sum of all windows' credit. */
   private int credit;
 
   Windows(int maxMessages, ByteBudget budget, CreditTerms terms) {
@@ -75,10 +74,7 @@ final class Windows<Q> {
     window.credit = next;
   }
 
-  /**
-   * Whether the task reads at least {@code MANY} queues. Then one message of each queue's credit
-   * does not count against the capacity.
-   */
+  /** See {@link #MANY}. */
   boolean isMany() {
     return count() >= MANY;
   }
@@ -93,7 +89,6 @@ final class Windows<Q> {
     return isolated ? 1 : budget.safeCredit();
   }
 
-  /** How much of the capacity all windows use. */
   int reserved() {
     return Math.max(0, credit - (isMany() ? count() - waiting.size() : 0));
   }

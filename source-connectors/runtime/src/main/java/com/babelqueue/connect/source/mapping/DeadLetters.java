@@ -49,8 +49,8 @@ final class DeadLetters {
   private final boolean hasTransforms;
 
   /**
-   * Numbers the keys of parts. It starts from the wall clock, so that keys stay unique over
-   * restarts.
+   * Numbers the shared keys of split dead letters. It starts from the wall clock, so that keys stay
+   * unique over restarts.
    */
   private final AtomicLong sequence;
 
@@ -173,8 +173,8 @@ final class DeadLetters {
     Poison reason =
         new Poison(
             header(refused, DeadLetterHeaders.REASON), header(refused, DeadLetterHeaders.DETAIL));
-    // Every part except the first goes through the earlier transforms too, which may change its key
-    // and headers.
+    // Give the parts an id, since all but the first pass through the earlier transforms too, which
+    // may change their keys and headers.
     List<SourceRecord> parts = new Parts(message, reason, topic, refused.topic(), true).all();
     return parts.isEmpty() ? List.of(whole) : parts;
   }
@@ -216,7 +216,8 @@ final class DeadLetters {
       headers.set(explained, DeadLetterHeaders.TOPIC, topic.isEmpty() ? null : topic);
       headers.set(explained, DeadLetterHeaders.BODY, DeadLetterHeaders.describe(body, from, to));
     } else {
-      // The message may be a redriven typed dead letter, whose body header would be wrong here.
+      // The message may be a redriven dead letter that still has this header, which would now be
+      // wrong.
       explained.remove(DeadLetterHeaders.BODY);
     }
   }
@@ -257,7 +258,9 @@ final class DeadLetters {
     private final @Nullable String id;
     private final String sharedKey = "delivery-" + sequence.getAndIncrement();
 
-    /** The timestamp that all parts share, since a router may derive the topic from it. */
+    /**
+     * The timestamp that all parts share, since a routing transform may derive the topic from it.
+     */
     private final @Nullable Long timestamp = timestamp();
 
     private SchemaAndValue ownKey;

@@ -23,14 +23,13 @@ final class InboundMessage {
   private final @Nullable Envelope envelope;
   private final boolean raw;
 
-  /** The cached result of {@link #head()}; null until the first call. */
   private @Nullable MessageHead head;
 
   /**
    * Wraps a delivery.
    *
    * @param envelope null unless the body is an acceptable envelope
-   * @param raw whether it is an ordinary message of {@code message.format} raw or auto
+   * @param raw whether it is bridged without an envelope ({@code message.format} raw or auto)
    */
   InboundMessage(Delivery delivery, NativeFields fields, @Nullable Envelope envelope, boolean raw) {
     this.delivery = delivery;
@@ -65,7 +64,7 @@ final class InboundMessage {
     return head;
   }
 
-  /** Returns the body; null if the message has none, even if only a header says so. */
+  /** Returns the body; null if the broker or a header marks the message as having none. */
   byte @Nullable [] body() {
     boolean none =
         delivery.hasNullBody()

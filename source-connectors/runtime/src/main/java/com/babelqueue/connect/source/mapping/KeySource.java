@@ -16,10 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** Extracts the record key from a message; by default there is none (KFK-2). Immutable. */
 public final class KeySource {
 
-  /** The setting that {@link #parse} reads. */
   public static final String SETTING_KEY = Keys.KAFKA_KEY;
 
-  /** The setting's value for records without a key. */
   public static final String NONE = Keys.NO_KEY;
 
   /**
@@ -36,7 +34,7 @@ public final class KeySource {
 
   private final Function<InboundMessage, @Nullable Object> key;
 
-  /** Whether release 1.0.0 read this kind of key only from envelopes, not from other messages. */
+  /** Whether release 1.0.0 read this kind of key only from envelopes; see {@link #ofDeadLetter}. */
   private final boolean ofEnvelope;
 
   private KeySource(boolean ofEnvelope, Function<InboundMessage, @Nullable Object> key) {
@@ -45,7 +43,7 @@ public final class KeySource {
   }
 
   /**
-   * Reads the setting.
+   * Parses a value of {@code kafka.key}.
    *
    * @throws ConfigException naming the setting
    */
@@ -132,7 +130,7 @@ public final class KeySource {
 
   /**
    * Returns a dead letter's key. With {@code message.format=babelqueue}, keys that come from an
-   * envelope are null, as in 1.0.0, since dead letters are a stored format.
+   * envelope are null, as in 1.0.0, to keep the dead letters' format compatible.
    */
   @Nullable Object ofDeadLetter(InboundMessage message) {
     return ofEnvelope && !message.isRaw() ? null : of(message);
@@ -165,7 +163,6 @@ public final class KeySource {
     return found == null ? JsonScalars.at(message.delivery().body(), path) : found;
   }
 
-  /** Validates a key setting. */
   public static final class Validator implements ConfigDef.Validator {
     @Override
     public void ensureValid(String name, Object value) {

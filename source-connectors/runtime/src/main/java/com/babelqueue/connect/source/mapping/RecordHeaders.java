@@ -36,8 +36,9 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a record's headers: for an envelope the contract's six headers, then the native headers
- * that may be copied, sorted by name (PRJ-5, HDR-1 to HDR-6). Not modified after construction.
+ * Builds a record's headers: for an envelope the envelope contract's six headers, then the native
+ * headers that may be copied, sorted by name (PRJ-5, HDR-1 to HDR-6). Not modified after
+ * construction.
  */
 final class RecordHeaders {
   private static final Comparator<NativeHeader> BY_NAME = Comparator.comparing(NativeHeader::name);
@@ -154,8 +155,8 @@ final class RecordHeaders {
       }
       return all;
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      // A dead letter is the last resort, and must not fail over a header that is nested too
-      // deeply.
+      // A dead letter is the last resort, so fall back to the plain headers, for example if one is
+      // nested too deeply.
       return message.delivery().headers();
     }
   }
@@ -185,7 +186,7 @@ final class RecordHeaders {
         add(headers, name, header.value());
       }
     }
-    // Release 1.0.0 stored the body type in a header that the typed headers omit.
+    // Keep the body type header of release 1.0.0, which the typed headers omit.
     for (NativeHeader header : delivery.headers()) {
       if (header.name().equals(broker + ".body.type")
           && headers.lastWithName(header.name()) == null) {
@@ -233,7 +234,8 @@ final class RecordHeaders {
   /**
    * Returns the headers for one part of a split dead letter.
    *
-   * @param carried the native headers, or the header that stands for them
+   * @param carried the native headers, or only {@link DeadLetterHeaders#HEADER_BYTES} if they are
+   *     packed into the content
    * @param part counted from 1
    */
   ConnectHeaders ofPart(

@@ -72,7 +72,7 @@ public final class RecordMapper implements RecordOrigin {
   /**
    * Creates a mapper with one clock.
    *
-   * @param states the topic lookups; null if Kafka is not asked
+   * @param states the cached topic metadata; null if topics are not looked up in Kafka
    */
   public RecordMapper(
       SourceConfig config, BrokerBinding binding, @Nullable TopicStates states, Clock clock) {
@@ -83,7 +83,7 @@ public final class RecordMapper implements RecordOrigin {
    * Creates a mapper with separate clocks.
    *
    * @param clock the clock against which messages' times are checked
-   * @param timestampClock the clock for records' timestamps; a preview fixes it
+   * @param timestampClock the clock for records' timestamps; a preview passes a fixed clock
    */
   public RecordMapper(
       SourceConfig config,
@@ -200,7 +200,6 @@ public final class RecordMapper implements RecordOrigin {
     return accepted(delivery, envelope);
   }
 
-  /** Whether {@code max.deliveries} is set. */
   public boolean hasMaxDeliveries() {
     return maxDeliveries > 0;
   }
@@ -226,7 +225,7 @@ public final class RecordMapper implements RecordOrigin {
     if (oversizePolicy == OversizePolicy.REJECT || poisonPolicy == PoisonPolicy.REJECT) {
       return new RecordMappingResult.Reject(tooLarge);
     }
-    // A stream retains the message, so its dead letter need only give the message's offset.
+    // The stream keeps the message, so the dead letter needs only its offset.
     return delivery.position() == null
         ? new RecordMappingResult.Return(tooLarge)
         : deadLetter(

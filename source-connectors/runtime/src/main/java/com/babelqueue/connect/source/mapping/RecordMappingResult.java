@@ -28,9 +28,11 @@ public sealed interface RecordMappingResult {
   /** The message is too large, and stays unsettled for a while. */
   record Hold(Poison poison) implements RecordMappingResult {}
 
-  /** The message is requeued, since no other outcome would keep all of it. */
+  /**
+   * The message is requeued, since no record or dead letter can be written without losing part of
+   * it.
+   */
   record Return(Poison poison) implements RecordMappingResult {}
 
-  /** The message fails the task. */
   record Fail(Poison poison) implements RecordMappingResult {}
 }

@@ -42,8 +42,8 @@ final class RecordValues {
   private static final int FRAME_BYTES = 128;
 
   /**
-   * The Struct that wraps a dead letter's body. It is a stored format: in Avro such a record ends
-   * with the body, where the command line finds it.
+   * The Struct that wraps a dead letter's body. Do not change it: the command line expects the body
+   * at the end of such an Avro record.
    */
   static final Schema WRAPPED_LETTER =
       SchemaBuilder.struct()
@@ -90,7 +90,6 @@ final class RecordValues {
     return wrapsLetters && letter != null && letter.type() == Schema.Type.BYTES;
   }
 
-  /** Whether dead letters have to be text. */
   boolean areLettersText() {
     return textLetters;
   }
@@ -104,8 +103,8 @@ final class RecordValues {
   }
 
   /**
-   * Returns an array of the body whose {@code toString()} differs in length from the body, cloning
-   * it if needed. {@link RecordProgress#mayBeGarbled} tells the two apart by length.
+   * Returns the body, cloned if needed so that the array's {@code toString()} and its content
+   * differ in length. {@link RecordProgress#mayBeGarbled} relies on that.
    */
   private static byte[] distinctFromToString(byte[] body) {
     byte[] copy = body;

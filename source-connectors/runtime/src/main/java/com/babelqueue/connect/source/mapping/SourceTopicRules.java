@@ -30,7 +30,6 @@ import java.util.regex.Pattern;
  * collisions between existing topics and the names that {@code RouteByUrn} may choose. Stateless.
  */
 public final class SourceTopicRules {
-  /** Matches the key that lists {@code RouteByUrn}'s allowed topics. */
   private static final Pattern ROUTES = Pattern.compile("transforms\\..+\\.topics\\.allowed");
 
   private static final EscapingLogger LOG = EscapingLogger.of(SourceTopicRules.class);
@@ -141,8 +140,8 @@ public final class SourceTopicRules {
     }
     written.addAll(certain);
     if (settings.has("topic.creation.groups")) {
-      // For compatibility, do not refuse the batch size for a missing topic that a topic creation
-      // group may create.
+      // For compatibility, only warn about a missing topic, which a topic creation group may create
+      // with another limit.
       certain.retainAll(existing);
     }
     List<TopicLimits> limits;
@@ -167,8 +166,8 @@ public final class SourceTopicRules {
   }
 
   /**
-   * Refuses routes whose names collide with an existing topic, since nothing checks a routed record
-   * before Connect's producer gets it.
+   * Refuses allowed topics whose names could collide with an existing topic (dots versus
+   * underscores), since nothing checks a routed record before Connect's producer gets it.
    */
   private static void checkRoutes(SourceConfig config, Set<String> existing)
       throws BrokerException {

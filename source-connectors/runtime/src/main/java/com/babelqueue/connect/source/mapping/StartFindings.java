@@ -30,7 +30,6 @@ public final class StartFindings {
   private final ConnectorSettings settings;
   private final List<String> queues;
 
-  /** Creates the findings for the queues that are known at the task's start. */
   public StartFindings(SourceConfig config, List<String> queues) {
     this.config = config;
     this.settings = ConnectorSettings.of(config);

@@ -28,7 +28,7 @@ final class TopicChoice {
   /** Whether a transform may give a keyless record its key. */
   private final boolean keyedLater;
 
-  /** The topic lookups; null if Kafka is not asked. */
+  /** The cached topic metadata; null if topics are not looked up in Kafka. */
   private final @Nullable TopicStates states;
 
   /**
@@ -60,7 +60,6 @@ final class TopicChoice {
     return render(template, name -> variable(message, name));
   }
 
-  /** The value of a variable of {@code kafka.topic}. */
   private static @Nullable String variable(InboundMessage message, String name) {
     Envelope envelope = message.envelope();
     Object value =
@@ -151,8 +150,8 @@ final class TopicChoice {
   }
 
   /**
-   * Returns why Kafka would refuse this record; null if no refusal is known. Problems with a fixed
-   * topic are not blamed on the message.
+   * Returns why Kafka would refuse this record; null if no refusal is known. For a fixed topic only
+   * a missing key counts, since other problems are not the message's fault.
    *
    * @param keyless whether the record has no key
    */

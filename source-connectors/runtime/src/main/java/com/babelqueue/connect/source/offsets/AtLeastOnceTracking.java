@@ -30,7 +30,7 @@ class AtLeastOnceTracking implements DeliveryTracking {
       TrackedDelivery message, boolean last) {
     Delivery delivery = message.delivery();
     // Where the broker assigns message ids, a redelivery gets the same offset, and so the same id
-    // from WrapPayload.
+    // from the WrapPayload transform.
     String identity = delivery.identity();
     return Map.entry(
         partitions.computeIfAbsent(delivery.queue(), queue -> Map.of("queue", queue)),

@@ -6,8 +6,7 @@ import java.util.Map;
 /**
  * Remembers a queue's last stored offset if a task on this worker stopped with all of that offset's
  * messages acknowledged. Connect does not let a stopping task store another offset, so only a task
- * on the same worker can know that these messages are gone. Any thread may call it; the map is the
- * lock.
+ * on the same worker can know that these messages are gone. Thread-safe.
  */
 final class CleanStops {
   /** How many queues are remembered. The queue that was stopped longest ago is forgotten first. */

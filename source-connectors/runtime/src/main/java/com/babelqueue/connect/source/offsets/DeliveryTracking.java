@@ -60,10 +60,7 @@ public interface DeliveryTracking {
     return false;
   }
 
-  /**
-   * Notes the order of two consecutive deliveries of a queue, before {@link #skips} is called for
-   * either.
-   */
+  /** Notes two consecutive deliveries of a queue, before {@link #skips} is called for either. */
   default void compare(TrackedDelivery first, TrackedDelivery second) {}
 
   /**
@@ -98,9 +95,9 @@ public interface DeliveryTracking {
   default void settled(TrackedDelivery message, boolean forGood) {}
 
   /**
-   * Whether the message must not be requeued, but left for the closing connection to return. Only a
-   * closed connection is sure to set the redelivery flag, which is needed to tell this message from
-   * a new one.
+   * Whether to leave the message unsettled until the connection closes, instead of requeueing it.
+   * Only closing is sure to set the redelivery flag, which is needed to tell this message from a
+   * new one.
    */
   default boolean needsRedeliveryFlag(TrackedDelivery message) {
     return false;
@@ -115,8 +112,8 @@ public interface DeliveryTracking {
   }
 
   /**
-   * Called after each receive with the queues that had credit to deliver more. Only such a queue
-   * counts as empty when it delivers nothing.
+   * Called after each receive with the queues that had credit left. Only such a queue counts as
+   * empty when it delivers nothing.
    */
   default void mayDeliver(Predicate<String> queue) {}
 

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Equal content alone is no evidence, since another message may be equal. A delivery is
  * certainly a redelivery if the equal message is <b>owed</b>: its acknowledgement was never sent,
  * so the broker has to deliver it again. Otherwise a redelivery can only be <b>assumed</b>, and
- * only if the message counts as unique ({@link Repeats}) and the order agrees. A broker redelivers
- * in order, so once it redelivers a message that is not in Kafka, none of the later ones is in
- * Kafka either.
+ * only if the message counts as unique ({@link Repeats}) and arrives in the expected order. A
+ * broker redelivers in order, so after it redelivers a message that is not in Kafka, no later one
+ * is in Kafka.
  */
 final class Doubt {
   /**
-   * The time within which a broker notices a dead connection. From then on it delivers that
+   * The time within which a broker notices a dead connection. Afterwards the broker delivers that
    * connection's unsettled messages before any new messages.
    */
   static final Duration REQUEUED_WITHIN = Duration.ofMinutes(3);
@@ -55,8 +55,8 @@ final class Doubt {
   private boolean hasVersion1;
   private boolean newIdsCame;
 
-  // Whether a redelivery that matched none of these messages has been written to Kafka, and
-  // whether such a redelivery had an id.
+  // Whether a redelivery that matched none of these messages has become a record, and whether one
+  // with an id has.
   private boolean passed;
   private boolean passedById;
 
@@ -75,12 +75,13 @@ final class Doubt {
   /**
    * Creates an empty instance for the messages that an earlier task run's offset lists.
    *
-   * @param followed whether its {@link Evidence#followed} still holds
+   * @param followed whether the offset's {@link Evidence#followed} is still true
    */
   static Doubt ofOffset(StoredOffset offset, long now, boolean followed) {
     Doubt doubt = new Doubt(offset.start(), now, false);
-    // The unwritten message that followed the offset's messages is still on the queue, ahead of
-    // any new message. So an equal delivery that precedes it is a redelivery, even without a flag.
+    // If followed, a later, unwritten message is still on the queue, ahead of any new one. An equal
+    // delivery that precedes it may then count as a redelivery without the flag, if it has an id
+    // and ids count as unique.
     doubt.mayComeAsNew = followed;
     doubt.unconfirmed = offset.evidence().equals(Evidence.NONE);
     return doubt;
@@ -149,18 +150,18 @@ final class Doubt {
   }
 
   /**
-   * Whether the order of redeliveries allows this match. The order is ignored for a message that
-   * its sender identifies: Artemis may delay each redelivery differently, but does not flag a
-   * message that a stop has requeued.
+   * Whether the order of redeliveries allows this match. The order is ignored for a message with a
+   * sender-chosen identity: Artemis may delay each redelivery differently. That is safe because
+   * Artemis does not flag a message that a stop has requeued.
    */
   private boolean isInOrder(Delivery delivery, RecordedMessage message) {
     return !(message.hasId ? passedById : passed) || delivery.isIdentityFromSender();
   }
 
   /**
-   * Whether a delivery without the redelivery flag may still be this message, since Redis and
-   * Artemis forget in a crash what they have delivered. The message needs an id, plus either a
-   * sender's timestamp or a reason to expect a redelivery.
+   * Whether a delivery without the redelivery flag may still be this message, since a crash of
+   * Redis or Artemis loses that flag. The message needs an id, plus either a sender's timestamp or
+   * a reason to expect a redelivery.
    */
   private boolean isExpected(RecordedMessage message) {
     return message.hasId
@@ -172,7 +173,8 @@ final class Doubt {
 
   /**
    * Called when a delivery that matched no message in doubt becomes a record. An offset may leave
-   * out messages without ids, so such a delivery says nothing about the messages with ids.
+   * out messages without ids, so an unmatched delivery without an id proves nothing about the
+   * messages with ids.
    */
   void passedBy(Delivery other, boolean hasId) {
     newIdsCame |= hasId;
@@ -234,8 +236,8 @@ final class Doubt {
   }
 
   /**
-   * Marks all messages as no longer certain to be redelivered. A later connection also left
-   * messages on the queue, so a redelivery could belong to that connection.
+   * Marks all messages as no longer owed, since an equal redelivery could now belong to a later
+   * connection.
    */
   void mixWithLater() {
     for (Entry entry : entries.values()) {

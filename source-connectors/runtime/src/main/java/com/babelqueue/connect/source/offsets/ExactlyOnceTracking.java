@@ -27,13 +27,14 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
  */
 final class ExactlyOnceTracking implements DeliveryTracking {
   /**
-   * How many additional settled messages a task remembers if its broker may lose acknowledgements.
+   * The most settled messages that a task remembers, in case a broker crash undoes their
+   * acknowledgements.
    */
   private static final int UNSAVED = 20_000;
 
   /**
-   * The average time between offset corrections on a queue that is not idle. They are limited
-   * because Connect logs each one.
+   * The average time between offset {@link #corrections} on a queue that is not idle. They are
+   * limited because Connect logs each one.
    */
   private static final Duration BETWEEN_UPDATES = Duration.ofMinutes(1);
 
@@ -50,7 +51,6 @@ final class ExactlyOnceTracking implements DeliveryTracking {
 
   private static final EscapingLogger LOG = EscapingLogger.of(ExactlyOnceTracking.class);
 
-  /** The offsets by {@link Delivery#queue}. */
   private final Map<String, QueueOffset> queues = new ConcurrentHashMap<>();
 
   private final OffsetStorageReader reader;
@@ -69,8 +69,8 @@ final class ExactlyOnceTracking implements DeliveryTracking {
    */
   private final Set<QueueOffset> sampling = ConcurrentHashMap.newKeySet();
 
-  // The connector's name and the limit of remembered settled messages; both are set before the
-  // first message.
+  // Both are set before the first message. maxUnsaved is the most settled messages to remember; see
+  // UNSAVED.
   private volatile String connector = "";
   private volatile int maxUnsaved;
 
@@ -205,8 +205,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
 
   /**
    * True for a message without an identity whose record may be in Kafka or may still get there.
-   * That includes a redelivery that arrived as the task ended, since an earlier delivery may have
-   * been written.
+   * That includes any redelivery, since an earlier delivery may have been written.
    */
   @Override
   public boolean needsRedeliveryFlag(TrackedDelivery message) {
@@ -220,13 +219,13 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   }
 
   /**
-   * Returns the records for a transaction that will be aborted. Connect stores their offsets all
-   * the same (CONNECT-23), and a {@code read_committed} consumer never sees the records.
+   * Returns the records for a transaction that will be aborted. Connect still stores their offsets
+   * (CONNECT-23), and a {@code read_committed} consumer never sees the records.
    *
-   * <p>An offset needs such a correction in two cases. First, it names messages that have been
+   * <p>An offset needs such a correction in two cases. First, it lists messages that have been
    * settled since it was stored. If a producer sends one of them again, byte for byte, and the task
    * dies before the copy is in Kafka, the next task would mistake the copy for a redelivery.
-   * Second, the broker may have crashed, and the offset does not name the messages whose
+   * Second, the broker may have crashed, and the offset does not list the messages whose
    * acknowledgements the broker may have lost. Task's thread.
    *
    * @param like the record whose topic, key, value and headers they copy

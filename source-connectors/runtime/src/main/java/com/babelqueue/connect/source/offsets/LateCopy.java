@@ -57,7 +57,7 @@ final class LateCopy {
 
   /**
    * Called when the broker will flag neither the original nor the copy as redelivered. Returns the
-   * postponed acknowledgement, which need no longer wait.
+   * postponed acknowledgement for the caller to run.
    */
   Runnable ignore() {
     if (needsFlag == null || !isAwaited()) {

@@ -35,7 +35,7 @@ final class LogTracking extends AtLeastOnceTracking {
     }
     String queue = message.delivery().queue();
     long next = last ? position + 1 : position;
-    // The offset is computed when Connect stores it. By then Connect has reported all earlier
+    // Compute the offset only when Connect stores it. By then Connect has reported all earlier
     // records, so any unwritten one is known.
     return Map.entry(
         StoredPosition.of(queue, next).getKey(),

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Feeds a digest with the parts of a message that are the same in every delivery: ids, body,
- * headers and properties. Each value goes in with its type and length, so different messages never
+ * headers and properties. Each value goes in with its type and length, so different contents never
  * give the same bytes. Offsets store these digests: a change needs a new version in {@link
  * MessageIdentity}. Used by one thread.
  */
@@ -42,8 +42,8 @@ final class MessageContent {
           "artemis.expiration");
 
   /**
-   * Properties that are added separately, because some broker reports them in neither headers nor
-   * metadata. They are the same in every delivery.
+   * Properties that are digested explicitly, because some brokers report them in neither headers
+   * nor metadata. They are the same in every delivery.
    */
   private static final List<MessageProperty> SEPARATE_PROPERTIES =
       List.of(
@@ -55,7 +55,10 @@ final class MessageContent {
   private final MessageDigest digest;
   private final ByteBuffer prefix = ByteBuffer.allocate(1 + Integer.BYTES);
 
-  /** The lists being encoded, innermost first; a header may be nested deeper than the stack. */
+  /**
+   * The lists being encoded, innermost first. Recursion could overflow the stack on a deeply nested
+   * header.
+   */
   private final Deque<Iterator<?>> open = new ArrayDeque<>();
 
   private MessageContent(MessageDigest digest) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  *
  * <p>A digest begins with {@code #} if it includes the delivery's identity, else with {@code ~}.
- * Then comes its version and a dot, from version 2 on. Version 1 left out headers and properties.
+ * From version 2 on, the version and a dot follow. Version 1 left out headers and properties.
  */
 public final class MessageIdentity {
   /** The longest identity. Identities must be short, since an offset can list thousands of them. */

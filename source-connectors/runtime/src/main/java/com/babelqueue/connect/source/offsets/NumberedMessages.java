@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks one queue's messages that have a record and a unique broker id (a number). A delivery with
- * a known number is certainly a redelivery, whenever it comes. Guarded by the lock of their {@link
+ * Tracks one queue's messages that have a record and a unique broker id. A delivery with a known id
+ * is certainly a redelivery, however late it comes. Guarded by the lock of their {@link
  * QueueOffset}.
  */
 final class NumberedMessages {
@@ -32,7 +32,7 @@ final class NumberedMessages {
 
   /**
    * The messages that earlier task runs wrote to Kafka and may not have settled, earliest run
-   * first. Some may have been settled since.
+   * first. Settled ones are removed lazily.
    */
   private final Deque<RecordedMessage> leftOver = new ArrayDeque<>();
 
@@ -154,8 +154,7 @@ final class NumberedMessages {
   }
 
   /**
-   * Returns the messages that an offset must list if it is stored with the records up to this
-   * position.
+   * Returns the messages that an offset must list when it commits the records up to this position.
    */
   List<RecordedMessage> named(long position) {
     unsettled.removeIf(message -> message.forgotten);

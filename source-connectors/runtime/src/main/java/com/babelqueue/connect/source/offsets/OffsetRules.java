@@ -16,7 +16,7 @@ import java.util.Map;
  * @param mayDuplicate see {@link ExactlyOnceSettings#IDENTICAL_MESSAGES}
  * @param mayDrop whether a message with a record may be acknowledged although Connect stores no
  *     offset for it (CONNECT-20)
- * @param corrects whether the task can store an offset without a record
+ * @param corrects whether the task can correct an offset by aborting a transaction
  */
 record OffsetRules(
     int maxNamed,

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which messages of a queue are in Kafka and perhaps not settled (SOURCE-10). It lists them
- * in the offset that is stored with each transaction, and so recognizes their redeliveries. That is
- * simple for {@link NumberedMessages}; {@link UnnumberedMessages} have rules of their own.
+ * in the offset that is stored with each transaction, and so recognizes their redeliveries. {@link
+ * NumberedMessages} handles messages with a unique broker id, and {@link UnnumberedMessages} the
+ * others.
  *
  * <p>Its invariants:
  *
@@ -73,8 +74,8 @@ final class QueueOffset {
   private @Nullable StoredOffset lastUnnumbered;
 
   /**
-   * Whether a connection was lost since the last stored offset, so that the broker may have lost
-   * acknowledgements.
+   * Whether the last stored offset omits settled messages whose acknowledgements a lost connection
+   * has since put in doubt.
    */
   private boolean lacksDoubtful;
 
@@ -145,7 +146,7 @@ final class QueueOffset {
   /**
    * Finds out whether a delivery is the redelivery of a message that already has a record.
    *
-   * @param acknowledge kept for later where the verdict is {@link Verdict#WAIT}
+   * @param acknowledge runs later if the verdict is {@link Verdict#WAIT}
    * @return {@link Verdict#DUPLICATE} if the delivery only has to be settled, {@link Verdict#WAIT}
    *     if it can be settled once Connect is done with the record, and {@link Verdict#RUN} if it is
    *     new
@@ -170,12 +171,12 @@ final class QueueOffset {
     return Verdict.WAIT;
   }
 
-  /** Whether the delivery must wait for the next one; see {@link Doubt#needsNextDelivery}. */
+  /** See {@link Doubt#needsNextDelivery}. */
   synchronized boolean needsNextDelivery(Delivery delivery) {
     return unnumbered.doubts().anyMatch(doubt -> doubt.needsNextDelivery(delivery));
   }
 
-  /** Checks the order of two redeliveries; see {@link Doubt#compare}. */
+  /** See {@link Doubt#compare}. */
   synchronized void compare(Delivery first, Delivery second) {
     unnumbered.doubts().forEach(doubt -> doubt.compare(first, second));
   }
@@ -256,7 +257,7 @@ final class QueueOffset {
     unnumbered.repeats().sampleTaken(drained);
   }
 
-  /** Releases a postponed acknowledgement; see {@link LateCopy#ignore}. */
+  /** See {@link LateCopy#ignore}. */
   synchronized Runnable ignoreLateCopy() {
     return unnumbered.lateCopy().ignore();
   }
@@ -311,8 +312,8 @@ final class QueueOffset {
   /**
    * Returns the partition and a corrected offset, or null if none is needed; see {@link
    * ExactlyOnceTracking#corrections}. A correction is needed if the last offset lists settled
-   * messages that a new message could be mistaken for, or omits messages that a lost connection may
-   * bring back.
+   * messages that a new message could be mistaken for, or omits messages that may be redelivered
+   * after a lost connection.
    */
   synchronized Map.@Nullable Entry<Map<String, String>, Map<String, Object>> update() {
     return settledOffset() == null && !(lacksDoubtful && settled.areDoubtful(clock.millis()))
@@ -412,10 +413,9 @@ final class QueueOffset {
    * The offset of a record. Connect serializes only the last offset of a transaction, at its commit
    * (CONNECT-20), so each offset is built only when it is read.
    *
-   * <p>A transform can read the offset too, since Connect passes it the same record, and Connect
-   * does not tell the task when it stores an offset. So only the call stack shows who is reading. A
-   * transform gets an offset that lists only the record's own message, which is cheap and changes
-   * no state.
+   * <p>A transform can read the offset too, and only the call stack shows whether the reader is a
+   * transform or Connect. A transform gets an offset that lists only the record's own message,
+   * which is cheap and changes no state.
    */
   private final class UpTo extends AbstractMap<String, Object> {
     private final long position;

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message whose record is in Kafka or may get there, as its {@link QueueOffset} knows it. All
+ * A message whose record is in Kafka or may get there, as tracked by its {@link QueueOffset}. All
  * fields that change are guarded by the lock of that {@code QueueOffset}.
  */
 final class RecordedMessage {
@@ -39,7 +39,7 @@ final class RecordedMessage {
   /** When the message was settled or, if unsettled, was left to be redelivered; in epoch ms. */
   long since;
 
-  /** Whether a redelivery would be treated as a new message. */
+  /** Whether the message is no longer tracked, so that its redelivery counts as new. */
   boolean forgotten;
 
   /** Whether offsets omit the message, so that the next task writes it again. */

@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Detects equal messages on a queue whose broker assigns no unique ids. A queue that has repeated a
- * message is likely to repeat another, so its messages of that kind (with or without an id) stop
- * counting as unique. Guarded by the lock of its {@link QueueOffset}.
+ * Detects equal messages on a queue whose broker assigns no unique ids. A queue that has had two
+ * equal messages (a repeat) is likely to have more, so its messages of that kind (with or without
+ * an id) stop counting as unique. Guarded by the lock of its {@link QueueOffset}.
  */
 final class Repeats {
   /**
@@ -43,13 +43,10 @@ final class Repeats {
   /** Whether messages have arrived since the last {@link #sampleTaken}. */
   private boolean sampling;
 
-  /**
-   * The number of consecutive receives, since the queue's latest message, after which it still had
-   * credit.
-   */
+  /** How many consecutive receives have left the queue with credit since its latest message. */
   private int freeReceives;
 
-  /** Whether the queue may still have had messages when the last wait for a sample ended. */
+  /** Whether the queue may have had more messages when sampling last ended. */
   private boolean backlog;
 
   Repeats(boolean mayDuplicate) {
@@ -91,9 +88,7 @@ final class Repeats {
     return sampling && sampled < SAMPLE && !contentRepeats && !mayDuplicate;
   }
 
-  /**
-   * Called after each receive, with whether the queue could deliver another message if it had one.
-   */
+  /** Called after each receive, with whether the queue has credit left. */
   void mayDeliver(boolean may) {
     freeReceives = may ? Math.min(FREE_RECEIVES, freeReceives + 1) : 0;
   }

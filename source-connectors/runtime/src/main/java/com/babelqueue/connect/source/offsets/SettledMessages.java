@@ -31,10 +31,9 @@ final class SettledMessages {
    */
   private static final int BUSY = 500;
 
-  /** The messages, in the order in which they were settled. */
   private final Deque<RecordedMessage> messages = new ArrayDeque<>();
 
-  /** The time from which acknowledgements may have been lost with the connection. */
+  /** The settlement time from which on the broker may have lost acknowledgements. */
   private long doubtfulFrom;
 
   /**
@@ -58,8 +57,8 @@ final class SettledMessages {
   /**
    * Called when the connection is lost, which may mean that the broker has crashed.
    *
-   * @param inFlight whether messages were in flight. If so, the broker counts as alive only until
-   *     the last settlement, since a half-open connection is noticed late
+   * @param inFlight whether messages were in flight. If so, the crash is dated to the last
+   *     settlement, since a half-open connection is noticed late
    */
   void connectionLost(long now, boolean inFlight) {
     if (!areDoubtful(now)) {
@@ -90,7 +89,8 @@ final class SettledMessages {
    * Called for each new connection. If the previous one was lost, returns the messages whose
    * acknowledgements the broker may have forgotten.
    *
-   * @param rolledBack whether the broker is known to have returned to an earlier state, of any age
+   * @param rolledBack whether the broker is known to have rolled back; all remembered messages are
+   *     then returned
    */
   List<RecordedMessage> reconnected(long now, boolean rolledBack) {
     if (isConnected()) {

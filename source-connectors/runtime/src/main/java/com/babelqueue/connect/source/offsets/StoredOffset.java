@@ -10,14 +10,15 @@ import java.util.TreeMap;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * The offset that Connect stores for a queue, in the same transaction as the queue's records and in
- * a form that a person can read. Each task run writes its own offset, so that the offsets of
- * earlier runs stay as a crash left them.
+ * The offset that Connect stores for a queue, in human-readable form and in the same transaction as
+ * the queue's records. Each task run writes its own offset, so that the offsets of earlier runs
+ * stay as a crash left them.
  *
  * <p>Version 2 adds the {@link Evidence}. Queues with unique broker ids need no evidence, and keep
  * version 1, which every release reads.
  *
- * @param start counts the task runs that brought messages of the queue to Kafka, from 1
+ * @param start the number of the task run, from 1; only runs that stored an offset for the queue
+ *     count
  * @param since the earliest task run whose messages may still be redelivered
  * @param written when the offset was written; for human readers, and to ignore offsets that are too
  *     old
@@ -50,9 +51,9 @@ public record StoredOffset(
    * unique ids.
    *
    * @param withoutId how many of the messages have no id; -1 where the offset does not say
-   * @param followed whether a later message with an id is not in Kafka. That message stays on the
-   *     queue until another offset is stored, so it is redelivered before any new message that
-   *     equals a listed one
+   * @param followed whether the listed messages are followed on the queue by one that has an id and
+   *     is not in Kafka. That message stays on the queue until another offset is stored, so it is
+   *     redelivered before any new message that equals a listed one
    * @param idsUntilUnique how many more messages with an id have to come without a repeat until ids
    *     count as unique
    * @param contentRepeats whether the queue has ever had two equal messages without an id
@@ -80,7 +81,6 @@ public record StoredOffset(
     return Map.of(QUEUE, queue + "/" + start % STARTS);
   }
 
-  /** Returns the form that Connect stores. */
   public Map<String, Object> toMap() {
     Map<String, Object> fields = new TreeMap<>();
     fields.put(START, start);
@@ -98,7 +98,7 @@ public record StoredOffset(
   }
 
   /**
-   * Reads what {@link #toMap} made, and ignores further fields.
+   * Parses the result of {@link #toMap}, and ignores unknown fields.
    *
    * @throws ConnectException if the fields are not such an offset
    */

@@ -17,7 +17,6 @@ public abstract class TrackedDelivery {
     this.delivery = delivery;
   }
 
-  /** The message as the broker delivered it. */
   public final Delivery delivery() {
     return delivery;
   }

@@ -13,14 +13,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks one queue's messages that have no unique broker id. Several may be equal, even in their
- * sender's ids. Those that may be redelivered pass to the next connection as a {@link Doubt}, and
- * to the next task in an offset. Guarded by the lock of their {@link QueueOffset}.
+ * Tracks one queue's messages that have no unique broker id. Several may be equal, including the
+ * ids that their senders gave them. Those that may be redelivered pass to the next connection as a
+ * {@link Doubt}, and to the next task in an offset. Guarded by the lock of their {@link
+ * QueueOffset}.
  *
- * <p>A stopping task acknowledges all messages in Kafka, but cannot store another offset. So an
- * offset must still be right after all its listed messages have left the queue. It therefore omits
- * any message equal to the message that would then be delivered first, and lists only messages that
- * count as unique ({@link Repeats}).
+ * <p>A stopping task acknowledges all messages that Kafka has, but cannot store another offset. So
+ * an offset must still be right after all its listed messages have left the queue. It therefore
+ * omits any message equal to the message that would then be delivered first, and lists only
+ * messages that count as unique ({@link Repeats}).
  */
 final class UnnumberedMessages {
   private final long start;
@@ -66,8 +67,8 @@ final class UnnumberedMessages {
    * @param now in epoch ms
    */
   void load(StoredOffset offset, List<RecordedMessage> named, long now) {
-    // The message that followed the offset's messages may be gone if another task run has written
-    // since.
+    // The evidence "followed" no longer holds if another task run has written since, or if a
+    // message can be acknowledged without an offset.
     boolean followed =
         offset.evidence().followed() && offset.start() + 1 == start && !rules.mayDrop();
     Doubt doubt = Doubt.ofOffset(offset, now, followed);
@@ -146,9 +147,8 @@ final class UnnumberedMessages {
   }
 
   /**
-   * Removes the messages that were rejected or requeued, since this class is not told of them. The
-   * task's thread may see a delivery as open for a moment longer than it is, which only delays its
-   * removal.
+   * Removes rejected and requeued messages, for which there is no callback. The task's thread may
+   * see a delivery as open for a moment longer than it is, which only delays its removal.
    */
   private void dropUnwritten() {
     received.removeIf(
@@ -266,7 +266,6 @@ final class UnnumberedMessages {
     return priority != null;
   }
 
-  /** Whether messages are received and not settled. */
   boolean hasUnsettled() {
     return !received.isEmpty();
   }

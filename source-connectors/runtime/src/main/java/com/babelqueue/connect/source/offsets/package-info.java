@@ -2,11 +2,11 @@
  * Decides what Connect stores as source offsets, and uses those offsets to recognize redeliveries.
  * Start with {@link com.babelqueue.connect.source.offsets.DeliveryTracking}, which has an
  * implementation for at-least-once, for exactly-once and for streams. {@code QueueOffset} states
- * the invariants of exactly-once, and {@code Doubt} the evidence for a message without a number;
- * {@link com.babelqueue.connect.source.offsets.StoredOffset} and {@code MessageIdentity} are stored
- * formats.
+ * the invariants of exactly-once, and {@code Doubt} explains how a message without a unique broker
+ * id is recognized; {@link com.babelqueue.connect.source.offsets.StoredOffset} and {@code
+ * MessageIdentity} are stored formats.
  *
- * <p>The comments in this package use these terms:
+ * <p>The names and comments in this package use these terms:
  *
  * <ul>
  *   <li>A <b>start</b> is one run of a task for a queue. Starts are numbered, and each writes its

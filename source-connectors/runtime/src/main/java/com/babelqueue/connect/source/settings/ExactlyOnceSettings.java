@@ -10,7 +10,6 @@ import java.util.Map;
  * the mode, and Connect checks that the worker supports it. Stateless.
  */
 public final class ExactlyOnceSettings {
-  /** Connect's own key that asks for exactly-once. */
   public static final String SUPPORT = Keys.EXACTLY_ONCE;
 
   /**

@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.settings;
 import com.babelqueue.connect.config.Setting;
 import java.util.List;
 
-/** The settings that say which of a wildcard's matches a source reads. */
+/** The settings that select which of a wildcard's matches a source reads. */
 public final class WildcardSettings {
   public static final Setting<List<String>> EXCLUDE =
       Setting.list("queues.exclude", List.of())

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A record that carries its message. Connect passes the same object that {@code poll} returned to
- * {@code commitRecord}, so the report needs no lookup (CONNECT-3).
+ * {@code commitRecord}, so the message needs no lookup (CONNECT-3).
  *
  * <p>Equality is identity: two messages with the same content must stay two (CONNECT-4).
  */
@@ -107,8 +107,8 @@ public final class BridgeSourceRecord extends SourceRecord {
   }
 
   /**
-   * Whether the message has since been mapped to newer records; Connect may report a drop that late
-   * (CONNECT-15).
+   * Whether the message has since been mapped to newer records; Connect may still report this
+   * record as dropped (CONNECT-15).
    */
   public boolean isOutdated() {
     return attempt != message.attempt;

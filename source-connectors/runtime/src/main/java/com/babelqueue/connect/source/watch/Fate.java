@@ -29,7 +29,8 @@ public enum Fate {
   /**
    * Returns the outcome for a cause.
    *
-   * @param offsetsPass whether a later record's offset would count a waiting message as written
+   * @param offsetsPass whether a later record's offset would mark this message as written, so that
+   *     it cannot wait
    */
   public static Fate of(Cause cause, DroppedRecords drops, boolean offsetsPass) {
     boolean settles = drops == DroppedRecords.SETTLE;

@@ -186,8 +186,8 @@ public final class MessageRecord extends SourceRecord {
   }
 
   /**
-   * Whether a router may move this dead letter to the topic: never to the ordinary records' topic,
-   * and not after the first part was sent.
+   * Whether a routing transform may move this dead letter to the topic: never to the ordinary
+   * records' topic, and not after the first part was sent.
    */
   private boolean mayGoTo(String topic) {
     return (progress.split == null || !progress.split.isPastFirst())

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordProgress {
   /** The stage that the record has reached in Connect. */
   public enum Step {
-    /** Connect is not processing this record, or the settings need no watching. */
+    /** Connect is not processing this record, or the settings do not require tracking it. */
     UNWATCHED,
     /**
      * The record is in the transforms. It stays at this step if a transform filtered it, failed on
@@ -26,7 +26,7 @@ public final class RecordProgress {
 
   /**
    * The assumed minimum length of a byte array's {@code toString()}, such as {@code [B@7b4ceb}.
-   * Only one array in 30,000 has a shorter text.
+   * That text is shorter for only one array in 30,000.
    */
   private static final int SHORTEST_ADDRESS = 8;
 
@@ -43,7 +43,7 @@ public final class RecordProgress {
   /** Whether the latest copy is a dead letter. */
   boolean letter;
 
-  /** Whether a copy of the record was seen to pass all transforms. */
+  /** Whether the record is known to have passed all transforms. */
   boolean transformed;
 
   /** Whether the latest copy is a dead letter without a key. */
@@ -55,7 +55,7 @@ public final class RecordProgress {
   /** Whether the value converter has read the value. */
   boolean converted;
 
-  /** The length of the last value that was seen if that was a byte array, otherwise -1. */
+  /** The length of the record's latest value if that is a byte array, otherwise -1. */
   private int bytes = -1;
 
   /** The record's latest value, if it is a Struct or Map and no converter was seen to read it. */
@@ -91,14 +91,14 @@ public final class RecordProgress {
   }
 
   /**
-   * Whether an intact serialized value of this size proves that the converter does not write {@code
-   * toString()} output.
+   * Whether a value that was not garbled and has this size proves that the converter never writes
+   * {@code toString()} output.
    */
   public boolean provesChain(int size) {
     return structure != null || (bytes >= 0 && size > LONGEST_ADDRESS);
   }
 
-  /** Whether the last value that was seen is one that StringConverter would garble. */
+  /** Whether StringConverter would garble the record's latest value. */
   public boolean isAtRisk() {
     return bytes >= 0 || structure != null;
   }

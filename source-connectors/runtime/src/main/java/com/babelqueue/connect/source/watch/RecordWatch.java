@@ -77,7 +77,6 @@ public final class RecordWatch {
   /** The error that fails the task. Written by the task's thread or the producer's. */
   private volatile @Nullable RuntimeException failure;
 
-  /** Creates the watch for one task. */
   public RecordWatch(SourceConfig config, DeliveryTracking tracking) {
     ConnectorSettings settings = ConnectorSettings.of(config);
     this.tracking = tracking;
@@ -107,7 +106,7 @@ public final class RecordWatch {
     return WorkerVersion.isBefore42(WorkerVersion.current()) && !ErrorCounter.workerHasJmx();
   }
 
-  /** Throws if a failure was recorded, since continuing could then lose a message. */
+  /** Throws the recorded failure, if any, since continuing could lose a message. */
   public void check() {
     if (failure != null) {
       throw failure;

@@ -17,7 +17,7 @@ final class SplitDeadLetter {
   private final AtomicInteger written = new AtomicInteger();
   private boolean pastFirst;
 
-  /** Takes all parts; the caller sends the first one itself. */
+  /** Creates an instance from all parts; the caller sends the first one itself. */
   SplitDeadLetter(List<SourceRecord> parts) {
     this.count = parts.size();
     this.unsent = parts.listIterator(1);
@@ -41,7 +41,7 @@ final class SplitDeadLetter {
         part.timestamp());
   }
 
-  /** Whether the first part was sent, so that no router may change the topic again. */
+  /** Whether the first part was sent, so that no routing transform may change the topic again. */
   boolean isPastFirst() {
     return pastFirst;
   }

@@ -9,7 +9,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 
 /**
  * Warns once when records of one FIFO group or session have reached different partitions for lack
- * of a key. It needs only Kafka's acknowledgements. For any thread.
+ * of a key. It reads the partitions from Kafka's acknowledgements. Thread-safe.
  */
 final class SpreadGroups {
   private static final EscapingLogger LOG = EscapingLogger.of(SpreadGroups.class);
@@ -27,7 +27,6 @@ final class SpreadGroups {
     this.task = task;
   }
 
-  /** Checks the partition of a record that Kafka has acknowledged. */
   void written(Delivery delivery, RecordMetadata metadata) {
     String group = delivery.orderedGroup();
     if (group != null && metadata.serializedKeySize() < 0 && isFirstSpread(group, metadata)) {

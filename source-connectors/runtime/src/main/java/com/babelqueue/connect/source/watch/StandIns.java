@@ -25,7 +25,10 @@ public final class StandIns {
 
   private StandIns() {}
 
-  /** The value to show the calling transform; null if it gets the dead letter itself. */
+  /**
+   * The placeholder value for the calling transform; null if that transform gets the real dead
+   * letter.
+   */
   static @Nullable SchemaAndValue of(SourceRecord letter) {
     String name = stockCaller();
     if (name.equals("ExtractField$Key")) {

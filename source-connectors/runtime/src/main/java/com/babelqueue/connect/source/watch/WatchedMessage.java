@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message in flight with the findings of {@link RecordWatch}. Connect's threads write the
- * findings before reporting the record.
+ * A message in flight, with what {@link RecordWatch} has observed of its record. Connect's threads
+ * write these fields before reporting the record.
  */
 public abstract class WatchedMessage extends TrackedDelivery {
   /** Why Connect drops a record. */
