@@ -44,7 +44,7 @@ final class TargetOutages {
     Outage outage =
         known == null
             ? new Outage(
-                backoffs.get(), new OutageLog(LOG, task + " still cannot write to topic " + topic))
+                backoffs.get(), new OutageLog(LOG, task + " is still stalled on topic " + topic))
             : known;
     // An oversized record fails permanently; Kafka's other refusals may be temporary.
     BrokerException cause =
@@ -66,7 +66,7 @@ final class TargetOutages {
   /** Ends a topic's outage after an acknowledged write. */
   void accepted(String topic) {
     if (!outages.isEmpty() && outages.remove(topic) != null) {
-      LOG.info("{} can write to topic {} again", task, topic);
+      LOG.info("{} is no longer stalled on topic {}", task, topic);
     }
   }
 

@@ -41,7 +41,7 @@ class TargetOutagesTest {
 
   @Test
   void aLastingOutageIsLoggedEveryMinute() {
-    try (LogCapture log = LogCapture.of("still cannot write to topic lasting after")) {
+    try (LogCapture log = LogCapture.of("is still stalled on topic lasting after")) {
       for (long second = 1; second <= 150; second++) {
         outages.refused("lasting", ScriptedWriter.outage(), second * 1_000);
       }
