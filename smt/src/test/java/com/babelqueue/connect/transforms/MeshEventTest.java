@@ -74,18 +74,17 @@ class MeshEventTest extends MeshEventCases {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "orders",
-        "mesh.mod.shop.event",
-        "mesh.mod.shop.event.",
-        "mesh.mod.shop.event.a..b",
-        "mesh.mod..event.a",
-        "mesh.mod.shop.cmd.a",
-        "Mesh.mod.shop.event.a"
-      })
-  void refusesAnotherSubject(String subject) {
-    assertRefused(record(subject, BODY, headers), "validate", "has a ");
+  @CsvSource({
+    "orders, subject that is not",
+    "mesh.mod.shop.event, subject that is not",
+    "mesh.mod.shop.event., invalid mesh event key",
+    "mesh.mod.shop.event.a..b, invalid mesh event key",
+    "mesh.mod..event.a, invalid mesh module name",
+    "mesh.mod.shop.cmd.a, subject that is not",
+    "Mesh.mod.shop.event.a, subject that is not"
+  })
+  void refusesAnotherSubject(String subject, String error) {
+    assertRefused(record(subject, BODY, headers), "validate", error);
   }
 
   @Test
