@@ -20,8 +20,8 @@ final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
   static final int MAX_WINDOW = 1_000;
 
   /**
-   * The divisor that limits one queue's prefetch window to a quarter of the task's capacity. A
-   * quarter is enough, since the client refills credit early.
+   * The divisor that limits one queue's prefetch window to a quarter of the task's capacity. That
+   * suffices, since the client refills credit before it runs out.
    */
   static final int SET_ASIDE = 4;
 

@@ -55,8 +55,8 @@ final class ArtemisQueueListing implements SelectiveListing {
   }
 
   /**
-   * Adds the cluster's other nodes to the survey. Describing a queue also adds them, but a wildcard
-   * may match no queue.
+   * Adds the cluster's other nodes to the survey. {@link ArtemisSurvey#describe} also adds them,
+   * but is not enough if a wildcard matches no queue.
    */
   @Override
   public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {
@@ -109,7 +109,7 @@ final class ArtemisQueueListing implements SelectiveListing {
         });
   }
 
-  /** Lists the anycast queues, as {@code address::queue} if the address has another name. */
+  /** Lists the anycast queues, as {@code address::queue} if address and queue names differ. */
   private static List<String> queues(
       BrokerManagement management, BiConsumer<String, SkipReason> skipped) throws JMSException {
     List<String> queues = new ArrayList<>();

@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
  * the engine's thread, or on helper threads that it waits for.
  *
  * <p>A handle is valid only in the session that delivered it, so every {@link #open} starts a new
- * epoch. There are no locks. The broker does not confirm a settlement: if the connection is lost
- * before it arrives, the message is redelivered.
+ * epoch. Messages have no locks that expire. The broker does not confirm a settlement: if the
+ * connection is lost first, the message is redelivered.
  *
  * <p><b>Delivery counts.</b> Requeuing uses AMQP's {@code released}, which leaves the count
  * unchanged. The message returns to its position unless its address has a {@code redelivery-delay}.

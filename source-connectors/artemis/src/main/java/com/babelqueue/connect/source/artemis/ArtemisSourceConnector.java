@@ -87,7 +87,7 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
   protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
     ArtemisSourceConfig config = (ArtemisSourceConfig) parsed;
     Map<String, Long> depths = new HashMap<>();
-    // The broker's count would include messages that the selector leaves to others.
+    // The broker's count would include messages that the selector excludes.
     if (config.attachment().toTopics() || config.attachment().selector() != null) {
       return depths;
     }

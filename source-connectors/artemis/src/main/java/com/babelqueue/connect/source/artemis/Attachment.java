@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a source consumes: from queues, or from topics through a subscription. Immutable.
  *
- * @param toTopics whether the names are those of topics
+ * @param toTopics whether {@code artemis.queues} names topics
  * @param subscription the durable subscription; null for a subscription that ends with its consumer
  * @param selector which messages to read; null for all
  * @param names the broker's name for each queue that the settings spell differently
@@ -44,7 +44,7 @@ record Attachment(
     return new DestinationName(null, nameOf(written)).address();
   }
 
-  /** Tests the selector on a temporary queue, which ends with the connection. */
+  /** Tests the selector on a temporary queue, which is deleted when the connection closes. */
   void checkSelector(Session session) throws BrokerException, JMSException {
     if (selector == null) {
       return;

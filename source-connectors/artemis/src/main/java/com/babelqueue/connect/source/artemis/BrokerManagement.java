@@ -52,7 +52,10 @@ final class BrokerManagement implements AutoCloseable {
     return client.queues();
   }
 
-  /** Whether an address with these settings has a dead-letter address that keeps messages. */
+  /**
+   * Whether an address with these settings has a dead-letter address with an existing or
+   * auto-created queue.
+   */
   boolean keepsDeadLetters(JsonNode settings) throws JMSException {
     String address = deadLetterAddress(settings);
     return !address.isEmpty()
@@ -73,12 +76,10 @@ final class BrokerManagement implements AutoCloseable {
     return known;
   }
 
-  /** See {@link ManagementClient#queuesNamed}. */
   List<JsonNode> queuesNamed(List<String> names) throws JMSException {
     return client.queuesNamed(names);
   }
 
-  /** See {@link ManagementClient#settings}. */
   List<JsonNode> settings(List<String> addresses) throws JMSException {
     return client.settings(addresses);
   }

@@ -27,8 +27,8 @@ final class DeliveryLimits {
   private final Map<String, Limit> limits = new HashMap<>();
 
   /**
-   * Returns a queue's limit: none until it is looked up, and none on ActiveMQ Classic, which leaves
-   * limits to clients.
+   * Returns a queue's limit: {@link Limit#NONE} before the lookup, and on ActiveMQ Classic, where
+   * clients enforce limits.
    */
   Limit of(String queue) {
     return limits.getOrDefault(queue, Limit.NONE);
@@ -103,8 +103,8 @@ final class DeliveryLimits {
    *
    * @param attempts 0 for no limit
    * @param kept whether a message at the limit is known to go to a dead-letter queue
-   * @param steadyConsumer whether closing the consumer could activate a standby consumer, or purge
-   *     or delete the queue; true if the queue cannot be looked up
+   * @param steadyConsumer whether the consumer must stay open, since closing it could activate a
+   *     standby consumer, or purge or delete the queue; true if the queue cannot be looked up
    */
   record Limit(int attempts, boolean kept, boolean steadyConsumer) {
     static final Limit NONE = new Limit(0, false, false);

@@ -27,7 +27,7 @@ final class DeliveryReader {
 
   /**
    * @param epoch the session in which handles are valid
-   * @param prefetch is told of each message that leaves the client
+   * @param prefetch counts each message taken from the client's buffer
    */
   DeliveryReader(long epoch, DeliveryLimits limits, ArtemisPrefetch prefetch) {
     this.limits = limits;
@@ -38,7 +38,7 @@ final class DeliveryReader {
   /**
    * Reads a message, even a malformed one, so that it does not block later messages.
    *
-   * @param queue as the settings name it
+   * @param queue the queue's configured name
    */
   Delivery read(String queue, Message message) {
     DeliveryLimits.Limit limit = limits.of(queue);

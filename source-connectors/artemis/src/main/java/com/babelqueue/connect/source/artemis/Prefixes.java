@@ -22,8 +22,8 @@ final class Prefixes {
   private Prefixes() {}
 
   /**
-   * Returns the configured attachment with the broker's names. Queries the broker only if a name
-   * has a prefix.
+   * Returns the configured {@link Attachment} with the queue names as the broker knows them.
+   * Queries the broker only if a name has a prefix.
    *
    * @throws BrokerException if the settings ask for a kind of destination that cannot be read
    */
@@ -80,7 +80,7 @@ final class Prefixes {
       if (!ManagementClient.isRefusal(e)) {
         throw failures.inUse("cannot look up the queues", e);
       }
-      // Keep the prefixes, since a queue with the full name may be in use.
+      // Keep the prefixes, since they may be part of an existing queue's name.
       PluginFindings.report(
           config,
           Finding.warning(

@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueConsumers {
   /**
-   * The time allowed for the broker to requeue a closed consumer's buffer. The broker requeues
-   * after confirming the close, once its journal is written; a consumer opened sooner would get
-   * later messages first.
+   * The time allowed for the broker to requeue a closed consumer's buffer. The broker confirms the
+   * close first, and requeues only after writing its journal. A consumer opened sooner would get
+   * messages out of order.
    */
   static final Duration REQUEUE_DELAY = Duration.ofMillis(200);
 
@@ -76,16 +76,12 @@ final class QueueConsumers {
   /** The links by queue, in the order of {@link #queues}. */
   private final Map<String, Link> links = new LinkedHashMap<>();
 
-  /** The links that have a consumer. */
   private final Map<MessageConsumer, Link> byConsumer = new LinkedHashMap<>();
 
   /** The paused queues whose consumer may have messages. */
   private final Set<Link> skipped = new HashSet<>();
 
-  /**
-   * How consumers attach: the configured attachment, until {@link #probe} sets the one with
-   * resolved names.
-   */
+  /** How consumers attach; {@link #probe} replaces it with a copy that has resolved names. */
   private Attachment attachment;
 
   private boolean open;
@@ -93,7 +89,7 @@ final class QueueConsumers {
   /** Whether the consumers have no prefetch. */
   private boolean pulling;
 
-  /** The earliest time, by the monotonic ticker, for creating new consumers. */
+  /** The earliest {@link #ticker} time for creating new consumers. */
   private long openFrom;
 
   /** The index of the queue being pulled from, when there is no prefetch. */
@@ -163,8 +159,8 @@ final class QueueConsumers {
   }
 
   /**
-   * Whether to pull each message instead of prefetching. With several queues, one message per queue
-   * is assumed to fit into the byte budget until it overflows.
+   * Whether to pull each message instead of prefetching. With several queues, the byte budget
+   * forces pulling only after an overflow, and only while it cannot hold one message per queue.
    */
   private boolean mustPull() {
     ByteBudget budget = credit.budget();
@@ -215,7 +211,6 @@ final class QueueConsumers {
     return Objects.requireNonNull(links.get(queue));
   }
 
-  /** Counts a message as settled, whatever the outcome. */
   void settled(Delivery delivery) {
     link(delivery.queue()).unsettled--;
   }
@@ -232,7 +227,6 @@ final class QueueConsumers {
     return attachment;
   }
 
-  /** Whether each message must be pulled. */
   boolean areWithoutPrefetch() {
     return pulling;
   }
@@ -244,7 +238,7 @@ final class QueueConsumers {
    */
   void probe(Attachment resolved) throws BrokerException {
     attachment = resolved;
-    // Reset the count: it includes the lookup's responses, which are not requeued messages.
+    // Reset the count: it includes management responses, which must not count as requeued.
     prefetch.takeBuffered();
     pulling = true;
     open = true;

@@ -21,9 +21,9 @@ import org.apache.qpid.jms.JmsConnection;
 /**
  * One connection with its JMS sessions and consumers, from its opening to its loss.
  *
- * <p><b>Limit.</b> The client grants new credit as soon as a message is taken, whatever is still
- * unsettled. So capacity is reserved for the consumers' prefetch, which normally keeps prefetched
- * and unsettled messages together within {@code max.in.flight.messages}.
+ * <p><b>Limit.</b> The client grants new credit as soon as a message is taken, however many
+ * messages are unsettled. So capacity is reserved for the consumers' prefetch, which normally keeps
+ * prefetched and unsettled messages together within {@code max.in.flight.messages}.
  *
  * <p>Owned by the engine's thread, except {@link #signal}.
  */
@@ -35,8 +35,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   private static final String SETTLEMENT = "JMS_AMQP_ACK_TYPE";
 
   /**
-   * The number of queues per JMS session, limited because the client visits all of a session's
-   * consumers for each message received.
+   * The target number of queues per JMS session. It is low because the client iterates over all of
+   * a session's consumers for each message received.
    */
   private static final int QUEUES_PER_SESSION = 50;
 
@@ -98,8 +98,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     this.classic = ArtemisConnections.isClassic(connection);
     this.closeTimeout = connection.getCloseTimeout();
     if (closeTimeout > 0) {
-      // The client uses the same timeout for closing a consumer, whose response arrives after all
-      // prefetched messages. A timeout there would end the connection and cause duplicates.
+      // The close timeout also applies to closing a consumer, which the broker confirms only after
+      // all prefetched messages. Timing out would end the connection and cause duplicates.
       connection.setCloseTimeout(Math.max(closeTimeout, connection.getRequestTimeout()));
     }
   }
@@ -170,8 +170,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   }
 
   /**
-   * Returns the messages before the first empty body, and releases the rest. After the byte budget
-   * overflows, an empty body may be a dropped body.
+   * Returns the messages before the first empty body, and releases the rest. After a byte budget
+   * overflow, an empty body may have been discarded on arrival.
    */
   private List<Delivery> withBodies(List<Delivery> taken) throws BrokerException {
     List<Delivery> whole =
@@ -194,7 +194,6 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     return consumers.poll(max, maxBytes);
   }
 
-  /** See {@link QueueConsumers#suspend}. */
   void suspend() throws BrokerException {
     signals.signal.check();
     consumers.suspend();
@@ -206,7 +205,6 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     consumers.close();
   }
 
-  /** Settles the given messages individually. */
   void settle(List<Delivery> deliveries, AmqpOutcome outcome) throws BrokerException {
     signals.signal.checkConnection();
     try {

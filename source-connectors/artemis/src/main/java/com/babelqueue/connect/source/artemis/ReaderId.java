@@ -9,10 +9,10 @@ import org.apache.qpid.jms.util.IdGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The container id of a task's connections, the same on every worker. The broker thus refuses a new
- * connection until it has dropped the old one, which may be half-open or belong to a frozen worker.
- * Otherwise the new connection's messages would overtake those held for the old connection
- * (SOURCE-6).
+ * The AMQP container id (JMS client id) of a task's connections, the same on every worker. The
+ * broker thus refuses a new connection until it has dropped the old one, which may be half-open or
+ * belong to a frozen worker. Otherwise the new connection's messages would overtake those held for
+ * the old connection (SOURCE-6).
  *
  * <p>Owned by the engine's thread.
  */
@@ -50,8 +50,8 @@ final class ReaderId extends IdGenerator {
   }
 
   /**
-   * Records that another connection has the id. After {@link #MAX_WAIT} that connection must belong
-   * to another Connect cluster's live task, so this task takes a random id.
+   * Records that another connection has the id. After {@link #MAX_WAIT} that connection is assumed
+   * to be another Connect cluster's, and this task takes a random id.
    */
   void refused(long now) {
     if (refusedSince == null) {

@@ -18,7 +18,7 @@ final class SessionSignals extends ConnectionLoss {
 
   private final ArtemisFailures failures;
 
-  /** The consumers that may have messages, in the order of their turns; guarded by this. */
+  /** The consumers that may have messages, in polling order; guarded by this. */
   private final Set<MessageConsumer> available = new LinkedHashSet<>();
 
   SessionSignals(ArtemisFailures failures) {
@@ -41,7 +41,7 @@ final class SessionSignals extends ConnectionLoss {
     signal.fail(failures.inUse("the connection was lost", cause));
   }
 
-  /** Queues a consumer for a turn, unless it is already queued. */
+  /** Queues a consumer for polling, unless it is already queued. */
   synchronized void setAvailable(MessageConsumer consumer) {
     available.add(consumer);
   }

@@ -138,7 +138,7 @@ final class TrialConsumerCheck {
     if (needsFullName(named) || (types.isEmpty() && !lookup.createsAddress(name.address()))) {
       throw needsQualifiedName(named);
     }
-    // The unqualified name would create an address.
+    // Use the qualified name, since a consumer on the unqualified name would create an address.
     return unlessDisturbed(named.qualifiedName(), List.of(named));
   }
 
@@ -184,7 +184,7 @@ final class TrialConsumerCheck {
       return toBeCreated("Queue", name);
     }
     if (lookup.createsAddress(name.address()) && lookup.knowsPrefixes()) {
-      // The broker would create the address, and then refuse.
+      // The broker would create the address, and then refuse the trial consumer.
       throw BrokerException.unusable(
           SETTING,
           "queue " + name.name() + " does not exist; create it, or correct the name",

@@ -72,12 +72,11 @@ record AckHandle(
    * @param batchIndex the message's index in its producer's batch; -1 if unbatched
    */
   record Position(long ledger, long entry, int partition, int batchIndex) {
-    /** The position of the message's batch. */
     Position batch() {
       return new Position(ledger, entry, partition, -1);
     }
 
-    /** Returns the name of the entry that holds the batch or the unbatched message. */
+    /** Returns {@code ledger:entry:partition}, which all messages of a batch share. */
     String entryName() {
       return ledger + ":" + entry + ":" + partition;
     }
@@ -96,11 +95,9 @@ record AckHandle(
    * The original message fields that a dead-letter copy needs and a {@link Delivery} does not
    * preserve.
    *
-   * @param topic with its partition
-   * @param key null without one
+   * @param topic the topic name, with any partition suffix @param key null if unset
    * @param binaryKey whether {@code key} is the Base64 of a key set as bytes
-   * @param orderingKey null without one
-   * @param eventTime in ms; 0 without one
+   * @param orderingKey null if unset @param eventTime in ms; 0 if unset
    * @param nullValue whether the value is null instead of empty
    */
   record Origin(

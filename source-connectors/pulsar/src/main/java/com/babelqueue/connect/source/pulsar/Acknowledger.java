@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settles messages and waits, for a bounded time, until Pulsar has stored the result.
  *
- * <p>An accepted message without a timely response is released: that changes nothing if the
+ * <p>If an acknowledgement times out, the caller releases the message. That changes nothing if the
  * acknowledgement was stored, and otherwise causes a redelivery. The receiver's lock is not held
  * while waiting, so receiving continues.
  */
 final class Acknowledger {
-  /** The time within which all responses to one call must arrive. */
+  /** The timeout of one {@link #acknowledge} or {@link #copy} call. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -44,8 +44,8 @@ final class Acknowledger {
   }
 
   /**
-   * Acknowledges exactly these messages, even within a producer's batch. Failures are retried while
-   * there is time, since the client reconnects by itself.
+   * Acknowledges exactly these messages, even within a producer's batch. Failures are retried until
+   * {@link #TIMEOUT}, since the client reconnects by itself.
    *
    * @return the failed messages, which the caller must {@link #release} or keep in flight
    */

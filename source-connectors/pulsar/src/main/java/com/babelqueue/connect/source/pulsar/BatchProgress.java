@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A subscription reset must redeliver the whole batch, but the client is not told of resets. So
  * a batch's progress is dropped on either sign of a reset. One sign is a disconnect after the whole
- * batch's acknowledgement was sent. The other is a redelivery of the acknowledged entry before the
- * batch.
+ * batch's acknowledgement was sent. The other is a redelivery of the acknowledged entry that
+ * precedes the batch.
  *
  * <p>Guarded by the receiver's lock.
  */
@@ -71,7 +71,7 @@ final class BatchProgress {
         following.put(previous.position().batch(), batch);
       }
     }
-    // After a release, redeliveries of the batch may still be in flight.
+    // Keep tracking a batch after a release, since its redeliveries may still arrive.
     if (batch != null && batch.isSettled() && !batch.redelivering) {
       batches.remove(handle.position().batch());
     }

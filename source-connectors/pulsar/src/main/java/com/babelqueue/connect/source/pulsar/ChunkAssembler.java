@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Joins chunks into messages, in the order of their last chunks, and acknowledges nothing.
  *
- * <p>Incomplete messages may take half of {@code max.in.flight.bytes}, or the size of one message.
- * Beyond that some payloads are evicted. When the last chunk of such a message arrives, reading
- * stops, and the consumers are replaced. The broker then redelivers the message's chunks, which now
- * stay in memory.
+ * <p>Incomplete messages may take half of {@code max.in.flight.bytes}; a single message may take
+ * more. Beyond that limit, payloads are evicted. When the last chunk of an evicted message arrives,
+ * reading stops, and the consumers are replaced. The broker then redelivers the message's chunks,
+ * which now stay in memory.
  *
  * <p>A stalled message is read again once, since another consumer may have received or acknowledged
  * the missing chunks. If the message stays incomplete, its chunks are delivered one by one as
@@ -56,8 +56,8 @@ final class ChunkAssembler {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * The most incomplete messages to track. Older ones are forgotten, and stay unacknowledged on the
-   * broker.
+   * The most incomplete messages to track. Beyond this, the oldest are forgotten, and stay
+   * unacknowledged on the broker.
    */
   private static final int MAX_INCOMPLETE = 10_000;
 
@@ -70,7 +70,7 @@ final class ChunkAssembler {
   /** The incomplete messages, in the order of their first chunks. */
   private final Map<Key, ChunkedMessage> incomplete = new LinkedHashMap<>();
 
-  /** When each message was found to be stalled, by {@link #clock}. */
+  /** The {@link #clock} time at which each message was found stalled. */
   private final Map<Key, Long> stalled = new HashMap<>();
 
   private final Deque<Delivery> ready = new ArrayDeque<>();
@@ -78,7 +78,7 @@ final class ChunkAssembler {
   /** The chunked message that new consumers must read again. It is never evicted. */
   private @Nullable Key awaited;
 
-  /** When new consumers became necessary, by {@link #clock}; null while they are not. */
+  /** The {@link #clock} time at which reading stopped to await new consumers; otherwise null. */
   private @Nullable Long blockedAt;
 
   /** The assembler's clock, in nanoseconds. It advances only while the task polls. */
@@ -90,8 +90,8 @@ final class ChunkAssembler {
   private @Nullable Long polledAt;
 
   /**
-   * @param redeliver requests a topic's entries again, and returns false if that needs new
-   *     consumers
+   * @param redeliver requests redelivery of a topic's entries; returns false if the consumers must
+   *     be replaced instead
    */
   ChunkAssembler(PulsarSourceConfig config, BiPredicate<String, List<MessageId>> redeliver) {
     this.redeliver = redeliver;
@@ -203,7 +203,6 @@ final class ChunkAssembler {
     }
   }
 
-  /** The next delivery; null when there is none. */
   @Nullable Delivery poll() {
     return ready.poll();
   }

@@ -28,7 +28,7 @@ final class ChunkedMessage {
 
   private boolean inMemory = true;
 
-  /** When a chunk arrived last, by the assembler's clock. */
+  /** The latest chunk's arrival time on {@link ChunkAssembler}'s clock. */
   long progressAt;
 
   /**
@@ -45,7 +45,7 @@ final class ChunkedMessage {
    * Adds a chunk, in any order and any number of times.
    *
    * @return chunks that turn out to belong to an abandoned message: a producer that restarts under
-   *     its old name reuses identifiers
+   *     its old name reuses chunk UUIDs
    */
   List<Delivery> add(int index, Taken taken) {
     MessageId id = taken.message().getMessageId();

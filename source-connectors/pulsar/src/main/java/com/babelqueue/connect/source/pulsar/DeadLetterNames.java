@@ -42,7 +42,8 @@ final class DeadLetterNames {
   }
 
   /**
-   * Reports an invalid name, or one that equals its own source topic and would loop its messages.
+   * Reports a dead-letter topic name that is invalid, or equals the source topic and would cause a
+   * loop.
    */
   void check(List<String> queues, BiConsumer<String, String> problems) {
     if (!localName("any").matches("[^/\\s]+")) {
@@ -53,7 +54,6 @@ final class DeadLetterNames {
     }
   }
 
-  /** The full name of a topic's dead-letter topic. */
   String topicFor(PulsarTopic origin) {
     return namespace(origin.fullName()) + localName(origin.queue());
   }

@@ -89,7 +89,8 @@ final class DeadLetterProducers {
                   schema == null ? Schema.BYTES : new EncodedSchema(SchemaHeader.read(schema)))
               .loadConf(Map.of("initialSubscriptionName", names.subscription()))
               .topic(target.topic())
-              // A message that came in chunks, or compressed, may exceed the size limit.
+              // Enable chunking, since a joined or decompressed body may exceed the broker's size
+              // limit.
               .enableBatching(false)
               .enableChunking(true)
               .createAsync();

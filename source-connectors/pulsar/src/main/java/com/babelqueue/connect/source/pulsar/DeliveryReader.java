@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Converts the client's messages to deliveries. Immutable.
  *
  * @param largestMessage the most bytes that a body may have
- * @param forwards whether an unreadable message would be written to the ordinary topic
+ * @param forwards whether {@code poison.policy} is {@code forward}
  * @param keyShared whether the subscription guarantees the order of each key
  */
 record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) {
@@ -76,7 +76,7 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
   /**
    * Converts a chunk whose message will never complete.
    *
-   * @param ids the ids of all entries that hold it
+   * @param ids the ids of all stored copies of the chunk
    */
   Delivery loneChunk(Taken chunk, List<MessageId> ids) {
     return read(

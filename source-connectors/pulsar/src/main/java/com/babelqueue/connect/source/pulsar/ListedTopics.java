@@ -73,8 +73,8 @@ final class ListedTopics {
   }
 
   /**
-   * Removes and returns the awaited topics that exist. Only a missing topic stays awaited; a
-   * missing permission or an unavailable cluster throws.
+   * Moves the topics that exist from {@link #awaited} to the result. Throws on a missing permission
+   * or an unavailable cluster.
    *
    * @param limit zero to use only completed lookups
    */

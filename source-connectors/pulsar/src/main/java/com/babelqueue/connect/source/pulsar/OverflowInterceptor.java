@@ -19,10 +19,7 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
   private final ByteBudget budget;
   private final ChunkPins pins;
 
-  /**
-   * The number of messages that have arrived but are still in the client's queue or lost their
-   * bodies.
-   */
+  /** The number of messages still in the client's queue, or discarded after an overflow. */
   private final AtomicInteger waiting = new AtomicInteger();
 
   OverflowInterceptor(ByteBudget budget, ChunkPins pins) {
@@ -62,7 +59,7 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
     return message;
   }
 
-  /** Counts a message taken from the client; returns whether it certainly has its body. */
+  /** Counts a message taken from the client; returns false if its body may have been dropped. */
   boolean taken(Message<?> message) {
     budget.release(startsEntry(message) ? 1 : 0, message.size(), false);
     if (budget.hasOverflowed()) {

@@ -34,18 +34,18 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Batches.</b> A receive takes what the client holds, up to the free capacity. The client's
  * batch receive is unsuitable, since its size is fixed when subscribing.
  *
- * <p><b>Suspension</b> closes the consumers, since permits cannot be revoked. While messages are
- * unsettled, a consumer without permits replaces the closed one, to settle them. The replacement
- * makes the cluster offer those messages to other consumers. It is therefore skipped if the
- * in-flight limit already withholds permits, as when Kafka stalls. The consumer of an Exclusive or
- * Failover subscription always stays, since a standby would take over permanently.
+ * <p><b>Suspension</b> closes the consumers, since permits cannot be revoked. If messages are
+ * unsettled, a new consumer without permits is opened to settle them. Closing makes the cluster
+ * offer those messages to other consumers, so the consumers stay open if the in-flight limit
+ * already withholds permits, as when Kafka stalls. The consumer of an Exclusive or Failover
+ * subscription always stays open, since a standby would take over permanently.
  *
  * <p><b>Stop.</b> Closing the consumers requeues everything at once and in order, unlike negative
  * acknowledgements, which are delayed. If no other consumer is connected, the cluster then resets
  * the redelivery counts.
  *
- * <p>{@link Receiver} documents the threading rules. All state is guarded by this; no thread holds
- * the lock while it waits for messages or for settlement responses.
+ * <p>{@link Receiver} documents the threading rules. All state is guarded by {@code this}; no
+ * thread holds the lock while it waits for messages or for settlement responses.
  */
 final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, PulsarSession> {
   static final long ONLY_EPOCH = 0;
@@ -68,7 +68,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   /** The messages passed to the engine and not settled. */
   private final Set<Position> unsettled = new HashSet<>();
 
-  /** The entries of the unsettled messages that came in chunks. */
+  /** The chunk positions of unsettled chunked messages. */
   private final Set<Position> unsettledChunks = new HashSet<>();
 
   private final DeliveryReader reader;
@@ -136,7 +136,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   /**
    * Takes the available messages without waiting.
    *
-   * @param asks whether the next arrival should signal if no message is available
+   * @param asks whether to start an asynchronous receive if no message is available
    */
   private synchronized List<Delivery> poll(int maxMessages, long maxBytes, boolean asks)
       throws BrokerException {
@@ -187,8 +187,8 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
         }
         if (assemble(next, chunks)) {
           credit.received(next.source(), next.message().size(), false, now);
-          // Count chunks that complete no message against the byte limit, so that this call ends
-          // soon.
+          // Chunks of incomplete messages also count against the byte limit, so that this call
+          // ends.
           left -= chunks.hasReady() ? 0 : next.message().size();
           continue;
         }

@@ -29,13 +29,14 @@ import org.apache.pulsar.common.api.EncryptionContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client and its subscriptions. The client outlives the consumers, which are closed while nobody
- * reads. Guarded by the receiver's lock.
+ * A client and its subscriptions. The client outlives the consumers, which are closed while the
+ * receiver is suspended. Guarded by the receiver's lock.
  *
  * <p>The cluster counts both unsettled and prefetched messages as delivered. Together they stay
  * within {@link SourceConfig#MAX_IN_FLIGHT_MESSAGES}, which is below the cluster's limit per
- * consumer. Exceptions are a producer's batch, which arrives whole, the client's minimum prefetch
- * for each of many topics, and the extra capacity while a topic is paused.
+ * consumer. Three things may exceed that maximum: a producer's batch, which arrives whole; the
+ * client's minimum prefetch per topic, if there are many topics; and the extra capacity while a
+ * topic is paused.
  */
 final class PulsarSession implements PushReceiver.Session {
 
@@ -172,8 +173,8 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   private TopicSubscription begin(String topic) {
-    // Start a pattern with a window of one: each matching topic gets that window, and the number of
-    // topics is not known yet.
+    // Start a pattern with a prefetch window of one: each matching topic gets that window, and the
+    // number of topics is not known yet.
     int window = config.pattern() == null ? credit.window(topic) : 1;
     ClientQueue queue = new ClientQueue(window, topics.getOrDefault(topic, 0));
     return TopicSubscription.begin(client, config, wakeup, topic, queue, overflow);
@@ -220,7 +221,8 @@ final class PulsarSession implements PushReceiver.Session {
    * appeared.
    *
    * @param unsettled how many messages the engine has not settled
-   * @return whether the subscriptions can be read now; if not, the signal says when to retry
+   * @return whether the subscriptions can be read now; if not, retry after waiting on {@link
+   *     #signal}
    */
   boolean resubscribe(int unsettled, long now) throws BrokerException {
     chunks.tick(now);
@@ -287,7 +289,6 @@ final class PulsarSession implements PushReceiver.Session {
     return rotating;
   }
 
-  /** See {@link TopicSubscription#repeatPermits}. */
   void repeatPermits() {
     subscriptions.forEach(TopicSubscription::repeatPermits);
   }
@@ -317,7 +318,7 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   /**
-   * Checks that at least one topic is connected; a single disconnected topic is no outage.
+   * Checks that at least one topic is connected; some disconnected topics alone are not an outage.
    *
    * @param now the ticker's value
    * @throws BrokerException an outage, if none was connected for {@link #RECONNECT_GRACE_PERIOD}
@@ -415,7 +416,7 @@ final class PulsarSession implements PushReceiver.Session {
         .toList();
   }
 
-  /** Requests a redelivery of entries; returns false if that needs new consumers. */
+  /** Requests a redelivery of entries; returns false if the consumers must be replaced instead. */
   private boolean redeliver(String source, List<MessageId> ids) {
     if (isOnlyReader()) {
       return false;
@@ -437,7 +438,7 @@ final class PulsarSession implements PushReceiver.Session {
     return deadLetters;
   }
 
-  /** Closes the consumers, so that the cluster delivers to others. */
+  /** Closes the consumers, so that the cluster delivers to other consumers. */
   void leave() {
     subscriptions.forEach(TopicSubscription::leave);
     subscriptions.forEach(subscription -> subscription.awaitLeft(clients));

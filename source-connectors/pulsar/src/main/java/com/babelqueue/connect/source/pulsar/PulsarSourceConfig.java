@@ -30,9 +30,8 @@ import org.apache.pulsar.client.api.SubscriptionType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of the Pulsar source: the topics, the subscription, and everything that {@link
- * PulsarSettings} and {@link SourceConfig} share with other connectors. Immutable; any thread may
- * read it.
+ * The settings of the Pulsar source, including those of {@link PulsarSettings} and {@link
+ * SourceConfig}. Immutable; any thread may read it.
  */
 public final class PulsarSourceConfig extends SourceConfig {
   private static final EnumSetting<SubscriptionType> TYPES =
@@ -87,7 +86,7 @@ public final class PulsarSourceConfig extends SourceConfig {
               "Where a new subscription starts: earliest (the oldest retained message) or latest "
                   + "(new messages).");
 
-  /** The cluster's limit of unacknowledged messages; the default is Pulsar's. */
+  /** The default is Pulsar's own {@code maxUnackedMessagesPerConsumer}. */
   private static final Setting<Integer> MAX_UNACKED =
       Setting.integer("pulsar.max.unacked.messages", 50_000, Range.atLeast(0))
           .low(
@@ -120,9 +119,6 @@ public final class PulsarSourceConfig extends SourceConfig {
   private final EncryptionKeys keys;
   private final @Nullable Pattern pattern;
 
-  /**
-   * @param props the connector's or the task's settings
-   */
   PulsarSourceConfig(Map<String, String> props) {
     super(CONFIG_DEF, props);
     this.settings = new PulsarSettings(this);
@@ -154,7 +150,6 @@ public final class PulsarSourceConfig extends SourceConfig {
     return defineCommon(def, DEFAULT_IN_FLIGHT);
   }
 
-  /** Reports invalid combinations of settings. */
   void check(BiConsumer<String, String> problems) {
     boolean listed = !TOPICS.of(this).isEmpty();
     if (!listed && pattern == null) {
@@ -306,8 +301,8 @@ public final class PulsarSourceConfig extends SourceConfig {
   }
 
   /**
-   * Opens the topics' statistics, which the caller closes; empty without an admin URL, and for a
-   * pattern.
+   * Opens a client for topic statistics, which the caller closes; empty without an admin URL, and
+   * for a pattern.
    */
   Optional<TopicStats> openStats() throws BrokerException {
     String url = TopicStats.ADMIN_URL.of(this);

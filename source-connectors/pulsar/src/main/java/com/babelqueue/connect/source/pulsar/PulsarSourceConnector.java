@@ -19,7 +19,7 @@ import org.apache.kafka.connect.connector.Task;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 
-/** Brings the messages of Apache Pulsar topics into Kafka topics, at least once. */
+/** Moves messages from Apache Pulsar topics into Kafka topics. */
 public final class PulsarSourceConnector extends BridgeSourceConnector {
   @Override
   public ConfigDef config() {
@@ -55,7 +55,7 @@ public final class PulsarSourceConnector extends BridgeSourceConnector {
       }
       new ListedTopics(config, clients, client).find(limit, false);
     } finally {
-      // Waiting for the client's threads would use up the validation's time.
+      // Do not wait for the client to shut down, or validation could time out.
       PulsarClients.abandon(client);
     }
   }

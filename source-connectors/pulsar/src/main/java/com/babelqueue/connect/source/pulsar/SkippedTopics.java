@@ -53,7 +53,7 @@ final class SkippedTopics {
     }
   }
 
-  /** Returns the skipped matches. Any thread. */
+  /** May be called from any thread. */
   List<SkippedMatches> current() {
     return skipped.current();
   }

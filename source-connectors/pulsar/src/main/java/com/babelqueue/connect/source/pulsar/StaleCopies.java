@@ -20,7 +20,7 @@ final class StaleCopies {
   private final Map<Position, TopicSubscription> acknowledgedOn = new HashMap<>();
 
   /**
-   * @param unsettled the receiver's live set, which is only read
+   * @param unsettled the receiver's live set of unsettled messages; never modified here
    */
   StaleCopies(Set<Position> unsettled) {
     this.unsettled = unsettled;

@@ -24,7 +24,10 @@ import java.util.stream.Collectors;
 final class TopicPattern {
   private static final String SCHEME = "persistent://";
 
-  /** An escaped slash, since the client finds the namespace by splitting its pattern at slashes. */
+  /**
+   * A regex escape for a slash. The client finds the namespace by splitting its pattern at literal
+   * slashes.
+   */
   private static final String SLASH = "\\x2F";
 
   private static final Pattern LIKE_A_REGEX = Pattern.compile("(^|[-_/])\\.\\*|[\\\\\\[(|+?^]");
@@ -35,13 +38,14 @@ final class TopicPattern {
   private final Map<String, SkipReason> skips = new LinkedHashMap<>();
 
   /**
-   * @param pattern with scheme and namespace
+   * @param pattern the regex, including scheme and namespace
    */
   TopicPattern(Pattern pattern, PulsarSourceConfig config) {
     this.pattern = pattern;
     EXCLUDE.of(config).forEach(entry -> skips.put(path(entry), SkipReason.EXCLUDED));
     if (config.rejects()) {
-      // Reading dead letters would reject them again, each time to a further topic.
+      // Skip dead-letter topics, or their messages would be rejected again, each time to a new
+      // topic.
       skips.putIfAbsent(path(config.deadLetters().wildcard()), SkipReason.OWN_REJECTS);
     }
   }
@@ -93,8 +97,9 @@ final class TopicPattern {
 
   /**
    * Returns the pattern for the client, which matches it against {@code tenant/namespace/name}
-   * without a partition. The first alternative only names the namespace; the second applies the
-   * exclusions to the user's whole pattern, which may itself have alternatives.
+   * without a partition. The regex has two alternatives. The first never matches, and only tells
+   * the client the namespace; the second applies the exclusions to the user's whole pattern, which
+   * may itself have alternatives.
    */
   Pattern forClient() {
     if (!skipsAny()) {
@@ -138,7 +143,10 @@ final class TopicPattern {
     return topics.stream().map(TopicPattern::withoutScheme).filter(matches).sorted().toList();
   }
 
-  /** Adds a namespace's matching topics to the survey, and returns the first few that are read. */
+  /**
+   * Adds a namespace's matching topics to the survey, and returns the first few that are not
+   * skipped.
+   */
   List<String> survey(Collection<String> topics, QueueSurvey survey) {
     Map<String, SkipReason> skipped = skippedAmong(topics);
     List<String> read = new ArrayList<>();

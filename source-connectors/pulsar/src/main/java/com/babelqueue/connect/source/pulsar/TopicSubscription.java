@@ -20,11 +20,11 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer of a topic, or of a pattern's topics, from subscribing to closing.
+ * One consumer of a topic, or of a pattern's topics.
  *
- * <p>Pulsar pushes within the permits that the client sends for the free space in its queue. A
- * permit cannot be revoked, so the queue is small, and a paused client sends no permits. {@link
- * #queue} limits how many messages the client may prefetch.
+ * <p>The client sends one permit per free place in its receiver queue, and Pulsar pushes one
+ * message per permit. A permit cannot be revoked, so the queue is small, and a paused client sends
+ * no permits. {@link #queue} limits how many messages the client may prefetch.
  *
  * <p>Guarded by the receiver's lock.
  */
@@ -58,7 +58,7 @@ final class TopicSubscription {
 
   private boolean paused = true;
 
-  /** Whether the cluster may have got permits since the last message was taken. */
+  /** Whether permits may have been sent since the last message was taken. */
   private boolean permitted;
 
   /**
@@ -202,7 +202,7 @@ final class TopicSubscription {
     return asked != null && asked.isDone();
   }
 
-  /** Requests the next message, and signals when it arrives. */
+  /** Starts an asynchronous receive that signals on arrival. */
   void ask() {
     if (asked == null) {
       asked = consumer().receiveAsync();
@@ -212,7 +212,8 @@ final class TopicSubscription {
 
   /**
    * Signals when the future is done. Callers must check this future, not the one from {@code
-   * whenComplete}: the latter completes after the signal, so a caller could miss the signal.
+   * whenComplete}: the latter completes after the signal, so a woken caller could find it
+   * unfinished.
    */
   private void signalAfter(CompletableFuture<?> future) {
     CompletableFuture<?> unused = future.whenComplete((result, failure) -> wakeup.wakeup());
@@ -226,8 +227,8 @@ final class TopicSubscription {
    */
   @Nullable Message<byte[]> take(PulsarClients clients) throws BrokerException {
     if (asked == null && queue.hasCommon()) {
-      // Taking on this thread would race with the client's thread, which would then request more
-      // from the partitions than the shared queue holds.
+      // Receive asynchronously. A synchronous receive would race with the client's thread, which
+      // would then request more from the partitions than their shared queue holds.
       ask();
     }
     if (asked != null && !asked.isDone()) {

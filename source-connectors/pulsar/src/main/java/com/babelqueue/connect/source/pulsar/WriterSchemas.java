@@ -17,8 +17,7 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the schemas under which messages were written, and remembers them. Guarded by the
- * receiver's lock.
+ * Looks up and caches the schemas that messages were written with. Guarded by the receiver's lock.
  */
 final class WriterSchemas {
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(8);

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * The broker's limits on consuming. Clients cannot query them, so each is parsed from the close
  * reason of a connection that exceeded it.
  *
- * <p>It outlives connections. Owned by the engine's thread.
+ * <p>An instance outlives connections. Owned by the engine's thread.
  */
 final class BrokerLimits {
   private static final EscapingLogger LOG = EscapingLogger.of(BrokerLimits.class);
@@ -54,9 +54,7 @@ final class BrokerLimits {
     }
   }
 
-  /**
-   * How many queues a channel may serve, keeping one consumer free for {@link WaitingRedeliveries}.
-   */
+  /** How many queues a channel may serve, leaving one consumer for {@link WaitingRedeliveries}. */
   int queuesPerChannel() {
     return Math.max(1, (fewChannels ? consumers : Math.min(consumers, ASSUMED_CONSUMERS)) - 1);
   }

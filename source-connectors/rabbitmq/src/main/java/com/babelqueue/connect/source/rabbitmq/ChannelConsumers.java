@@ -30,15 +30,16 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of a connection, one per queue, with the windows from the {@link CreditAllocator}.
- * AMQP fixes the prefetch when a consumer starts, so changing a window replaces the consumer. A
- * quorum queue requeues what is in transit to a cancelled consumer, out of order and with a raised
- * delivery count. So a consumer is replaced only when it is idle or its window is full.
+ * The consumers of a connection, one per queue, with prefetch windows from the {@link
+ * CreditAllocator}. AMQP fixes the prefetch when a consumer starts, so changing a window replaces
+ * the consumer. A quorum queue requeues what is in transit to a cancelled consumer, out of order
+ * and with a raised delivery count. So a consumer is replaced only when it is idle or its window is
+ * full.
  *
  * <p>Cancelling a consumer has side effects on two kinds of queue (SOURCE-19). A
  * single-active-consumer queue keeps its consumer and window. A queue that may be auto-delete gets
- * its next consumer before the old one ends; without a window, the new consumer is a
- * <b>placeholder</b> with a prefetch of one.
+ * its next consumer before the old one ends. If the queue has no window, that consumer is a
+ * <b>placeholder</b> with a prefetch of one, which prevents deletion.
  *
  * <p>Waiting for each consumer's response would cost a round trip per queue. So normally only a
  * channel's first consumer is registered with the client; the others, in {@link #unregistered}, use
@@ -74,7 +75,7 @@ final class ChannelConsumers {
    */
   private final Map<String, QueueConsumer> unregistered = new ConcurrentHashMap<>();
 
-  /** For each queue, the tag of the one ended consumer still in {@link #unregistered}. */
+  /** The tag of each queue's last ended consumer, which stays in {@link #unregistered}. */
   private final Map<String, String> endedTags = new HashMap<>();
 
   /**
@@ -128,7 +129,7 @@ final class ChannelConsumers {
     channels.all().forEach(channel -> channel.setDefaultConsumer(new Unregistered(channel)));
   }
 
-  /** Whether any consumer runs that {@link #suspend} would stop. */
+  /** Whether {@link #suspend} would stop any consumer. */
   boolean areRunning() {
     return running.values().stream().anyMatch(this::endsInPause);
   }
@@ -159,8 +160,8 @@ final class ChannelConsumers {
   }
 
   /**
-   * Starts, replaces and cancels consumers to apply those of the allocator's window changes that
-   * are safe now.
+   * Applies the allocator's window changes where currently safe, by starting, replacing or
+   * cancelling consumers.
    *
    * @param mayStart whether queues without a consumer get one
    */
@@ -192,7 +193,7 @@ final class ChannelConsumers {
     unpark();
   }
 
-  /** Lets the parked consumers that have been granted their window deliver again. */
+  /** Resumes each parked consumer that has a window again. */
   private void unpark() throws BrokerException {
     try {
       for (Running waiting : parked) {
@@ -274,8 +275,8 @@ final class ChannelConsumers {
     running.keySet().forEach(queue -> inUse.add(channels.of(queue)));
     List<Running> started = new ArrayList<>();
     for (Grant<String> grant : grants) {
-      // When queues get credit in turns, wait for each consumer's response, which arrives after the
-      // deliveries to earlier consumers.
+      // When queues get credit in turns, register every consumer: waiting for its response lets
+      // earlier consumers' deliveries arrive first.
       boolean registered = inUse.add(channels.of(grant.queue())) || credit.takesTurns();
       started.add(create(grant.queue(), grant.window(), registered));
     }
@@ -284,8 +285,8 @@ final class ChannelConsumers {
   }
 
   /**
-   * Starts a placeholder consumer on each queue that may be auto-delete, so that the previous
-   * connection can close.
+   * Starts a placeholder consumer on each queue that may be auto-delete, so that closing the
+   * previous connection does not delete the queue.
    */
   void startPlaceholders(List<String> queues) throws BrokerException {
     List<Running> started =
@@ -314,7 +315,7 @@ final class ChannelConsumers {
     }
   }
 
-  /** Records that a consumer has its queue's window from now on. */
+  /** Records a consumer and its window as active. */
   private void granted(Running consumer) {
     creditAt = System.nanoTime();
     running.put(consumer.queue(), consumer);
@@ -352,8 +353,8 @@ final class ChannelConsumers {
   }
 
   /**
-   * Returns once the broker has handled everything sent on these channels, whose frames it handles
-   * in order. Takes one round trip in total.
+   * Waits until the broker has handled everything sent on these channels; it handles each channel's
+   * frames in order. Takes one round trip in total.
    */
   void awaitBroker(Collection<Channel> used) throws IOException, BrokerException {
     List<CompletableFuture<?>> responses = new ArrayList<>();
@@ -458,7 +459,6 @@ final class ChannelConsumers {
     }
   }
 
-  /** Counts these deliveries as settled, whatever the outcome. */
   void settled(List<Delivery> deliveries) {
     creditAt = System.nanoTime();
     for (Delivery delivery : deliveries) {

@@ -25,11 +25,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The channels of one connection. Their delivery tags are valid only in this session, which is one
+ * One connection with its channels. Delivery tags are valid only in this session, which is one
  * epoch. The session ends when any channel closes.
  *
- * <p>Only the engine's thread calls this class, except for {@link #signal}. It waits for any helper
- * thread that uses a channel.
+ * <p>Only the engine's thread calls this class, except for {@link #signal}. That thread waits for
+ * any helper thread that uses a channel.
  */
 final class ChannelSession implements PushReceiver.Session {
   private static final int CLOSE_TIMEOUT_MS = 2_000;
@@ -39,7 +39,7 @@ final class ChannelSession implements PushReceiver.Session {
 
   private static final Duration MAX_QUIET_WAIT = Duration.ofSeconds(1);
 
-  /** The interval between checks whether a queue has requeued its messages. */
+  /** The polling interval of {@link #awaitRequeued}. */
   private static final Duration REQUEUE_CHECK = Duration.ofMillis(50);
 
   private static final EscapingLogger LOG = EscapingLogger.of(ChannelSession.class);
@@ -189,9 +189,9 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Whether the messages that the buffer refused may be requeued, which requires all buffered
-   * messages to be taken. They are requeued by closing the channels, since only that keeps their
-   * order with messages in transit, and raises each delivery count by exactly one.
+   * Whether the messages that the full buffer refused may be requeued now; the buffer must be empty
+   * first. They are requeued by closing the channels, since only that keeps their order with
+   * messages in transit, and raises each delivery count by exactly one.
    */
   @Override
   public boolean mayRequeueOverflow() {
@@ -232,8 +232,9 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Whether the task's only queue is empty with nothing in transit; the message count arrives after
-   * all earlier deliveries. False for several queues, since each would take a round trip.
+   * Whether the task's only queue is empty with nothing in transit. A count of zero proves both,
+   * since it arrives after all earlier deliveries. False for several queues, since each would take
+   * a round trip.
    */
   private boolean hasSentAll() throws BrokerException {
     if (queues.size() != 1) {
@@ -255,8 +256,8 @@ final class ChannelSession implements PushReceiver.Session {
   /**
    * Waits until the queues have no consumer, and so have requeued a closed channel's messages. A
    * consumer started sooner would get later messages first. If other clients consume too, there is
-   * no order to keep, and the wait times out. {@link #handOver} has already waited for possibly
-   * auto-delete queues, which always have a consumer.
+   * no order to keep, and the wait times out. Queues that may be auto-delete are skipped: they
+   * always have a consumer, and {@link #handOver} has waited for them.
    */
   void awaitRequeued(Collection<String> overflowed, Duration limit)
       throws BrokerException, InterruptedException {
@@ -372,8 +373,8 @@ final class ChannelSession implements PushReceiver.Session {
 
   /**
    * Starts the next session's consumers on queues that may be auto-delete, and then closes this
-   * session. Does nothing unless this session was left open for that purpose. On return, classic
-   * queues have requeued this session's messages.
+   * session. Does nothing unless {@link #prepareReconnect} returned true. On return, classic queues
+   * have requeued this session's messages.
    */
   void handOver(ChannelSession next) throws BrokerException {
     if (!overlaps) {
@@ -396,7 +397,7 @@ final class ChannelSession implements PushReceiver.Session {
     connection.abort(CLOSE_TIMEOUT_MS);
     limits.learn(connection);
     int unseen = buffer.close();
-    // Count only the messages that the task chose to requeue.
+    // Count buffered messages as requeued only after a drain, not after a failure.
     credit.budget().requeued(drained ? unseen : 0);
   }
 

@@ -19,7 +19,7 @@ record DeliveryLimit(int count, boolean deadLetters) {
   /** The default limit from RabbitMQ 4 on. */
   private static final long DEFAULT = 20;
 
-  /** Validates the setting that tells the connector the delivery limit of a broker policy. */
+  /** Validates {@code rabbitmq.delivery.limit.by.policy}. */
   static final ConfigDef.Validator VALIDATOR =
       ValueCheck.ofText("empty, -1, or a number of deliveries", DeliveryLimit::check);
 
@@ -27,7 +27,8 @@ record DeliveryLimit(int count, boolean deadLetters) {
    * Resolves a quorum queue's limit as RabbitMQ does: the lower of argument and policy wins;
    * negative means unlimited.
    *
-   * @param argument the queue argument's limit; null if unset, like {@code policy}
+   * @param argument the queue argument's limit; null if unset @param policy the policy's limit;
+   *     null if unset
    * @param limitedByDefault whether the broker applies a default limit
    */
   static DeliveryLimit of(

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The unsettled delivery tags of one channel, which decide how many messages one frame may settle.
- * AMQP's {@code multiple} covers every unsettled tag up to the named tag, so it is used only if all
- * those tags are being settled.
+ * Tracks one channel's unsettled delivery tags, to settle them in few frames. AMQP's {@code
+ * multiple} covers every unsettled tag up to the named tag, so it is used only if all those tags
+ * are being settled.
  *
  * <p>Owned by the engine's thread.
  */
@@ -77,6 +77,6 @@ final class DeliveryTags {
     return frames;
   }
 
-  /** Settles one tag, or with {@code multiple} every unsettled one up to it. */
+  /** A frame that settles one tag or, with {@code multiple}, all unsettled tags up to it. */
   record Frame(long tag, boolean multiple) {}
 }

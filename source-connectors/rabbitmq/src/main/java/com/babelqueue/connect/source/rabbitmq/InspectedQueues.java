@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Caches the traits of a task's queues. Each is inspected once, not after every reconnect, since
- * each probe leaves a line in the broker's log. Owned by the engine's thread.
+ * Caches the traits of a task's queues. Each queue is inspected once, not after every reconnect,
+ * since each probe leaves a line in the broker's log. Owned by the engine's thread.
  */
 final class InspectedQueues {
   private final Map<String, QueueTraits> traits = new HashMap<>();
@@ -24,7 +24,7 @@ final class InspectedQueues {
   /**
    * Inspects newly configured queues, and forgets queues that are no longer configured.
    *
-   * @throws BrokerException as {@link QueueSafetyCheck#run} says
+   * @throws BrokerException see {@link QueueSafetyCheck#run}
    */
   void update(RabbitMqSourceConfig config, RabbitMqFailures failures, Connection connection)
       throws BrokerException {

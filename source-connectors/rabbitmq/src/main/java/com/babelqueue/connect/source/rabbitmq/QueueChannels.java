@@ -53,7 +53,7 @@ final class QueueChannels {
     int count = count(queues.size(), limits.queuesPerChannel(), connection);
     int maxPerChannel = (queues.size() + count - 1) / count;
     if (maxPerChannel > limits.consumersPerChannel()) {
-      // Fail permanently: each retry would raise the delivery count of the messages received.
+      // Fail permanently: each retry would receive some messages and raise their delivery count.
       throw BrokerException.unusable(
           RabbitMqSourceConfig.QUEUES.key(),
           "this task has "
@@ -75,8 +75,8 @@ final class QueueChannels {
   }
 
   /**
-   * Returns how many channels to open. The known channel limit takes precedence over the assumed
-   * consumer limit.
+   * Returns how many channels to open. {@code channel_max} is known, and so overrides {@code
+   * queuesPerChannel}, which may be a guess.
    */
   private static int count(int queues, int queuesPerChannel, Connection connection) {
     int wanted = (queues - 1) / queuesPerChannel + 1;

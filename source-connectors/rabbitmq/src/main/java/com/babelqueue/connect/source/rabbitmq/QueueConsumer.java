@@ -72,13 +72,13 @@ final class QueueConsumer extends DefaultConsumer {
   private @Nullable String tag;
 
   /**
-   * Whether the client knows this consumer, and so reports its end. Threading is as for {@link
-   * #tag}.
+   * Whether this consumer is registered with the client, which then reports its end. Threading is
+   * as for {@link #tag}.
    */
   private boolean registered;
 
   /**
-   * @param queue as the settings name it
+   * @param queue the queue's configured name
    * @param epoch the channel's epoch
    * @param buffer receives the deliveries, and a failure if the broker cancels the consumer
    * @param streamOffset where to start in a stream; null for any other queue
@@ -108,7 +108,6 @@ final class QueueConsumer extends DefaultConsumer {
     return ((Handle) delivery.handle()).tag();
   }
 
-  /** Whether the broker sent this message to this consumer. */
   boolean received(Delivery delivery) {
     return ((Handle) delivery.handle()).consumer() == this;
   }
@@ -134,8 +133,8 @@ final class QueueConsumer extends DefaultConsumer {
   /**
    * Makes a consumer with a prefetch of one drop its next message's body and leave the message
    * unacknowledged. This is the only way in AMQP 0-9-1 to keep a consumer that has no credit and
-   * uses no memory. Use it only on a classic queue, where a requeue keeps the order and counts
-   * towards no limit.
+   * uses no memory. Use it only on a classic queue, where a requeue keeps the order and does not
+   * count towards a delivery limit.
    */
   void park() {
     parked = true;
@@ -167,7 +166,7 @@ final class QueueConsumer extends DefaultConsumer {
     }
   }
 
-  /** Whether the client reports this consumer's end, which {@link #awaitEnd} needs. */
+  /** Whether the client reports this consumer's end; otherwise {@link #awaitEnd} does not wait. */
   boolean isRegistered() {
     return registered;
   }
@@ -310,8 +309,8 @@ final class QueueConsumer extends DefaultConsumer {
   }
 
   /**
-   * Returns a message's delivery count; 0 if unknown. The header is trusted only on a redelivery:
-   * on a first delivery, a republishing client has copied it.
+   * Returns a message's delivery count; 0 if unknown. The count header is trusted only on a
+   * redelivery, since a republishing client may have copied it.
    */
   private int deliveryCount(Envelope envelope, List<NativeHeader> headers) {
     if (envelope.isRedeliver()) {

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The relevant properties with which a queue was declared.
  *
- * <p>A client cannot query them. But the broker refuses a declaration with other properties, and
- * names the first difference with both values. Each probe passes a number for an argument of
- * another type, so it is always refused and never creates a queue. That argument is the leader
- * locator (quorum queues only) or, as fallbacks that RabbitMQ compares earlier, the single active
- * consumer and then the dead-letter exchange.
+ * <p>A client cannot query them. But the broker refuses a mismatched declaration, and names the
+ * first difference with both values. Each probe sends a number for a non-numeric argument, so it is
+ * always refused and never creates a queue. That argument is {@code x-queue-leader-locator} (quorum
+ * queues only). The fallbacks, which RabbitMQ compares earlier, are {@code
+ * x-single-active-consumer} and then {@code x-dead-letter-exchange}.
  *
  * @param autoDelete whether the queue is deleted when its last consumer ends
  * @param deadLetters whether its arguments name a dead-letter exchange
  * @param singleActiveConsumer whether only one consumer at a time gets messages
- * @param deliveryLimit the argument of a quorum queue; null for none
+ * @param deliveryLimit a quorum queue's {@code x-delivery-limit}; null for none
  */
 record QueueProperties(
     boolean autoDelete,
@@ -43,10 +43,10 @@ record QueueProperties(
 
   private static final String LEADER_LOCATOR = "x-queue-leader-locator";
 
-  /** The limit of probes per queue, above the number of properties that brokers compare. */
+  /** The most probes per round; brokers compare fewer properties than this. */
   private static final int MAX_PROBES = 24;
 
-  /** Matches a refusal's property name, and its quoted current value unless that is none. */
+  /** Matches a refusal's property name, and its quoted current value, if any. */
   private static final Pattern DIFFERENCE =
       Pattern.compile(
           "inequivalent arg '([^']*)'.* current is (?:none|.*?'(.*?)')", Pattern.DOTALL);
@@ -56,14 +56,14 @@ record QueueProperties(
    *
    * @param connection open; each probe uses a new channel, since the refusal closes it
    * @param quorum whether to read the delivery limit too
-   * @return empty if the broker does not reveal them, as to users who may not declare the queue
+   * @return empty if the broker does not reveal them, as when the user may not declare the queue
    * @throws BrokerException on an outage
    */
   static Optional<QueueProperties> of(
       String queue, boolean quorum, Connection connection, RabbitMqFailures failures)
       throws BrokerException {
     if (!isRabbitMq(connection)) {
-      // Another broker words its refusal differently, and may close the connection with it.
+      // Other brokers word the refusal differently, and may also close the connection.
       return Optional.empty();
     }
     // Probing stops at an argument whose value it cannot reproduce; the next round then targets an
@@ -98,7 +98,7 @@ record QueueProperties(
             : null);
   }
 
-  /** Whether the broker is RabbitMQ, which its vendors and operators may give another name. */
+  /** Whether the broker is RabbitMQ, even under a custom product name. */
   static boolean isRabbitMq(Connection connection) {
     Map<String, Object> server = connection.getServerProperties();
     return String.valueOf(server.get("product")).contains("RabbitMQ")

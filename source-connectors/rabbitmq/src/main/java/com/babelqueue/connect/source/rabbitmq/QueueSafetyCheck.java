@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  * Checks that queues can be read without loss: each must exist, be readable, have the configured
  * type (stream or not), not be auto-delete, and dead-letter rejected messages.
  *
- * <p>AMQP can query only whether a queue exists. So the broker gets requests with arguments that no
- * queue accepts, and its refusal reveals the facts; no message is removed and no queue is created.
- * Used by one thread; the probes run in parallel, so that a start or validation with many queues
- * does not time out.
+ * <p>AMQP can query only whether a queue exists. So this class sends requests that every queue
+ * refuses, and reads the properties from the refusals; no message is removed and no queue is
+ * created. Used by one thread; the probes run in parallel, so that a start or validation with many
+ * queues does not time out.
  */
 final class QueueSafetyCheck {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueSafetyCheck.class);
@@ -77,9 +77,9 @@ final class QueueSafetyCheck {
    * Inspects queues, and warns of those that can lose messages.
    *
    * @param queues at least one
-   * @return the traits of each
-   * @throws BrokerException naming the setting at fault, or an outage; a missing queue is no fault
-   *     if the settings declare it
+   * @return each queue's traits
+   * @throws BrokerException naming the setting at fault, or an outage; a missing queue is not an
+   *     error if the settings declare it
    */
   Map<String, QueueTraits> run(List<String> queues) throws BrokerException {
     config.declaration().probeExchanges(connection, failures);
@@ -181,8 +181,8 @@ final class QueueSafetyCheck {
   }
 
   /**
-   * Waits until quorum queues respond, or the time is up. A slow queue serves a new consumer before
-   * requeuing the previous consumer's messages, which later messages would then overtake.
+   * Waits until quorum queues respond, or the time is up. Otherwise a slow queue would serve the
+   * new consumer before requeuing the previous consumer's messages, breaking the order.
    */
   void awaitResponses(List<String> queues, Duration limit) throws BrokerException {
     long end = System.nanoTime() + limit.toNanos();
@@ -199,7 +199,7 @@ final class QueueSafetyCheck {
         }
       }
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
-      // Consuming needs no count, and reports a lost queue or connection itself.
+      // Ignored: the consumer will report a lost queue or connection.
       LOG.debug("Cannot count the messages of queue {}", queue, e);
     }
     return false;
@@ -310,8 +310,8 @@ final class QueueSafetyCheck {
         quorum,
         limit,
         properties.filter(QueueProperties::singleActiveConsumer).isPresent(),
-        // A wildcard matches no auto-delete queue. On brokers other than RabbitMQ, the trial
-        // consumer in requireReadable would already have deleted such a queue.
+        // mayAutoDelete: wildcards skip auto-delete queues. On brokers other than RabbitMQ, the
+        // trial consumer in requireReadable would already have deleted such a queue.
         !quorum
             && properties.isEmpty()
             && !NamedQueues.isMatch(config, queue)
@@ -329,8 +329,8 @@ final class QueueSafetyCheck {
 
   private Kind requireReadable(String queue) throws BrokerException {
     try (Channel channel = connection.createChannel()) {
-      // A broker that accepts any argument delivers now; limit that to one message, which is
-      // requeued at once.
+      // A broker that ignores the conflicting arguments starts delivering; allow one message, which
+      // closing the channel requeues.
       channel.basicQos(1);
       channel.basicConsume(queue, false, CONFLICTING_ARGUMENTS, new DefaultConsumer(channel));
       return Kind.OTHER;

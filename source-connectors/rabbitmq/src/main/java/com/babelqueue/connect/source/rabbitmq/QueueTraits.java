@@ -5,7 +5,7 @@ package com.babelqueue.connect.source.rabbitmq;
  *
  * @param singleActiveConsumer whether RabbitMQ passes the queue to a waiting consumer when the
  *     task's consumer ends
- * @param mayAutoDelete whether the queue may be auto-delete, because the user lacks the permission
+ * @param mayAutoDelete whether auto-delete cannot be ruled out, because the user lacks permission
  *     to check; true only for classic queues
  */
 record QueueTraits(

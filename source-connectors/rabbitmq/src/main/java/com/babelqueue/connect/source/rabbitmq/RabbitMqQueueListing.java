@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Finds the queues of a virtual host through RabbitMQ's management plugin. Stateless. */
 final class RabbitMqQueueListing implements SelectiveListing {
   /**
-   * Matches the names of a sink's delay queues, whose messages must expire into their target
-   * unread.
+   * Matches the names of a sink's delay queues, whose messages must stay unread until they expire
+   * into the target queue.
    */
   private static final Pattern DELAY_QUEUE = Pattern.compile(".+\\.delay\\.[0-9]+", Pattern.DOTALL);
 
@@ -52,8 +52,8 @@ final class RabbitMqQueueListing implements SelectiveListing {
   }
 
   /**
-   * Whether a sink created this delay queue. Every connector version names a delay queue after the
-   * queue into which its messages expire.
+   * Whether a sink created this delay queue. Every release names a delay queue after the queue into
+   * which its messages expire.
    */
   private static boolean isOurDelayQueue(JsonNode queue) {
     String name = queue.path("name").asText();

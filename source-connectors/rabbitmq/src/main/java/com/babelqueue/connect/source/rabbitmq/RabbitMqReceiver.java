@@ -16,11 +16,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives from RabbitMQ queues, which push within a prefetch. Delivery tags are per channel, so
- * every {@link #open} starts a new epoch.
+ * Receives from RabbitMQ queues, which push messages up to a prefetch limit. Delivery tags are per
+ * channel, so every {@link #open} starts a new epoch.
  *
- * <p>Pushing begins with the first {@link #receive}, also after a {@link #suspend}, so that nothing
- * is taken while nobody polls. The prefetch of all queues together stays within {@link
+ * <p>Consuming starts, and resumes after {@link #suspend}, only in {@link #receive}, so nothing is
+ * prefetched while nobody polls. The prefetch of all queues together stays within {@link
  * SourceConfig#MAX_IN_FLIGHT_MESSAGES}, except that with many queues, each may add one message.
  * Messages have no locks; if the broker closes a channel for its consumer_timeout, a new epoch
  * begins.
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, ChannelSession> {
   /**
-   * The most settlements in a batch. The limit is high, since one frame can settle many messages; a
-   * batch never waits long.
+   * The most settlements in a batch. It is high because one frame can settle many messages; partial
+   * batches are sent promptly.
    */
   private static final int SETTLEMENT_BATCH = 250;
 
@@ -66,7 +66,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
 
   @Override
   protected ChannelSession connect() throws BrokerException {
-    // With many queues, the allocator's capacity does not count each queue's first message.
+    // Subtract one message per queue, which the allocator does not count with many queues.
     int max = Math.max(1, limits.unacknowledged() - config.queues().size());
     allowed =
         max < SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config)
@@ -81,8 +81,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
             limits,
             epoch(),
             connections.open());
-    // Inspect the queues here and not in check(), so that the last session stays open if one queue
-    // fails.
+    // Inspect the queues here and not in check(), so that the previous session stays open if an
+    // inspection fails.
     try {
       // Skip the existence check if the inspection covers it; with many queues it takes seconds.
       if (!inspected.isEmpty() || config.declaration().declares() || config.queues().size() == 1) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings of the RabbitMQ source. Immutable; any thread may read it. */
 public final class RabbitMqSourceConfig extends SourceConfig {
-  /** The queues to read. AMQP 0-9-1 limits a name to 255 bytes. */
+  /** AMQP 0-9-1 limits a queue name to 255 bytes. */
   static final Setting<List<String>> QUEUES =
       Setting.list("rabbitmq.queues", NO_DEFAULT_VALUE, new QueueNames(255))
           .high(

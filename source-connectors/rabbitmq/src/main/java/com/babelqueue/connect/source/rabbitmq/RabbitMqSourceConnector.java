@@ -100,7 +100,7 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
   protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
     RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
     Map<String, Long> found = new HashMap<>();
-    // A stream's count includes messages already read.
+    // Skip streams, whose count includes messages already read.
     if (!config.readsLogs()) {
       new RabbitMqConnections(config.broker(), config.connectorName() + "-depth")
           .look(

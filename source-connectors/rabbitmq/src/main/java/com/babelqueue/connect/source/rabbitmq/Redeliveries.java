@@ -19,7 +19,7 @@ enum Redeliveries {
    */
   FROM_4_3,
 
-  /** Any other broker. Qpid Broker-J requeues only the last of several messages in one frame. */
+  /** Any other broker. Qpid Broker-J requeues only the last message of a {@code multiple} nack. */
   OTHER_BROKER;
 
   private static final String DELIVERY_COUNT = "x-delivery-count";
@@ -37,8 +37,9 @@ enum Redeliveries {
 
   /**
    * Returns a redelivered message's delivery count, including this delivery; 0 if its queue does
-   * not count. The header that this RabbitMQ version sets is preferred, since the other header may
-   * be the publisher's. The other header is the fallback for a broker that misreports its version.
+   * not count deliveries. The header that this RabbitMQ version sets is preferred, since the other
+   * header may be the publisher's. The other header is the fallback for a broker that misreports
+   * its version.
    */
   int deliveryCount(List<NativeHeader> headers) {
     int count = count(headers, this == FROM_4_3 ? ACQUIRED_COUNT : DELIVERY_COUNT);

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads streams from the offsets that Connect has stored (SOURCE-12).
  *
- * <p>A stream keeps its messages whoever reads them. So an acknowledgement only grants credit, and
- * is sent as soon as the engine takes the message. A new connection continues after the last
- * message taken, and the engine's deliveries stay valid.
+ * <p>Reading a stream removes no messages. So an acknowledgement only grants credit, and is sent as
+ * soon as the engine takes the message. A new connection continues after the last message taken,
+ * and the engine's deliveries stay valid.
  *
  * <p>{@link Receiver} documents the threading rules.
  */
@@ -60,7 +60,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   /** The total prefetch of the current consumers; zero before there are any. */
   private int credit;
 
-  /** Whether the queues have been found to be streams. */
+  /** Whether the queues have passed {@link QueueSafetyCheck#run}. */
   private boolean inspected;
 
   /** The ticker value at which reading began; null before. */
@@ -197,7 +197,6 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     return Math.min(allocator.safeCapacity(), limits.unacknowledged());
   }
 
-  /** Returns the position from which to consume a stream now. */
   private Object from(String queue, long now) {
     Object position = Objects.requireNonNull(next.get(queue));
     return begun == null ? position : StreamStart.again(position, Duration.ofNanos(now - begun));
@@ -228,8 +227,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   }
 
   /**
-   * Makes a stream restart at its first delivered offset if no message was taken, since the buffer
-   * may have refused that message.
+   * If no message of a stream was taken yet, restarts it at the first delivered offset, which the
+   * buffer may have refused.
    */
   private void readAgain(QueueConsumer consumer) {
     Long first = consumer.firstPosition();
@@ -240,7 +239,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
 
   /**
    * Acknowledges the taken messages to grant credit. One frame per channel suffices, since all
-   * earlier ones were taken too.
+   * earlier messages were taken too.
    */
   private void grantCredit(List<Delivery> taken) throws BrokerException {
     try {
@@ -255,8 +254,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   }
 
   /**
-   * Switches to one message at a time, so that a message that breaks the connection does not block
-   * earlier messages.
+   * Switches to one message at a time, so that the messages before one that breaks the connection
+   * still arrive.
    */
   @Override
   public void isolate(boolean oneAtATime) {

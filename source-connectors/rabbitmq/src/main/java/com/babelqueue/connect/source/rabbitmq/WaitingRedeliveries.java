@@ -20,13 +20,13 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps a quorum queue's order when a task stops twice in quick succession. The queue puts a closed
- * channel's messages behind those still waiting from an earlier requeue. So a channel that closes
- * amid redeliveries first takes the remaining redeliveries, and requeues all together. Owned by the
+ * channel's messages behind those still waiting from an earlier requeue. So before a channel
+ * closes, it consumes the remaining redeliveries; closing then requeues all together. Owned by the
  * engine's thread.
  */
 final class WaitingRedeliveries {
   /**
-   * The most messages to take at once. Any first deliveries among them also count towards the
+   * The most messages to take at once. Taking a new message by accident also counts towards its
    * delivery limit.
    */
   private static final int STEP = 500;

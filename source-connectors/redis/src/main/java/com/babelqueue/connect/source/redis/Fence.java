@@ -23,25 +23,26 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Stops a replaced task from changing a queue. Such a task has the same processing list or consumer
- * name as its successor.
+ * Stops a replaced task, which shares its successor's processing list or consumer name, from
+ * changing a queue.
  *
- * <p>A key beside the queue holds {@code <token>:<heartbeat>}. The token is the owner's start time,
- * and each change is a script that first refuses a lower token. So the task that started last wins,
- * even if a failover has restored an older value.
+ * <p>The queue's owner key holds {@code <token>:<heartbeat>}. The token is the owning task's start
+ * time. Each change runs in a script that refuses a lower token, so the newest task wins, even if a
+ * failover has restored an older value.
  *
- * <p>The heartbeat's last 15 digits are the number of the owner's last settlement that the server
- * executed. After a lost connection, only that number shows whether an element in the processing
- * list awaits removal, or is a new message with the same content. The preceding 15 digits are the
- * number of the last settlement sent before the claim. If the network delivers such a settlement
- * later, the script refuses it: recovery has already handled its elements, so it could only remove
- * a new message with the same content.
+ * <p>Settlements are numbered, and two 15-digit numbers follow the heartbeat. The first is the last
+ * settlement sent before the claim. If that or an earlier one arrives late, the script refuses it:
+ * recovery has already handled its elements, so it could only remove a new message with the same
+ * content. The second is the owner's last settlement that the server executed. After a lost
+ * connection, only that number shows whether an element in the processing list awaits removal, or
+ * is a new message with the same content.
  *
  * <p>Connect stops a replaced task within seconds. So a fenced task that keeps running is either
- * the only reader, or has a slow clock. It takes the queue back when the owner's heartbeat has
- * stopped for {@link #SILENCE}.
+ * the only reader left, or the real successor with a slow clock. It takes the queue back when the
+ * owner's heartbeat has stopped for {@link #SILENCE}.
  *
- * <p>The engine's thread claims, while no other thread uses the fence; any thread builds scripts.
+ * <p>The engine's thread claims the queue while no other thread uses the fence; any thread builds
+ * scripts.
  */
 final class Fence {
   static final Duration SILENCE = Duration.ofSeconds(15);
@@ -122,14 +123,15 @@ final class Fence {
   private volatile long lastSettled;
 
   /**
-   * The other owner's value, first seen at {@link #otherSince}; null while this task is the owner.
+   * The owner key's value as another task wrote it, first seen at {@link #otherSince}; null while
+   * this task is the owner.
    */
   private @Nullable String other;
 
   private Instant otherSince = Instant.EPOCH;
 
   /**
-   * Creates a fence that guards nothing until it is claimed.
+   * Creates a fence that is inactive until {@link #sendClaim}.
    *
    * @param started when the task started
    */
@@ -223,7 +225,6 @@ final class Fence {
     }
   }
 
-  /** Returns the sequence number for the next settlement. */
   long nextSettlement() {
     return settlements.incrementAndGet();
   }
@@ -233,7 +234,6 @@ final class Fence {
     return String.format(Locale.ROOT, "%015d", settlement);
   }
 
-  /** The number of the last settlement that may have been carried out before the claim. */
   long lastSettled() {
     return lastSettled;
   }

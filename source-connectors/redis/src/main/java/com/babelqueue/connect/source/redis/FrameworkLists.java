@@ -24,7 +24,7 @@ final class FrameworkLists {
   private static final Pattern UUID =
       Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
-  /** Matches the sample text that validation substitutes for a wildcard, in two variants. */
+  /** Matches the two placeholders that validation substitutes for a wildcard's {@code *}. */
   private static final Pattern EXAMPLE = Pattern.compile("0_-[01]");
 
   /** How many bytes at each end of an element are searched for a framework's fields. */
@@ -39,7 +39,7 @@ final class FrameworkLists {
     this.config = config;
   }
 
-  /** Checks the keys and wildcards of settings that are being validated. */
+  /** Checks the configured keys and wildcards during validation. */
   void checkSettings() {
     config.queues().stream()
         .map(queue -> EXAMPLE.matcher(queue).replaceAll("*"))

@@ -23,8 +23,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
 final class ListMove {
   /**
    * The script that moves elements. It pushes first, so that a refusal loses nothing. An element
-   * too large to load is identified by its size; it is usually the oldest, and then LMOVE avoids
-   * replicating its bytes.
+   * too large to load is found by its size. If it is the oldest, as usual, LMOVE avoids replicating
+   * its bytes.
    *
    * <p>An out-of-memory server refuses a move unless the script has already written. So the script
    * retries after an LREM that finds nothing, which counts as a write.
@@ -139,7 +139,7 @@ final class ListMove {
     queued.add(pipeline.sendCommand(push(target, pushed, elements)));
     Response<Object> executed = pipeline.sendCommand(new CommandArguments(Command.EXEC));
     pipeline.sync();
-    // A command that was not queued reports why; EXEC would only report the abort.
+    // Throw a refused command's own error first; EXEC would only report the abort.
     queued.forEach(Response::get);
     return found(elements, (List<?>) executed.get());
   }

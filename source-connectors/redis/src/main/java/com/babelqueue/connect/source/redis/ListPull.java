@@ -31,10 +31,10 @@ import redis.clients.jedis.exceptions.JedisException;
  * estimate how many fit from recent sizes. The script of a {@link Fence} stops at the byte limit;
  * without a fence, the excess returns to the queue unread.
  *
- * <p>A server refuses moves while it is out of memory, or migrating the lists' hash slot. Such a
- * server would never be drained, and an interrupted migration never ends. So elements are then read
- * in place, and removed from the queue when settled ({@link UnmovedElements}). Used by one thread
- * at a time.
+ * <p>A server refuses moves while it is out of memory, or migrating the lists' hash slot. Waiting
+ * would not help: a full server needs draining, and an interrupted migration never ends. So
+ * elements are then read in place, and removed from the queue when settled ({@link
+ * UnmovedElements}). Used by one thread at a time.
  */
 final class ListPull {
   private static final Duration BLOCK = OpenConnections.BLOCK;
@@ -65,10 +65,10 @@ final class ListPull {
   private final long maxBytes;
   private final UnmovedElements unmoved;
 
-  /** The queue's name if it is one of Laravel's; null for any other. */
+  /** The queue's name if it is a Laravel queue; otherwise null. */
   private final @Nullable String laravelQueue;
 
-  /** Elements that are already in the processing list, which are returned first. */
+  /** Elements already in the processing list; pulls return them first. */
   private final Deque<byte[]> left = new ArrayDeque<>();
 
   /** The queue's length when it was last read. */
@@ -82,7 +82,6 @@ final class ListPull {
 
   /**
    * @param maxBytes the byte limit of one pull; the last element may exceed it
-   * @param laravel whether the queue is one of Laravel's
    */
   ListPull(QueueLists lists, Fence fence, long maxBytes, UnmovedElements unmoved, boolean laravel) {
     this.fence = fence;
@@ -231,7 +230,7 @@ final class ListPull {
   }
 
   /**
-   * Reads the moved elements one by one, since together they may exceed the memory.
+   * Reads the moved elements one by one, since together they may exhaust the heap.
    *
    * @throws JedisDataException if the server refused a move; the earlier elements are in {@code
    *     pulled}

@@ -42,7 +42,6 @@ import redis.clients.jedis.Protocol.Command;
  * <p>A task uses the same processing list as the task that it replaced; see {@link Fence}.
  */
 final class ListReceiver extends RedisReceiver {
-  /** The unacknowledged elements of each queue. */
   private final Map<String, UnacknowledgedElements> unacknowledged = new ConcurrentHashMap<>();
 
   /**
@@ -60,7 +59,7 @@ final class ListReceiver extends RedisReceiver {
 
   /**
    * The current session; null while disconnected. Written by the engine's thread before the pull
-   * threads, which read it, start.
+   * threads start.
    */
   private volatile @Nullable Session session;
 
@@ -94,8 +93,8 @@ final class ListReceiver extends RedisReceiver {
                   lent, lists, fence(lists.queue()), ofQueue, connections.failures());
           leftBehind.addAll(ListRecovery.run(lists, processing, begun, config, own, ofQueue));
         });
-    // The engine drops its messages of removed queues; if such a queue returns, they are recovered
-    // like a crash's leftovers.
+    // Forget queues that are no longer read, as the engine does. If one is read again, its messages
+    // are recovered as after a crash.
     Set<String> queues = Set.copyOf(config.queues());
     unacknowledged.keySet().retainAll(queues);
     unmoved.keySet().retainAll(queues);
@@ -208,7 +207,7 @@ final class ListReceiver extends RedisReceiver {
     return missing(shares.values().stream().flatMap(List::stream).toList(), found);
   }
 
-  /** Moves elements unchanged to the dead-letter list, which cannot hold the reason (RED-10). */
+  /** Moves elements unchanged to the dead-letter list, without the reason (RED-10). */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
     return letGo(

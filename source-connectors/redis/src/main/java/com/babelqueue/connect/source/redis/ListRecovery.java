@@ -9,9 +9,9 @@ import java.util.List;
 
 /**
  * Reconciles a processing list with the task's unsettled messages, before a new connection
- * receives. Elements that the task does not know (strays) are requeued. With exactly-once they stay
- * and are received first, since only elements of that list can already be in Kafka. Stateless;
- * called for many queues in parallel.
+ * receives. Elements that the task does not track (strays) are requeued. With exactly-once they
+ * stay and are received first, since they are the only elements that may already be in Kafka.
+ * Stateless; called for many queues in parallel.
  */
 final class ListRecovery {
   private static final EscapingLogger LOG = EscapingLogger.of(ListRecovery.class);

@@ -80,9 +80,9 @@ final class ListRules {
   }
 
   /**
-   * Checks that a queue's lists share a hash slot if the server is sharded behind a single address.
+   * Checks that a queue's lists share a hash slot if the server is sharded behind a single
+   * address. @throws BrokerException if the slots would make receiving impossible
    *
-   * @throws BrokerException if no message could be received
    * @throws redis.clients.jedis.exceptions.JedisException if the connection is lost
    */
   static void probeSlots(Connection connection, RedisSourceConfig config, List<QueueLists> some)
@@ -99,7 +99,7 @@ final class ListRules {
       }
     }
     if (config.rejects()) {
-      // Only a warning, since such a connector works until it rejects a message.
+      // Only a warning, since the connector works until it rejects a message.
       keptApart(connection, some, QueueLists::deadLetter)
           .ifPresent(
               lists ->

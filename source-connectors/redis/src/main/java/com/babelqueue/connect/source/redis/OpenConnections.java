@@ -26,8 +26,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * The connections between one connect and disconnect. Each node with queues has one connection for
- * settling, plus those that threads borrow. Thread-safe.
+ * A receiver's Redis connections, from one connect to the next disconnect. Each node with queues
+ * has one connection for settling, plus those that threads borrow. Thread-safe.
  */
 final class OpenConnections {
   /**
@@ -110,7 +110,7 @@ final class OpenConnections {
     }
   }
 
-  /** Runs a task for each queue in parallel, each on a borrowed connection. */
+  /** Runs an action for each queue in parallel, each on a borrowed connection. */
   void forEach(List<QueueLists> all, Task task) throws BrokerException {
     ParallelCalls.ask(
         all,
@@ -189,9 +189,8 @@ final class OpenConnections {
   }
 
   /**
-   * Ensures that the server executes no more commands of earlier connections, whose end it may not
-   * have noticed. Kills those connections or, without that permission, waits as long as a command
-   * can block.
+   * Ensures that the server executes no more commands of earlier, possibly half-open connections.
+   * Kills those connections or, without that permission, waits as long as a command can block.
    */
   void awaitSilence() throws BrokerException {
     boolean certain = true;
@@ -225,7 +224,7 @@ final class OpenConnections {
     }
     try {
       for (Node node : new HashSet<>(nodes.values())) {
-        // The client list is one large value, to which the message size limit must not apply.
+        // Lift the message size limit, since the CLIENT LIST response is one large value.
         node.settling().limit(Long.MAX_VALUE);
         for (RedisClientId namesake : RedisClientId.namesakes(node.settling())) {
           namesake.close(node.settling());
@@ -264,12 +263,10 @@ final class OpenConnections {
     }
   }
 
-  /** See {@link MasterWatch#verify}. */
   void verifyMaster() throws BrokerException {
     master.verify();
   }
 
-  /** Classifies a failure on one of these connections. */
   BrokerException failed(String doing, JedisException e) {
     return Fence.hasRefused(e)
         ? Fence.replaced(doing, e)

@@ -29,9 +29,9 @@ import redis.clients.jedis.exceptions.JedisException;
  * at the head.
  *
  * <p>An element is found by its content (RED-3); equal elements are interchangeable. The search
- * starts at the nearer end. It passes at most the elements in flight, whatever the queue's length.
- * It stays short while messages are settled roughly in order, even if some stay unsettled. Used by
- * one thread at a time; every call is bounded by the connection's timeout.
+ * starts at the nearer end, and scans at most the elements in flight, whatever the queue's length.
+ * The scan stays short while messages are settled roughly in order, even if some stay unsettled.
+ * Used by one thread at a time; every call is bounded by the connection's timeout.
  */
 final class ProcessingList {
   /** The elements per transaction, which limits the server's busy time and a round trip's size. */
@@ -52,10 +52,11 @@ final class ProcessingList {
           """);
 
   /**
-   * The script that removes settled elements. The first argument is the settlement's number. The
-   * second names the settlement that must have run before, if any, since a stored number confirms
-   * all lower numbers. Each element then adds its key index, search direction and content. An
-   * out-of-memory server stores the number only once the script has removed something.
+   * The script that removes settled elements. The first argument is the settlement's number (see
+   * {@link Fence}). The second is the settlement that must have run before, if any, since storing a
+   * number confirms all lower numbers. Three arguments per element follow: key index, search
+   * direction and content. An out-of-memory server stores the number only once the script has
+   * removed something.
    */
   private static final byte[] REMOVE =
       Fence.guarded(
@@ -105,7 +106,7 @@ final class ProcessingList {
   }
 
   /**
-   * Checks that each of the three keys holds a list or nothing.
+   * Checks that the queue, processing and dead-letter keys are lists or missing.
    *
    * @param rejects whether the dead-letter list is ever used; if not, the user needs no permission
    *     for it
@@ -204,7 +205,7 @@ final class ProcessingList {
   /**
    * Requeues the contents of the processing lists of tasks that no longer read the queue.
    *
-   * @param formers lists that nobody reads any more; those that the user may not see are left alone
+   * @param formers lists that nobody reads any more; those that the user may not access are skipped
    * @return how many elements were moved
    */
   long sweep(List<QueueLists> formers) throws BrokerException {
@@ -246,7 +247,6 @@ final class ProcessingList {
     return Replies.read(count, connection::skimOne).stream().filter(Objects::nonNull).count();
   }
 
-  /** Reads the whole list, from its head. */
   private List<byte[]> contents() throws BrokerException {
     List<byte[]> all = new ArrayList<>();
     try {
@@ -345,8 +345,8 @@ final class ProcessingList {
   }
 
   /**
-   * Moves elements from the queue into this list again, after a failover lost their move. Requires
-   * a fence, since a replaced task would also find its elements missing.
+   * Moves elements from the queue into this list again, after a failover rolled back their move.
+   * Requires a fence, since a replaced task would also find its elements missing.
    */
   void moveAgain(List<byte[]> elements) throws BrokerException {
     if (fence.isActive()) {

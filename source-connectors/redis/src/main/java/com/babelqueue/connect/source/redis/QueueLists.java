@@ -12,8 +12,8 @@ import java.util.List;
  * @param queue the list that producers push to
  * @param processing the list of one task's unsettled elements
  * @param deadLetter the list for rejected messages (RED-10)
- * @param head the end of the queue that has its oldest element. The other two lists always have
- *     their oldest element at the left, whatever the queue's direction
+ * @param head the end of the queue that has its oldest element. In the other two lists the oldest
+ *     element is always leftmost
  */
 record QueueLists(String queue, String processing, String deadLetter, ListEnd head) {
   byte[] queueKey() {

@@ -19,7 +19,7 @@ final class ReceivedEntries {
     RECEIVED,
     /** Passed to the engine, which will settle it. */
     TAKEN,
-    /** Finished; its acknowledgement is not yet confirmed. */
+    /** Being acknowledged; the server has not confirmed that yet. */
     DONE,
     /** Released for redelivery. */
     RETURNED
@@ -65,7 +65,7 @@ final class ReceivedEntries {
     return entries.values().stream().filter(stage::equals).count();
   }
 
-  /** The ids of finished entries whose acknowledgement is unconfirmed. */
+  /** The ids of entries whose acknowledgement is unconfirmed. */
   synchronized List<String> doubtful() {
     return entries.entrySet().stream()
         .filter(entry -> entry.getValue() == Stage.DONE)
@@ -74,7 +74,10 @@ final class ReceivedEntries {
         .toList();
   }
 
-  /** Returns the id after which all unsettled entries lie; null if none was ever received. */
+  /**
+   * Returns the id just before the oldest unsettled entry, or else the last id received; null if
+   * none.
+   */
   synchronized @Nullable String resumeAfter() {
     EntryId after = entries.isEmpty() ? last : entries.firstKey().previous();
     return after == null ? null : after.toString();

@@ -19,7 +19,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * A connection's identity on the server, by which another connection can close it.
  *
  * <p>After a network partition, a server may still receive and execute commands of a connection
- * that its client gave up long ago. Closing the server's end prevents that.
+ * that its client abandoned long ago. Closing the server's end prevents that.
  *
  * @param id the server's client id
  * @param address the client's address as the server sees it; with the id it is unique, even across
@@ -27,8 +27,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
  */
 record RedisClientId(String id, String address) {
   /**
-   * Matches one field of CLIENT INFO or CLIENT LIST. Names must include dashes, or {@code lib-name}
-   * would be read as {@code name}.
+   * Matches one field of CLIENT INFO or CLIENT LIST. The name pattern must allow dashes, or {@code
+   * lib-name} would be read as {@code name}.
    */
   private static final Pattern FIELD = Pattern.compile("([\\w-]+)=(\\S*)");
 

@@ -89,7 +89,10 @@ final class RedisQueueListing implements SelectiveListing {
     return queues;
   }
 
-  /** Adds the matching keys of the other queue type, which the listing does not see. */
+  /**
+   * Adds to the survey the matching keys of the wrong type (list or stream), which {@link #list}
+   * omits.
+   */
   @Override
   public void explain(SourceConfig parsed, List<String> patterns, QueueSurvey survey) {
     RedisSourceConfig config = (RedisSourceConfig) parsed;

@@ -35,7 +35,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   static final int PULL_THREADS = 16;
 
   /**
-   * The number of idle-queue polls per check for delayed jobs or claimable entries, which are rare
+   * One in this many idle-queue polls checks for delayed jobs or claimable entries, which are rare
    * and costly to query.
    */
   private static final int POLLS_PER_DUE_CHECK = 10;
@@ -44,9 +44,8 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private static final int SETTLEMENT_BATCH = 1_000;
 
   /**
-   * The divisor that limits one pull to a third of the in-flight limit, or {@link
-   * #SETTLEMENT_BATCH} if that is more: a third is pulled, a third awaits Kafka and a third is
-   * being settled.
+   * The in-flight limit is split three ways: one pull, messages awaiting Kafka, and messages being
+   * settled. A pull may always take {@link #SETTLEMENT_BATCH} messages.
    */
   private static final int PARTS = 3;
 
@@ -59,15 +58,14 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private final Clock clock;
   private final Instant started;
 
-  /** The fence of each queue. */
   private final Map<String, Fence> fences = new ConcurrentHashMap<>();
 
-  /** Whether the missing fence was logged; owned by the engine's thread. */
+  /** Whether reading without fencing was logged; owned by the engine's thread. */
   private boolean warnedOfNoFence;
 
   /**
-   * The open connections; null while closed. Written by the engine's thread before there are pull
-   * threads.
+   * The open connections; null while closed. Written by the engine's thread before the pull threads
+   * start.
    */
   volatile @Nullable OpenConnections open;
 
@@ -90,7 +88,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
     this.started = clock.instant();
   }
 
-  /** Returns the fence of a queue that is, or was, read. */
+  /** Returns the fence of a current or former queue. */
   final Fence fence(String queue) {
     return Objects.requireNonNull(fences.get(queue));
   }

@@ -20,9 +20,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The settings of the Redis source: the queues, the lists beside them, and everything that {@link
- * RedisSettings} and {@link SourceConfig} share with other connectors. Immutable; any thread may
- * read it.
+ * The settings of the Redis source, including those of {@link RedisSettings} and {@link
+ * SourceConfig}. Immutable; any thread may read it.
  */
 public final class RedisSourceConfig extends SourceConfig {
   static final Setting<List<String>> QUEUES =
@@ -107,7 +106,7 @@ public final class RedisSourceConfig extends SourceConfig {
    */
   private static final int PULLS_AT_ONCE = 4;
 
-  /** The highest value of {@link #CONSUMERS_PER_QUEUE}. */
+  /** The highest allowed value of {@link #CONSUMERS_PER_QUEUE}. */
   private static final int MAX_READERS = 100;
 
   private final RedisSettings redis;
@@ -203,9 +202,9 @@ public final class RedisSourceConfig extends SourceConfig {
   }
 
   /**
-   * Returns the key that says which task owns a processing list or consumer name, in the queue's
-   * hash slot. The key's digest distinguishes same-named connectors with different processing lists
-   * or groups.
+   * Returns the key, in the queue's hash slot, that records which task owns a processing list or
+   * consumer name. Its hash suffix distinguishes same-named connectors with different processing
+   * lists or groups.
    */
   String ownerKey(QueueLists keys) {
     String owned = readsStreams() ? streamCommands(keys).group() : keys.processing();
@@ -228,7 +227,7 @@ public final class RedisSourceConfig extends SourceConfig {
   }
 
   /**
-   * Returns the lists that may remain from a time when more tasks read this queue. Only reader 0
+   * Returns the lists of former readers, in case more tasks used to read this queue. Only reader 0
    * recovers them; other readers get an empty result.
    */
   List<QueueLists> formerLists(String queue) {
@@ -258,7 +257,6 @@ public final class RedisSourceConfig extends SourceConfig {
     NEXT
   }
 
-  /** Whether several tasks may read the same queue. */
   boolean hasSeveralReaders() {
     return CONSUMERS_PER_QUEUE.of(this) > 1;
   }

@@ -37,7 +37,7 @@ import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.resps.StreamGroupInfo;
 
 /**
- * Brings the messages of Redis lists and streams into Kafka topics, at least once and in their
+ * Moves messages from Redis lists and streams into Kafka topics, at least once and in each queue's
  * order.
  */
 public final class RedisSourceConnector extends BridgeSourceConnector {

@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.exceptions.JedisException;
 
-/**
- * The list operations of all queues on one set of open connections. Does not change once created.
- */
+/** The list operations of all queues on one set of open connections. The set of queues is fixed. */
 final class Session {
   private final OpenConnections open;
   private final Map<String, OpenQueue> queues = new HashMap<>();

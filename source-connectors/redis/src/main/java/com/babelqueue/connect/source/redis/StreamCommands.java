@@ -10,17 +10,17 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Protocol.Command;
 
 /**
- * Builds the commands of one consumer in a stream's group. Immutable; for any thread.
+ * Builds the commands of one consumer in a stream's group. Immutable.
  *
  * @param keys the stream and its dead-letter stream; the processing list is not used
- * @param consumer its name in the group
+ * @param consumer the consumer's name
  */
 record StreamCommands(QueueLists keys, String group, String consumer) {
   /**
    * The script that counts the entries deleted before the group got them (from Redis 7), and marks
-   * them as read so that they count once. It also returns the group's last delivered id. Validation
-   * passes no group, which skips XINFO STREAM, since that command copies the first and last entry
-   * however large they are.
+   * them as read so that they count once. It also returns the group's last delivered id. {@link
+   * #requireStream} passes an empty group name to skip XINFO STREAM, which copies the first and
+   * last entry however large they are.
    */
   private static final byte[] COUNT_DELETED =
       """
@@ -105,9 +105,9 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
 
   /**
    * The script that acknowledges entries and deletes those that no group needs any more. If the
-   * stream has other groups, the third key holds the first entry that this group acknowledged and
-   * other groups still need; deletion proceeds in order from that entry. Older entries are never
-   * deleted, since they may not be in Kafka.
+   * stream has other groups, the third key holds the id of the first entry that this group
+   * acknowledged and other groups still need; deletion proceeds in order from that entry. Earlier
+   * entries are never deleted, since they may not be in Kafka.
    */
   private static final byte[] ACKNOWLEDGE_AND_DELETE =
       Fence.guarded(
@@ -260,7 +260,6 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
     return of(Command.XACK, key(), group).addObjects(ids);
   }
 
-  /** Copies an entry to the dead-letter stream. */
   CommandArguments deadLetter(Fence fence, StreamEntry entry) {
     byte[] target = keys.deadLetterKey();
     return entry.isSkipped()
@@ -270,7 +269,7 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
 
   /**
    * Acknowledges and deletes entries; without ids, deletes those that other groups have since
-   * finished.
+   * acknowledged.
    */
   CommandArguments acknowledgeAndDelete(Fence fence, List<String> ids) {
     return fence

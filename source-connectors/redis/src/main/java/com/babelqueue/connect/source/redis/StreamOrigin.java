@@ -22,8 +22,8 @@ final class StreamOrigin {
   static final String TAG = "@";
 
   /**
-   * The lowest id that is a timestamp. Lower ids are producer-chosen, and may repeat in a recreated
-   * stream.
+   * The lowest id that is assumed to be a timestamp. Lower ids are producer-chosen, and may repeat
+   * in a recreated stream.
    */
   private static final long FIRST_TIME = 1_000_000_000_000L;
 
@@ -33,8 +33,8 @@ final class StreamOrigin {
   private @Nullable Sample sample;
 
   /**
-   * A random suffix that distinguishes this stream from a recreated one; empty if the stream was
-   * first read untagged.
+   * A random suffix that distinguishes this stream from a recreated one; empty if none was
+   * assigned.
    */
   private String tag = "";
 

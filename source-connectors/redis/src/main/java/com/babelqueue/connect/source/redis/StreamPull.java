@@ -58,8 +58,8 @@ final class StreamPull {
   private final StreamOrigin origin;
 
   /**
-   * The received entries of the key's current stream. Replaced under {@link #settling}; any thread
-   * reads.
+   * The entries received from the stream now under this key. Replaced under {@link #settling}; any
+   * thread reads.
    */
   private volatile ReceivedEntries received = new ReceivedEntries();
 
@@ -84,8 +84,8 @@ final class StreamPull {
   private int pulls;
 
   /**
-   * Whether the Redis user may run XREAD, which can wait for entries without changing the group as
-   * XREADGROUP does.
+   * Whether the Redis user may run XREAD, which, unlike XREADGROUP, waits for entries without
+   * changing the group.
    */
   private boolean peeks;
 
@@ -94,7 +94,7 @@ final class StreamPull {
 
   /**
    * @param deleted counts entries that were deleted before anybody received them
-   * @param settling the lock of the thread that settles
+   * @param settling the lock that serializes settlements
    * @param returned whether the task read this key earlier, and then stopped reading it
    */
   StreamPull(
@@ -151,7 +151,6 @@ final class StreamPull {
     return pages;
   }
 
-  /** The entries in flight. */
   ReceivedEntries received() {
     return received;
   }
@@ -162,7 +161,7 @@ final class StreamPull {
   }
 
   /**
-   * Joins the group on new connections, creating it if missing. A deleted group restarts at the
+   * Joins the group on new connections, creating it if missing. A deleted group is recreated at the
    * task's position.
    *
    * @throws redis.clients.jedis.exceptions.JedisException if the server refuses or is unavailable
@@ -413,7 +412,7 @@ final class StreamPull {
   /**
    * Counts and acknowledges pending entries that were deleted from the stream.
    *
-   * @param missing those that could not be claimed; another consumer may have been faster
+   * @param missing the ids that could not be claimed: deleted, or claimed by another consumer first
    */
   private void countDeleted(BoundedConnection connection, Set<String> missing) {
     missing.forEach(id -> connection.sendCommand(commands.entry(id)));
@@ -467,8 +466,8 @@ final class StreamPull {
       StreamEntry entry = StreamEntry.of(reply);
       long size = entry.storedSize();
       delivered = entry.id();
-      // Another client may have created the group of a new stream, which reuses an id that is in
-      // flight.
+      // With a wildcard, a repeated id may be a new entry: another client may have recreated the
+      // stream and its group.
       if (received.add(entry.id()) || (matched && !rewound)) {
         pulled.add(
             delivery(

@@ -29,7 +29,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Receives from streams as a consumer of their groups, and acknowledges the entries that Kafka has.
+ * Receives from streams as a consumer of their groups, and acknowledges entries once they are in
+ * Kafka.
  *
  * <p><b>Handles.</b> An entry's id stays valid across reconnects. Deliveries whose response was
  * lost are found among this consumer's pending entries.
@@ -38,7 +39,6 @@ import redis.clients.jedis.exceptions.JedisException;
  * of entries in flight is reset regularly.
  */
 final class StreamReceiver extends RedisReceiver {
-  /** The most keys in {@link #former}. */
   private static final int MAX_FORMER = 50_000;
 
   private final Map<String, StreamPull> streams = new ConcurrentHashMap<>();
@@ -46,8 +46,8 @@ final class StreamReceiver extends RedisReceiver {
   private final LongAdder deleted = new LongAdder();
 
   /**
-   * The stream keys that the task no longer reads. Written by the engine's thread, while no thread
-   * that joins a group reads the set.
+   * The stream keys that the task no longer reads. Written by the engine's thread, only after the
+   * threads that join groups have finished.
    */
   private final Set<String> former = Collections.newSetFromMap(BoundedMap.byInsertion(MAX_FORMER));
 
@@ -79,8 +79,8 @@ final class StreamReceiver extends RedisReceiver {
             throw opened.failed("joining the group of stream " + lists.queue(), e);
           }
         });
-    // The engine drops its messages of removed queues; if such a queue returns, they are recovered
-    // like a crash's leftovers.
+    // Forget streams that are no longer read, as the engine does. If one is read again, its entries
+    // are recovered as after a crash.
     Set<String> read = Set.copyOf(config.queues());
     streams.keySet().stream().filter(queue -> !read.contains(queue)).forEach(former::add);
     streams.keySet().retainAll(read);
@@ -144,8 +144,9 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   /**
-   * Copies entries unchanged to the dead-letter stream, and then acknowledges them. A copy that
-   * Redis refuses for lack of memory is not an outage, since further reading may free memory.
+   * Copies entries unchanged to the dead-letter stream, and then acknowledges them. If Redis
+   * refuses a copy for lack of memory, that is not an outage, since further reading may free
+   * memory.
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
@@ -222,7 +223,7 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   /**
-   * Sends commands for these entries, except those of ended streams, whose ids may have been
+   * Sends commands for these entries, except those of deleted streams, whose ids may have been
    * reused.
    */
   private void send(

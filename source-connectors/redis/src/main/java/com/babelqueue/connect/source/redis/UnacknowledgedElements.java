@@ -23,18 +23,21 @@ import java.util.Set;
  */
 final class UnacknowledgedElements {
   /**
-   * The unsettled deliveries with their numbers, in list order. Compared by identity: {@link
-   * Delivery} does not override equality. Guarded by this, like all other fields.
+   * The unsettled deliveries with their sequence numbers, in list order. Compared by identity:
+   * {@link Delivery} does not override equality. Guarded by this, like all other fields.
    */
   private final Map<Delivery, Long> held = new LinkedHashMap<>();
 
-  /** The finished deliveries whose removal the server has not confirmed. */
+  /** The accepted deliveries whose removal the server has not confirmed. */
   private final Map<Delivery, Removal> doubtful = new LinkedHashMap<>();
 
-  /** The number of the delivery that is taken next. */
+  /** The next delivery's sequence number. */
   private long next;
 
-  /** Whether the last comparison found a moved element missing from the list. */
+  /**
+   * Whether the last comparison found an unsettled element missing from the processing list, as
+   * after a failover.
+   */
   private boolean rolledBack;
 
   /** Records deliveries that the engine has taken and will settle. */
@@ -51,7 +54,7 @@ final class UnacknowledgedElements {
   }
 
   /**
-   * Marks deliveries as finished, before their removal is sent.
+   * Marks deliveries as accepted, before their removal is sent.
    *
    * @return what to remove from the list, in this order
    */
@@ -68,7 +71,7 @@ final class UnacknowledgedElements {
 
   /**
    * Whether to search from the tail. Messages that wait for Kafka gather at the head, and every
-   * search from there would pass them. Both distances are upper bounds, since settled elements have
+   * search from there would scan them. Both distances are upper bounds, since settled elements have
    * left gaps.
    */
   private boolean isNearerToTail(Delivery delivery) {
@@ -105,9 +108,9 @@ final class UnacknowledgedElements {
    * Compares a processing list with the task's state after a lost connection.
    *
    * @param contents what the list holds, from its head
-   * @param lastSettled the last settlement that the server may have executed; a list element that
-   *     equals an element of this or an earlier settlement may be a new message, and counts as
-   *     unknown
+   * @param lastSettled the last settlement that the server may have executed; removals up to it are
+   *     assumed done, so an equal element still in the list may be a new message, and counts as a
+   *     stray
    */
   synchronized Findings compare(List<byte[]> contents, long lastSettled) {
     Map<ByteBuffer, Integer> ours = count(held.keySet());
@@ -203,8 +206,8 @@ final class UnacknowledgedElements {
   /**
    * The differences between a processing list and the task's unsettled elements.
    *
-   * @param settled finished elements that only have to be removed
-   * @param strays elements that the task does not know, in the order of their receipt
+   * @param settled accepted elements that still have to be removed
+   * @param strays elements that the task does not track, oldest first
    * @param missing unsettled elements that are not in the list
    */
   record Findings(List<Removal> settled, List<byte[]> strays, List<byte[]> missing) {}

@@ -19,8 +19,8 @@ final class UnmovedElements {
   private final Set<byte[]> elements = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /**
-   * Whether elements were removed from this set that may still be in the server's queue. Guarded by
-   * this.
+   * Whether a settlement is running, whose elements have left {@link #elements} but may still be in
+   * the queue. Guarded by this.
    */
   private boolean leaving;
 

@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * One connection and its links to all entities: opens them while there is demand, and takes their
- * messages. Owned by the engine's thread, except for {@link #calls} and {@link #signal}.
+ * One connection and its AMQP links to all entities (queues and subscriptions). Opens the links
+ * while the engine receives, and takes their messages. Owned by the engine's thread, except for
+ * {@link #calls} and {@link #signal}.
  */
 final class EntityLinks implements PushReceiver.Session {
   /**
@@ -90,12 +91,11 @@ final class EntityLinks implements PushReceiver.Session {
     }
   }
 
-  /** See {@link SettlementClients#check}. */
   void check() throws BrokerException, InterruptedException {
     settlementClients.check();
   }
 
-  /** See {@link SettlementClients#listen}. */
+  /** Checks that the connection is alive; see {@link SettlementClients#listen}. */
   void listen(boolean received) throws BrokerException, InterruptedException {
     settlementClients.listen(received, ticker.getAsLong());
   }
@@ -184,8 +184,8 @@ final class EntityLinks implements PushReceiver.Session {
   }
 
   /**
-   * Revokes all credit. Waits for messages in transit, which would otherwise stay locked until
-   * their locks expire.
+   * Revokes all credit, after waiting for messages in transit, which would otherwise stay locked
+   * until their locks expire.
    *
    * @return the locks of the messages that exceeded the byte budget
    */

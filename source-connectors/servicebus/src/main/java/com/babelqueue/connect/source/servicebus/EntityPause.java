@@ -48,7 +48,7 @@ final class EntityPause {
   /**
    * Begins a pause.
    *
-   * @param attempted what failed, as the beginning of a sentence
+   * @param attempted the failed action, such as "receiving from"
    * @throws BrokerException if the fault affects more than this entity
    */
   void begin(String attempted, Throwable cause) throws BrokerException {

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.servicebus;
 
 import com.babelqueue.connect.broker.BrokerException;
 
-/** Keeps the links of one entity open while there is demand. Owned by the engine's thread. */
+/** Keeps the links of one entity open while the engine receives. Owned by the engine's thread. */
 interface EntitySource {
   /**
    * Opens the links that are needed, and releases those that have ended.

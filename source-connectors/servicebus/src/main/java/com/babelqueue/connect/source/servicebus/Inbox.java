@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
  */
 final class Inbox {
   /**
-   * How long messages that exceeded the byte budget may wait to be requeued: well within the
-   * shortest recommended lock, since their locks are not renewed.
+   * How long messages that exceeded the byte budget may wait to be requeued: well below the
+   * shortest recommended lock duration, since their locks are not renewed.
    */
   private static final Duration MAX_OVERFLOW_TIME = Duration.ofSeconds(15);
 
@@ -35,8 +35,8 @@ final class Inbox {
   private final AtomicBoolean changed = new AtomicBoolean(true);
 
   /**
-   * The locks of the messages that exceeded the byte budget. This field and the following are
-   * guarded by this.
+   * The locks of the messages that exceeded the byte budget. Guarded by this, like the fields
+   * below.
    */
   private final List<LockedMessage> refused = new ArrayList<>();
 
@@ -70,8 +70,8 @@ final class Inbox {
 
   /**
    * Adds a message, on an SDK thread. A message that a requeue would dead-letter is kept even
-   * beyond the byte budget. Session messages are never kept beyond the budget, since requeuing them
-   * counts no delivery.
+   * beyond the byte budget. That never applies to session messages, since requeuing them does not
+   * raise the delivery count.
    */
   void add(MessageStream stream, ServiceBusReceivedMessage message) {
     int size = size(message);
@@ -119,7 +119,7 @@ final class Inbox {
     signalChange();
   }
 
-  /** Ignores a link's further messages, which frees its credit for others. */
+  /** Ignores a link's further messages, which frees its credit for other links. */
   synchronized void ignore(MessageStream stream) {
     outstanding -= stream.ignoreTheRest();
   }
@@ -129,7 +129,7 @@ final class Inbox {
     buffer.signal().signal();
   }
 
-  /** Whether {@link #signalChange} was called since the last call. */
+  /** Returns and resets the flag that {@link #signalChange} sets. */
   boolean takeChange() {
     return changed.getAndSet(false);
   }
@@ -139,9 +139,8 @@ final class Inbox {
   }
 
   /**
-   * Waits for a message, a change or a wakeup.
-   *
-   * @return whether only a change ended the wait
+   * Waits for a message, a {@link #signalChange} or a wakeup. @return whether a change was
+   * signalled but no message is buffered
    */
   boolean await(Duration limit) throws InterruptedException {
     AtomicBoolean onlyChanged = new AtomicBoolean();
@@ -233,7 +232,7 @@ final class Inbox {
    * A message that arrived.
    *
    * @param size the bytes of its body
-   * @param tooLarge whether the body was left out
+   * @param tooLarge whether the body was dropped as oversized
    */
   record Arrival(
       MessageStream stream, ServiceBusReceivedMessage message, int size, boolean tooLarge) {}

@@ -10,14 +10,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Infers lock durations from the messages' locked-until times. Each entity's duration is the
- * longest observed, since transit shortens the remaining time. The shortest duration of all
- * entities applies. Owned by the engine's thread.
+ * Infers lock durations from the messages' locked-until times. Per entity, the longest observed
+ * time is used, since transit only shortens it. Across entities, the shortest duration applies.
+ * Owned by the engine's thread.
  */
 final class LockDurations {
   /**
-   * The duration assumed until the first message, when nothing is locked yet: half of Service Bus's
-   * default.
+   * The duration assumed before the first message, or if a lock's end is unknown: half of Service
+   * Bus's default.
    */
   private static final Duration UNKNOWN = Duration.ofSeconds(30);
 

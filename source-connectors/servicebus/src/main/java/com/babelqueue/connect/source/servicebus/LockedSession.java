@@ -10,16 +10,14 @@ import reactor.core.publisher.Mono;
 
 /**
  * An accepted Service Bus session. Renews the session's lock, and reports when the session may be
- * released in favour of another (yield). Closing its link returns the messages that the engine has
- * not seen, in order and without counting a delivery. Owned by the engine's thread.
+ * released in favour of another (yield). Closing its link requeues its unsettled messages, in order
+ * and without raising their delivery count. Owned by the engine's thread.
  */
 final class LockedSession implements CreditedLink {
   /** How long a session with credit must stay silent to count as empty. */
   private static final Duration QUIET = Duration.ofMillis(100);
 
-  /**
-   * A busy session's time slice, which is long compared with the round trips of a session change.
-   */
+  /** A busy session's time slice, long enough to make the cost of switching sessions negligible. */
   private static final Duration TIME_SLICE = Duration.ofSeconds(3);
 
   /**
@@ -41,7 +39,7 @@ final class LockedSession implements CreditedLink {
   private final MessageStream stream;
   private final Disposable renewal;
 
-  /** The ticker's value at the accept. All times here are ticker values. */
+  /** When the session was accepted. All times here are ticker values. */
   private final long acceptedAt;
 
   /** When the session was last seen busy. */
@@ -73,8 +71,8 @@ final class LockedSession implements CreditedLink {
   }
 
   /**
-   * Renews the session's lock in the background while the link is open, whether or not messages
-   * arrive or the engine calls.
+   * Renews the session's lock in the background while the link is open, even while no messages
+   * arrive or the engine is not polling.
    */
   private Disposable keepLocked(MessageStream link) {
     return Mono.defer(link.client()::renewSessionLock)
@@ -145,10 +143,7 @@ final class LockedSession implements CreditedLink {
         && now - stream.deliveredAt() < TIME_SLICE.toNanos();
   }
 
-  /**
-   * Makes way for another session. This session gets no more credit, and ends once its messages are
-   * settled.
-   */
+  /** Starts to yield: this session gets no more credit, and ends once its messages are settled. */
   void yieldSlot(long now) {
     yieldedAt = now;
     windows.remove(this);
@@ -172,8 +167,8 @@ final class LockedSession implements CreditedLink {
   }
 
   /**
-   * Closes the session on the thread that closes the connection. It leaves the allocator alone,
-   * which may serve the next connection by now.
+   * Closes the session on the thread that closes the connection. Does not touch the {@code
+   * CreditAllocator}, which the next connection may already be using.
    */
   void close() {
     renewal.dispose();

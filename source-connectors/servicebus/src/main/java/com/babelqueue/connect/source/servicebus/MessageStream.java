@@ -23,7 +23,7 @@ import reactor.core.publisher.BaseSubscriber;
  * the lock of the {@link Inbox}.
  */
 final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
-  /** How long a link must be silent before nothing is assumed to be in transit. */
+  /** After this much silence, a link is assumed to have nothing in transit. */
   static final Duration QUIET = Duration.ofMillis(150);
 
   /**
@@ -31,7 +31,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
    */
   private static final long NANOS_PER_BYTE = 10_000;
 
-  /** The cap on the assumed transit time, well within the shortest recommended lock. */
+  /** The cap on the assumed transit time, well below the shortest recommended lock duration. */
   private static final Duration MAX_TRANSIT = Duration.ofSeconds(5);
 
   private final CreditedLink link;
@@ -97,7 +97,9 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     this.inbox = inbox;
   }
 
-  /** Opens a link without credit. It ends with a failure unless it is attached in time. */
+  /**
+   * Opens a link without credit. The stream fails if the link does not attach within the timeout.
+   */
   static MessageStream open(
       CreditedLink link,
       EntityPath entity,
@@ -172,19 +174,18 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     return deliveredAt;
   }
 
-  /** Counts a message as passed to the engine. */
   void countDelivered(long now) {
     deliveredAt = now;
     delivered++;
     unsettled.incrementAndGet();
   }
 
-  /** Counts one of the engine's messages as settled or given up. Any thread may call it. */
+  /** Counts a message as settled, even if settling failed. Any thread may call it. */
   void settle() {
     unsettled.decrementAndGet();
   }
 
-  /** Whether probably nothing is in transit, allowing more time for large messages. */
+  /** Whether the link seems to have nothing in transit, allowing more time for large messages. */
   boolean isQuiet(long now) {
     return outstanding() == 0 || now - lastActivity > QUIET.toNanos() + transitNanos(lastSize);
   }

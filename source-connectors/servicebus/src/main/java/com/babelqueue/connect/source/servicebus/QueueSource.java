@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an entity without sessions on one link, which keeps the order. Message locks outlive a link
- * that we close, so it may be closed at any time. Owned by the engine's thread.
+ * Reads an entity without sessions on one link, which keeps the order. Closing the link keeps its
+ * messages' locks, so it may be closed at any time. Owned by the engine's thread.
  */
 final class QueueSource implements EntitySource, CreditedLink {
   private final EntityPath entity;

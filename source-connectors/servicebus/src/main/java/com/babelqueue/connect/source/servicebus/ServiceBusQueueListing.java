@@ -74,7 +74,8 @@ final class ServiceBusQueueListing implements SelectiveListing {
   }
 
   /**
-   * Returns the name of a queue that may be given as a URL, in lower case since names ignore case.
+   * Returns the name of a queue that may be given as a URL, in lower case since names are
+   * case-insensitive.
    */
   private static String name(@Nullable String queue) {
     return queue == null ? "" : queue.replaceFirst("^[a-z]+://[^/]+/", "").toLowerCase(Locale.ROOT);

@@ -23,11 +23,11 @@ import java.util.stream.Collectors;
  * Receives from Service Bus in peek-lock mode, on a link per entity or per session, and settles by
  * lock token (ASB-2).
  *
- * <p><b>Handles.</b> Without sessions a lock token outlives a link that we close, and is then used
- * through the entity's management node. After a lost connection Service Bus may still honour the
- * token, so there is only one epoch. Settling is tried, and a message whose token is refused is
- * reported as unsettled. A session's lock ends with its link, so each connection is an epoch, and
- * the messages of a link that has closed are reported as unsettled.
+ * <p><b>Handles.</b> Without sessions a lock token outlives a link that the task closes, and is
+ * then used through the entity's management node. After a lost connection Service Bus may still
+ * honour the token, so there is only one epoch. A message whose token is refused is reported as
+ * unsettled. A session's lock ends with its link, so each connection is an epoch, and the messages
+ * of a link that has closed are reported as unsettled.
  *
  * <p><b>Order.</b> One link keeps the order of a queue or session. Without sessions, a message that
  * is redelivered (lock expired, {@code dropped.records=release}) may follow later ones that were in
@@ -163,7 +163,8 @@ final class ServiceBusReceiver
     List<LockedMessage> refused = session().drain(wait);
     drained = true;
     credit.budget().requeued(refused.size());
-    // A session's messages return without a counted delivery when its link closes.
+    // Skip sessions: closing their links requeues their messages without raising the delivery
+    // count.
     if (!refused.isEmpty() && !config.sessionsEnabled()) {
       session()
           .calls()
@@ -217,8 +218,8 @@ final class ServiceBusReceiver
   }
 
   /**
-   * Abandons messages, which counts as a delivery. After a drain, session messages instead return
-   * uncounted when their link closes.
+   * Abandons messages, which counts as a delivery. After a drain, session messages are instead
+   * requeued by closing their link, which does not count.
    */
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
@@ -242,8 +243,8 @@ final class ServiceBusReceiver
   }
 
   /**
-   * Releases the whole session, since abandoned messages would return at once, in any order, each
-   * with one more delivery.
+   * Releases the whole session, since abandoned messages would return at once, in any order, with a
+   * raised delivery count.
    */
   @Override
   public boolean releaseGroup(Delivery held) {

@@ -23,12 +23,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Settles messages and renews their locks: one call for each, since the SDK has no batches, and
- * many in parallel.
+ * Settles messages and renews their locks: one call per message, since the SDK has no batches, with
+ * many calls in parallel.
  *
- * <p>Each caller waits for all calls of its list, which the SDK's threads make. A call that fails
- * with its link, or gets no response, is repeated once through the entity's management node:
- * settling twice does no harm, and the lock is valid there too.
+ * <p>The calls run on the SDK's threads, and the caller waits for them. A call whose link fails, or
+ * that gets no response, is repeated once through the entity's management node: settling twice does
+ * no harm, and the lock is valid there too.
  */
 final class ServiceBusSettlement {
   /** The time that a list of calls may take beyond the SDK's timeout. */
@@ -37,12 +37,15 @@ final class ServiceBusSettlement {
   /** The number of attempts for a call that gets no response. */
   private static final int ATTEMPTS = 2;
 
-  /** How often the wait for the last attempt is extended while the connection is only slow. */
+  /**
+   * How many times the wait for the last attempt may be extended while messages or responses still
+   * arrive.
+   */
   private static final int EXTENSIONS = 10;
 
   /**
-   * The pause after throttling. The standard tier grants throttling credits each second, and other
-   * clients may soon use them up.
+   * The pause after throttling. It is short because the standard tier refills its quota each
+   * second, and other clients may soon use it up.
    */
   private static final Duration THROTTLED_PAUSE = Duration.ofMillis(200);
 
@@ -247,8 +250,8 @@ final class ServiceBusSettlement {
   }
 
   /**
-   * Collects the outcomes. If some calls succeeded, a failed call counts as an unsettled message:
-   * reporting the whole list as failed would duplicate what was settled.
+   * Returns the messages whose calls failed. Throws an outage only if all calls failed, since
+   * failing the whole list would duplicate settled messages.
    */
   private List<Unsettled> gather(
       List<Delivery> deliveries, Map<Delivery, Outcome> outcomes, String verb)

@@ -17,9 +17,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
 /**
- * The settings of the Service Bus source: queues and subscriptions, how they are read, and
- * everything that {@link ServiceBusSettings} and {@link SourceConfig} share with other connectors.
- * Immutable; any thread may read it.
+ * The settings of the Service Bus source, including those of {@link ServiceBusSettings} and {@link
+ * SourceConfig}. Immutable; any thread may read it.
  */
 public final class ServiceBusSourceConfig extends SourceConfig {
   static final Setting<List<String>> QUEUES =
@@ -37,7 +36,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
               "How many messages the SDK prefetches for each queue or session, on top of"
                   + " max.in.flight.messages. The locks of prefetched messages are not renewed; a message whose lock expires is redelivered.");
 
-  /** The lock duration, at most Service Bus's longest lock. */
+  /** The upper limit is Service Bus's longest lock duration. */
   static final Setting<Duration> LOCK_DURATION =
       Setting.number("servicebus.lock.duration.ms", 0, Range.between(0, 300_000))
           .as(Duration::ofMillis)
@@ -47,7 +46,10 @@ public final class ServiceBusSourceConfig extends SourceConfig {
                   + " roughly correct clock on the worker. Locks are renewed until the message is"
                   + " settled.");
 
-  /** The settlement concurrency. The default keeps up with a link at about 20 ms a call. */
+  /**
+   * The settlement concurrency. At about 20 ms a call, the default settles as fast as one link
+   * delivers.
+   */
   private static final Setting<Integer> SETTLE_CONCURRENCY =
       Setting.integer("servicebus.settle.concurrency", 512, Range.between(1, 1_000))
           .low(
@@ -89,7 +91,8 @@ public final class ServiceBusSourceConfig extends SourceConfig {
   static final int MAX_SESSIONS_PER_ENTITY = 250;
 
   /**
-   * The number of settling threads, so that one late response delays only part of the settlements.
+   * The number of settling threads; with several, one late response delays only part of the
+   * settlements.
    */
   private static final int SETTLE_THREADS = 4;
 

@@ -20,8 +20,8 @@ import org.apache.kafka.connect.connector.Task;
 import reactor.core.publisher.Flux;
 
 /**
- * Brings the messages of Azure Service Bus queues and topic subscriptions, with sessions or
- * without, into Kafka topics.
+ * Moves messages from Azure Service Bus queues and subscriptions, with or without sessions, into
+ * Kafka topics.
  */
 public final class ServiceBusSourceConnector extends BridgeSourceConnector {
   @Override

@@ -24,9 +24,10 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Reads an entity with sessions: a few sessions at once, each on its own link, in rotation.
  *
- * <p>Only an accept shows whether another session waits, and Service Bus does not say which session
- * it will return. So at the limit of concurrent sessions, another session is accepted before an old
- * session is released. The old session is released only if that accept returns a session.
+ * <p>Only an accept (a request to lock the next available session) shows whether another session
+ * waits, and Service Bus does not say which session it will return. So at the limit of concurrent
+ * sessions, another session is accepted before an old session is released. The old session is
+ * released only if that accept returns a session.
  *
  * <p>At most one accept is in progress, since more would multiply the requests of an idle source.
  * Owned by the engine's thread; the SDK's threads pass accepted sessions through {@link #accepted}.
@@ -59,10 +60,12 @@ final class SessionSource implements EntitySource {
   /** The ticker's value when the latest accept was sent. */
   private long askedAt;
 
-  /** Whether Service Bus has honoured the requested timeout of an accept that found no session. */
+  /**
+   * Whether Service Bus has ended an unsuccessful accept within {@link #usualLimit}, which then
+   * applies to later accepts.
+   */
   private boolean punctual;
 
-  /** The delay before the next accept. */
   private Duration pause = Duration.ZERO;
 
   /** Whether receiving is suspended; written by the engine's thread, read by the SDK's. */
@@ -107,9 +110,9 @@ final class SessionSource implements EntitySource {
   }
 
   /**
-   * Fails if an accept is overdue, since Service Bus responds even without a session. The SDK
-   * cannot close the accept's link, which could lock a session that nobody reads, so the task
-   * settles its messages and reconnects.
+   * Fails if an accept is overdue, since Service Bus responds even if no session is available. That
+   * accept could still lock a session that nobody reads, and the SDK cannot close its link, so the
+   * task settles its messages and reconnects.
    */
   private void requireResponse(long now) throws BrokerException {
     Duration limit =
@@ -160,7 +163,7 @@ final class SessionSource implements EntitySource {
     if (taken < slots) {
       return sessions.size() < ServiceBusSourceConfig.MAX_SESSIONS_PER_ENTITY;
     }
-    // While Kafka confirms nothing, the task must not lock ever more sessions.
+    // Limit the yielding sessions, which would pile up while Kafka stalls.
     long unreleased =
         sessions.stream().filter(session -> session.isYielding() && !session.isPaused()).count();
     return taken == slots

@@ -25,7 +25,7 @@ final class SettlementClients implements AutoCloseable {
 
   /**
    * The sequence number at which peeks start, so that they load no large or unreadable message. No
-   * message has this number, which is the highest below the 16 bits that name a partition.
+   * message reaches it: it is the highest 48-bit number, and the top 16 bits name a partition.
    */
   private static final long BEYOND_ALL = (1L << 48) - 1;
 

@@ -1,7 +1,7 @@
 /**
  * The source connector for Azure Service Bus. Begin with {@link
- * com.babelqueue.connect.source.servicebus.ServiceBusSourceConnector}, the connector class; {@link
- * com.babelqueue.connect.source.servicebus.ServiceBusSourceConfig} holds its keys, and {@link
+ * com.babelqueue.connect.source.servicebus.ServiceBusSourceConnector}; {@link
+ * com.babelqueue.connect.source.servicebus.ServiceBusSourceConfig} defines the settings, and {@link
  * com.babelqueue.connect.source.servicebus.ServiceBusReceiver} translates the engine's calls to the
  * SDK's.
  */

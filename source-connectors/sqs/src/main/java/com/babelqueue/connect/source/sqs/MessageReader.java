@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import software.amazon.awssdk.services.sqs.model.Message;
 
 /**
- * Restores a message as it was sent. Unwraps SNS notifications, and decodes the attribute that
- * holds what SQS cannot carry natively. Thread-safe.
+ * Restores a message as it was sent. Unwraps SNS notifications, and decodes the {@link
+ * PackedAttribute}, which holds what SQS cannot carry natively. Thread-safe.
  */
 final class MessageReader {
   private static final EscapingLogger LOG = EscapingLogger.of(MessageReader.class);
@@ -33,7 +33,7 @@ final class MessageReader {
    * Creates a reader.
    *
    * @param writesMetadata whether records get the metadata, which includes the trace header
-   * @param largestMessage the bytes of the largest body that is kept
+   * @param largestMessage the most bytes that a body may have
    */
   MessageReader(boolean unwrapsSns, boolean writesMetadata, long largestMessage) {
     this.writesMetadata = writesMetadata;

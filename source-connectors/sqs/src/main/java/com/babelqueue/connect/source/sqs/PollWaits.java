@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
  * Decides how long a receive call may wait for messages.
  *
  * <p>A stopping task cannot wait for a long poll to end, and messages that SQS gives to an
- * abandoned call stay invisible until their visibility timeout. The messages that a stop requeues
- * would go to such a call, so polls are short while this task holds messages of the queue.
+ * abandoned call stay invisible until their visibility timeout. Messages requeued at a stop would
+ * go to that abandoned call, so polls are short while this task holds messages of the queue.
  * Otherwise a long poll waits for at least twice the time between the queue's last two arrivals, up
  * to the longest wait, since AWS charges for each call. Thread-safe.
  */
@@ -26,7 +26,6 @@ final class PollWaits {
 
   private final Duration longest;
 
-  /** The last arrival of each queue. */
   private final Map<String, Arrival> arrivals = new ConcurrentHashMap<>();
 
   /**
@@ -55,12 +54,12 @@ final class PollWaits {
                 now, last == null || full ? Duration.ZERO : Duration.ofNanos(now - last.at())));
   }
 
-  /** Whether a short wait is likely to end before the next message. */
+  /** Whether the queue's messages arrive more than {@link #SHORT} apart. */
   boolean isQuiet(String queue) {
     return gap(queue).compareTo(SHORT) > 0;
   }
 
-  /** Returns the wanted wait, extended so that it is likely to see the next message. */
+  /** Returns the wanted wait, extended to twice the queue's last gap between arrivals. */
   Duration extended(String queue, Duration wanted) {
     return Collections.max(List.of(wanted, gap(queue).multipliedBy(2)));
   }
@@ -70,7 +69,7 @@ final class PollWaits {
     return last == null ? Duration.ZERO : last.gap();
   }
 
-  /** Waits until the task holds no message of the queue, or the limit is over. */
+  /** Waits until the task holds no message of the queue, or the limit expires. */
   synchronized void awaitSettled(String queue, Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     while (holds(queue) && end - System.nanoTime() > 0) {

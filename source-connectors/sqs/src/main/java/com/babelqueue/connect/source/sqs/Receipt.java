@@ -49,8 +49,8 @@ final class Receipt {
   }
 
   /**
-   * Returns the visibility timeout, in whole seconds, to request in a renewal that reaches SQS by
-   * the given time. SQS's 12-hour limit caps it.
+   * Returns the visibility timeout, in whole seconds, for a renewal that reaches SQS by the given
+   * time, capped by SQS's 12-hour limit.
    */
   long renewalSeconds(long by) {
     return Math.min(

@@ -51,7 +51,7 @@ final class ReceiveCalls implements AutoCloseable {
   /** The longest poll time of a call that has reserved capacity for its response in advance. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
-  /** How long the next call to a quiet queue waits for that queue's messages to be settled. */
+  /** How long to wait for a low-traffic queue's messages to be settled before polling again. */
   private static final Duration SETTLEMENT_WAIT = Duration.ofMillis(250);
 
   private static final EscapingLogger LOG = EscapingLogger.of(ReceiveCalls.class);
@@ -75,7 +75,7 @@ final class ReceiveCalls implements AutoCloseable {
   private final LongSupplier ticker;
   private final MessageReader messages;
 
-  /** The logged cause of each queue's slowdown, so that each is logged only once. */
+  /** The last logged cause of each queue's slowdown, to avoid repeated warnings. */
   private final Map<String, Slowdown> slowed = new ConcurrentHashMap<>();
 
   /**
@@ -111,7 +111,6 @@ final class ReceiveCalls implements AutoCloseable {
     this.messages = MessageReader.of(config);
   }
 
-  /** See {@link ResponseBudget#extend}. */
   void extendBudget(boolean extended) {
     budget.extend(extended);
   }
@@ -197,7 +196,6 @@ final class ReceiveCalls implements AutoCloseable {
     longPolls.close();
   }
 
-  /** One receive call. */
   private final class Call implements AutoCloseable {
     private final ResolvedQueue queue;
 
@@ -241,8 +239,8 @@ final class ReceiveCalls implements AutoCloseable {
     }
 
     /**
-     * Whether the queue allows only one receive, so an unread response would dead-letter its
-     * messages.
+     * Whether the redrive policy's {@code maxReceiveCount} is 1, so an unread response would
+     * dead-letter its messages.
      */
     private boolean hasOneReceive() {
       return queue.maxReceives() == 1;
@@ -250,8 +248,8 @@ final class ReceiveCalls implements AutoCloseable {
 
     /**
      * Returns the call's timeout. Abandoning a call raises its messages' receive count and hides
-     * them for the visibility timeout. So a late response is awaited while their visibility can
-     * still be renewed.
+     * them for the visibility timeout. So a late response is awaited for as long as their
+     * visibility timeout can still be renewed.
      */
     Duration limit() {
       Duration usual = config.settings().requestTimeout();
@@ -325,8 +323,8 @@ final class ReceiveCalls implements AutoCloseable {
         sizes.arrived(queue.name(), response.size(), received, full);
       }
       budget.received(deliveries);
-      // An empty response proves little after a short poll, which samples only some servers, or
-      // while in-flight messages block their group.
+      // An empty response proves an empty queue only if the call waited (otherwise SQS samples only
+      // some servers) and no in-flight message blocks its group.
       unread.received(
           queue.name(),
           begun,

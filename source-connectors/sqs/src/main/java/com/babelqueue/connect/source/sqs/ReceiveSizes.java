@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Decides how many messages a receive may ask for, so that the network can deliver the responses in
- * time ({@link LinkCapacity}). SQS accepts no limit in bytes, so each queue's last response is the
- * estimate. Smaller requests also limit concurrency, since a queue gets more parallel calls only
- * while its calls return ten messages. Thread-safe.
+ * time ({@link LinkCapacity}). SQS accepts no limit in bytes, so sizes are estimated from each
+ * queue's last response. Smaller requests also limit concurrency, since a queue gets more parallel
+ * calls only while its calls return ten messages. Thread-safe.
  */
 final class ReceiveSizes {
   /**
@@ -20,7 +20,6 @@ final class ReceiveSizes {
   private final LinkCapacity link;
   private final AdaptiveTimeout timeout;
 
-  /** The last response of each queue. */
   private final Map<String, Response> last = new ConcurrentHashMap<>();
 
   /**
@@ -36,11 +35,12 @@ final class ReceiveSizes {
     this.timeout = timeout;
   }
 
-  /** How many of the wanted messages fit now; at least one. */
+  /** How many of the wanted messages the network can deliver in time; at least one. */
   int fitting(String queue, int wanted) {
     Response known = last.get(queue);
     if (known == null) {
-      // Ten large messages might never arrive in time, and each attempt counts as a receive.
+      // After a timeout, ask for one message: ten large ones might never arrive in time, and each
+      // attempt raises their receive count.
       return timeout.factor() > 1 ? 1 : wanted;
     }
     return (int) Math.max(1, Math.min(wanted, Math.max(MIN_BYTES, link.free()) / known.each()));

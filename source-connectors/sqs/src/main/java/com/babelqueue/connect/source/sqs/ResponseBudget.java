@@ -12,16 +12,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Leaves SQS responses unread while the task is at its byte limit (SOURCE-3). When large messages
- * follow small ones, dozens of receive calls are in flight, and each may return ten MiB; a thousand
- * idle queues may each return a large message at once. Such a response waits for capacity.
- * Discarding it, as {@link ByteBudget} would, leaves its messages invisible until their timeout.
- * Thread-safe.
+ * Leaves SQS responses unread while the task is at its byte limit (SOURCE-3). SQS accepts no byte
+ * limit, so dozens of parallel calls may suddenly return ten MiB each, or a thousand idle queues
+ * one large message each. A response beyond the limit waits for capacity. Discarding it, as {@link
+ * ByteBudget} does, would leave its messages invisible until their timeout. Thread-safe.
  */
 final class ResponseBudget {
   /**
-   * The largest response, in bytes, that may exceed the limit by {@link #allowance}. Large
-   * responses thus cannot block small responses.
+   * Responses of up to this many bytes may exceed the limit by {@link #allowance}, so that large
+   * responses cannot block them.
    */
   private static final long SMALL = 256 * 1024;
 
@@ -119,8 +118,9 @@ final class ResponseBudget {
     private boolean abandoned;
 
     /**
-     * Lets the response wait for a third of its messages' visibility timeout. The timeout keeps
-     * running during the wait, and the engine renews it only half a timeout later.
+     * Creates a reservation whose response may wait for a third of its messages' visibility
+     * timeout. The timeout keeps running during the wait, and the engine renews it only half a
+     * timeout later.
      */
     Reservation(Duration visibilityTimeout) {
       this.maxWaitNanos = visibilityTimeout.toNanos() / 3;
@@ -154,7 +154,7 @@ final class ResponseBudget {
      */
     CompletableFuture<Void> request(long bytes, boolean mayWait) {
       synchronized (ResponseBudget.this) {
-        // The SDK has given up any earlier attempt of the call, and this response is a new one.
+        // If the SDK retried the call, stop waiting for the earlier attempt's response.
         giveUp();
         abandoned = false;
         reserve(ahead ? reserved : 0);

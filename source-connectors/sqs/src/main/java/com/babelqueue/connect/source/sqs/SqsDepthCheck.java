@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads the depth attribute of each queue. Its client caches the queues' URLs and an assumed role.
- * Not thread-safe.
+ * Reads each queue's approximate message count. Its client caches the queues' URLs and an assumed
+ * role. Not thread-safe.
  */
 final class SqsDepthCheck implements DepthCheck {
   private final List<SqsQueue> queues;

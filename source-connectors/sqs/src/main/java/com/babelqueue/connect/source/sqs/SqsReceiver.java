@@ -36,8 +36,8 @@ import java.util.stream.Collectors;
  * The redelivered message follows them, with a receive count above 1. SQS delivers no further
  * message of the group before the redelivery.
  *
- * <p><b>Rejection</b> leaves a message as it is (SQS-8): its visibility is no longer renewed, SQS
- * delivers it again, and the queue's redrive policy eventually moves it.
+ * <p><b>Rejection</b> leaves a message in its queue (SQS-8): its visibility is no longer renewed,
+ * SQS delivers it again, and the queue's redrive policy eventually moves it.
  */
 final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   /** The number of non-empty queues that are polled at once; more take turns. */
@@ -58,10 +58,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   private static final EscapingLogger LOG = EscapingLogger.of(SqsReceiver.class);
 
-  /**
-   * The current connection. Written by the engine's thread before the pull threads start and read
-   * it.
-   */
+  /** The current connection. Written by the engine's thread before the pull threads start. */
   private volatile Session session;
 
   private final AdaptiveTimeout timeout = new AdaptiveTimeout(SqsSettings.MAX_TIMEOUT_MULTIPLE);
@@ -127,8 +124,8 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   }
 
   /**
-   * Logs once that exactly-once misses a standard queue's redelivery of a deleted message, since
-   * the stored offsets no longer list that message.
+   * Logs once that exactly-once cannot deduplicate a deleted message that a standard queue
+   * redelivers, since the stored offsets no longer list that message.
    */
   private void explainStandardQueues(List<ResolvedQueue> queues) {
     for (ResolvedQueue queue : queues) {

@@ -31,8 +31,8 @@ import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
  * Deletes messages and changes their visibility, in parallel batches of ten with a result for each
  * entry.
  *
- * <p>Called by several threads, each of which waits for all calls of its list; the calls run on a
- * small pool. A list that fits one batch is sent on the calling thread.
+ * <p>Called by several threads, each of which waits while its batches run on a thread pool. A list
+ * that fits one batch is sent on the calling thread.
  */
 final class SqsSettlement implements AutoCloseable {
   /** The timeout of a delete's second attempt, as a multiple of the request timeout. */
@@ -69,7 +69,7 @@ final class SqsSettlement implements AutoCloseable {
   /**
    * Deletes messages.
    *
-   * @return those that SQS would not delete, with its code
+   * @return the messages that SQS did not delete, with the error code
    * @throws BrokerException when no call succeeded, or a setting is at fault
    */
   List<Unsettled> delete(List<Delivery> deliveries) throws BrokerException {
@@ -79,7 +79,7 @@ final class SqsSettlement implements AutoCloseable {
   /**
    * Makes messages visible after a number of seconds.
    *
-   * @return those that SQS would not change, with its code
+   * @return the messages that SQS did not change, with the error code
    * @throws BrokerException when no call succeeded, or a setting is at fault
    */
   List<Unsettled> changeVisibility(List<Delivery> deliveries, ToLongFunction<Receipt> seconds)
@@ -109,7 +109,8 @@ final class SqsSettlement implements AutoCloseable {
     try {
       return clients.direct().delete(queue.url(), entries, timeout).failed();
     } catch (ApiCallTimeoutException e) {
-      // Deleting twice does no harm, while a reconnect would abandon every receive in flight.
+      // Retry: deleting twice does no harm, whereas a reconnect would abandon every receive in
+      // flight.
       return clients
           .direct()
           .delete(queue.url(), entries, timeout.multipliedBy(LATE_TIMEOUTS))
@@ -135,7 +136,8 @@ final class SqsSettlement implements AutoCloseable {
       if (named.equals(Set.of(queue.name())) || !SqsFailures.isDenied(e)) {
         throw e;
       }
-      // The messages are redelivered after their timeout, and the other queues continue.
+      // Fail only these entries, so that other queues continue; SQS redelivers the messages after
+      // their timeout.
       return entries.stream()
           .map(entry -> BatchResultErrorEntry.builder().id(entry.id()).code("AccessDenied").build())
           .toList();
@@ -214,7 +216,7 @@ final class SqsSettlement implements AutoCloseable {
 
   /**
    * Collects all results. If some calls succeeded, a failed call's messages count as unsettled:
-   * reporting the whole list as failed would duplicate what was settled.
+   * reporting the whole list as failed would duplicate settled messages.
    */
   private static List<Unsettled> gather(
       List<List<Delivery>> batches, List<Future<List<Unsettled>>> results) throws BrokerException {

@@ -18,9 +18,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
 /**
- * The settings of the SQS source: the queues, how they are read, and everything that {@link
- * SqsSettings} and {@link SourceConfig} share with other connectors. Immutable; any thread may read
- * it.
+ * The settings of the SQS source, including those of {@link SqsSettings} and {@link SourceConfig}.
+ * Immutable; any thread may read it.
  */
 public final class SqsSourceConfig extends SourceConfig {
   static final Setting<List<String>> QUEUES =
@@ -111,7 +110,7 @@ public final class SqsSourceConfig extends SourceConfig {
     return references.stream().map(SqsQueue::name).toList();
   }
 
-  /** {@link #queues()} as references, in the same order. */
+  /** {@link #queues()} parsed as names, URLs or ARNs, in the same order. */
   List<SqsQueue> references() {
     return references;
   }

@@ -27,7 +27,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
 
-/** Brings the messages of Amazon SQS queues, standard and FIFO, into Kafka topics. */
+/** Moves messages from Amazon SQS standard and FIFO queues into Kafka topics. */
 public final class SqsSourceConnector extends BridgeSourceConnector {
 
   /** The visibility timeout that is too short to renew, since renewals are in whole seconds too. */
@@ -150,7 +150,8 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
   }
 
   /**
-   * Whether a redrive policy may move messages here that have already reached the delivery limit.
+   * Whether this dead-letter queue may get messages whose receive count has already reached the
+   * limit.
    */
   private static boolean getsDeadLettersAbove(int limit, SqsClients clients, ResolvedQueue queue) {
     List<String> origins;
@@ -171,7 +172,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
           return true;
         }
       } catch (BrokerException | ConfigException e) {
-        // A source need not have access to the queue that its dead letters come from.
+        // Assume so: the source may lack access to the queue that the dead letters come from.
         return true;
       }
     }

@@ -15,8 +15,8 @@ import java.util.Map;
  */
 final class UnreadResponses {
   /**
-   * The number of consecutive first deliveries after which another consumer is assumed to have
-   * taken the unread messages.
+   * The number of consecutive non-redelivered messages after which another consumer is assumed to
+   * have taken the unread messages.
    */
   private static final int MAX_FIRST_DELIVERIES = 2_000;
 

@@ -1,7 +1,7 @@
 /**
  * The source connector for Amazon SQS. Begin with {@link
- * com.babelqueue.connect.source.sqs.SqsSourceConnector}, the connector class; {@link
- * com.babelqueue.connect.source.sqs.SqsSourceConfig} holds its keys, and {@link
+ * com.babelqueue.connect.source.sqs.SqsSourceConnector}; {@link
+ * com.babelqueue.connect.source.sqs.SqsSourceConfig} defines the settings, and {@link
  * com.babelqueue.connect.source.sqs.SqsReceiver} receives and settles messages.
  */
 @NullMarked
