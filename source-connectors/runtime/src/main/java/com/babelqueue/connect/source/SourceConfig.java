@@ -97,17 +97,17 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text("kafka.key.fallback", KeySource.NONE, new KeySource.Validator())
           .low(
               "Fallback key",
-              "The record key for a message that lacks the field that kafka.key selects. Takes the same values as kafka.key, and has no effect with kafka.key=none.");
+              "The record key if a message lacks the field that kafka.key selects. Takes the same values as kafka.key, and has no effect with kafka.key=none.");
 
   public static final Setting<String> KEY =
       Setting.text(KeySource.SETTING_KEY, KeySource.NONE, new KeySource.Validator())
           .high(
               "Record key",
-              "What becomes the record key: none, id (the message id; an envelope's meta.id), "
+              "The record key: none, id (the message id; an envelope's meta.id), "
                   + "trace_id (an envelope's trace_id, otherwise the correlation id), group (message group, "
                   + "session, routing or partition key), queue (the queue's name), property:NAME, header:NAME, body.PATH (a "
                   + "value in a JSON body, such as body.customer.id) or data.PATH (the same in an "
-                  + "envelope's data). A message that lacks the value gets kafka.key.fallback, by default a null key. On several partitions only records with the same key keep their order.");
+                  + "envelope's data). If a message lacks the value, kafka.key.fallback applies (by default no key). In a topic with several partitions, order is kept only per key.");
 
   static final Setting<Duration> DEPTH_INTERVAL =
       Setting.number("queue.depth.interval.ms", 30_000, Range.atLeast(0))
@@ -138,7 +138,7 @@ public abstract class SourceConfig extends BridgeConfig {
           .low(
               "Timestamp limit",
               "How far ahead of this machine's clock, in ms, a record timestamp may be. Kafka 4"
-                  + " refuses later timestamps (message.timestamp.after.max.ms), so an envelope with a later meta.created_at is handled according to poison.policy.");
+                  + " limits future timestamps (message.timestamp.after.max.ms), so poison.policy applies to an envelope whose meta.created_at is further ahead.");
 
   /** The record size limit. Its default is that of the producer's {@code max.request.size}. */
   public static final Setting<Integer> MAX_RECORD_BYTES =
@@ -165,7 +165,7 @@ public abstract class SourceConfig extends BridgeConfig {
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
       inFlightBytesSetting(
           "The most bytes of unacknowledged messages in one task; the last"
-              + " message may exceed this limit. The client's prefetch adds 32 MiB by default."
+              + " message may exceed this limit. Prefetching adds up to 32 MiB by default."
               + " For the heap size see docs/tuning.md.");
 
   public static final Setting<Integer> MAX_BATCH_RECORDS =
@@ -192,8 +192,8 @@ public abstract class SourceConfig extends BridgeConfig {
               "What happens to an invalid envelope, an unsupported schema version or a message "
                   + "that Kafka would never accept: dead-letter-topic or dead-letter (keeps body, "
                   + "properties and headers, and adds the reason), reject (the broker's own dead-letter"
-                  + " mechanism), fail (stop the task) or forward (write body and headers to the "
-                  + "topic). With errors.tolerance=all, the policy also covers records that a transform, converter or Kafka refuses; forward then writes a dead letter. A retried message near its queue's delivery limit is dead-lettered even with fail. For messages that are not envelopes, set message.format instead.");
+                  + " mechanism), fail (stop the task) or forward (write body and headers to "
+                  + "kafka.topic). With errors.tolerance=all, the policy also covers records that a transform, converter or Kafka refuses; forward then writes a dead letter. A retried message near its queue's delivery limit is dead-lettered even with fail. For messages that are not envelopes, set message.format instead.");
 
   public static final Setting<String> DEAD_LETTER_TOPIC =
       deadLetterTopicSetting(
@@ -218,8 +218,8 @@ public abstract class SourceConfig extends BridgeConfig {
               "Oversized messages",
               "What happens to a message larger than max.record.bytes: hold (leave it on the "
                   + "queue for up to ten minutes, so that a restart with a higher limit still "
-                  + "delivers it; then it is handled according to poison.policy, as a dead letter in "
-                  + "several parts), reject (the broker's own dead-letter mechanism) or fail (stop "
+                  + "delivers it; then poison.policy applies, and a dead letter is split into "
+                  + "several records), reject (the broker's own dead-letter mechanism) or fail (stop "
                   + "the task).");
 
   public static final Setting<DroppedRecords> DROPPED_RECORDS =
@@ -228,7 +228,7 @@ public abstract class SourceConfig extends BridgeConfig {
               "Dropped records",
               "What happens to a message whose record a transform filtered out: settle "
                   + "(acknowledge it), reject (the broker's own dead-letter mechanism) or release "
-                  + "(requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also apply to failed records, while settle leaves them to poison.policy (with exactly-once or streams the task may fail). On a worker without JMX metrics, a failed transform looks like a filter, so setting settle explicitly loses the message; see docs/delivery.md.");
+                  + "(requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also apply when a transform or converter fails; with settle, poison.policy applies (with exactly-once or streams the task may fail). Do not set settle explicitly on a worker without JMX metrics: a failed transform then counts as a filter, and its message is lost.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(

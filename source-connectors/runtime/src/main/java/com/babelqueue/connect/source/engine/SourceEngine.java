@@ -233,7 +233,7 @@ public final class SourceEngine {
       }
     } catch (BrokerException e) {
       LOG.warn(
-          "Task {} could not requeue everything while stopping; the broker will redeliver"
+          "Task {} could not settle or requeue all messages while stopping; the broker will redeliver"
               + " the remaining messages: {}",
           name,
           e.getMessage());

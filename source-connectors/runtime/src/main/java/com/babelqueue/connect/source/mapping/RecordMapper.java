@@ -242,7 +242,7 @@ public final class RecordMapper implements RecordOrigin {
             Poison.DELIVERY_LIMIT,
             "The message's record was dropped on delivery "
                 + delivery.deliveryCount()
-                + ", and the broker allows "
+                + ", and the broker's delivery limit is "
                 + delivery.deliveryLimit());
     // Even poison.policy=fail writes a dead letter here: each restart would use up one of the
     // last deliveries.
@@ -335,7 +335,7 @@ public final class RecordMapper implements RecordOrigin {
         RecordValues.record(
             destination,
             keyFormat.encode(key.of(message)),
-            Objects.requireNonNull(values.of(value), "an envelope is UTF-8"),
+            Objects.requireNonNull(values.of(value), "internal error: an envelope is not UTF-8"),
             time == null ? timeOf(delivery) : time,
             headers.of(message, envelope, attempts));
     refusal = topics.refusalByKafka(destination, record.key() == null);

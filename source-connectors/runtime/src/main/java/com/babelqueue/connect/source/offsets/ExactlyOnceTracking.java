@@ -265,7 +265,10 @@ final class ExactlyOnceTracking implements DeliveryTracking {
     Delivery delivery = message.delivery();
     QueueOffset queue = queues.get(delivery.queue());
     if (queue == null) {
-      throw new IllegalStateException("there is no offset for queue " + delivery.queue());
+      throw new IllegalStateException(
+          "internal error: queue "
+              + delivery.queue()
+              + " delivered a message before its offsets were loaded");
     }
     return queue;
   }

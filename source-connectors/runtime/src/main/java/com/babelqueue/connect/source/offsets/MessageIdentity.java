@@ -152,7 +152,7 @@ public final class MessageIdentity {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("internal error: this JVM has no SHA-256", e);
     }
   }
 }

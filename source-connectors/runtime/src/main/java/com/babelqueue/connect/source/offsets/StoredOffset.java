@@ -125,7 +125,7 @@ public record StoredOffset(
       }
     }
     throw ConnectErrors.fatal(
-        "an offset of a queue needs the fields start and since (numbers), written (a time) and messages (text)");
+        "an offset of a queue needs the fields start and since (numbers, with 0 < since <= start), written (a time) and messages (text)");
   }
 
   private static Evidence evidence(Map<String, ?> fields) {

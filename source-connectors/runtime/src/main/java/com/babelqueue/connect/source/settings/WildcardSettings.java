@@ -16,7 +16,7 @@ public final class WildcardSettings {
       Setting.flag("queues.include.dead.letters", false)
           .low(
               "Include dead-letter queues",
-              "Whether a wildcard also reads dead-letter targets, which it skips by default. Enable it if a retry queue dead-letters into a work queue, and list real dead-letter queues in queues.exclude. Not allowed if the source rejects messages.");
+              "Whether a wildcard also reads queues that receive dead letters. Enable it if a retry queue dead-letters into a work queue, and list real dead-letter queues in queues.exclude. Not allowed if the source rejects messages.");
 
   private WildcardSettings() {}
 }

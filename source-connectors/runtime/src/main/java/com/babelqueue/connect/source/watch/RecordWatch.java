@@ -245,7 +245,7 @@ public final class RecordWatch {
     } else if (errorsSeen.isEmpty()) {
       stop(
           record,
-          "on a worker without JMX metrics a failed record looks like a filtered record. Set"
+          "Connect dropped its record, and on a worker without JMX metrics a failed record looks like a filtered record. Set"
               + " errors.tolerance=none, or add JmxReporter to the worker's metric.reporters");
     }
   }
