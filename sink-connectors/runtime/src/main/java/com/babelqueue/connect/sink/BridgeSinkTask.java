@@ -42,7 +42,8 @@ public abstract class BridgeSinkTask extends SinkTask {
   private ErrorCounter skipped;
 
   /**
-   * Connect's count of records read, used to detect transforms that drop every record. Null without transforms, or once a record has arrived.
+   * Connect's count of records read, used to detect transforms that drop every record. Null without
+   * transforms, or once a record has arrived.
    */
   private @Nullable ErrorCounter read;
 
@@ -147,8 +148,9 @@ public abstract class BridgeSinkTask extends SinkTask {
   private void refuseSkips(long errors) {
     if (!tolerant && !engine.hasFailed() && errors > 0) {
       throw ConnectErrors.fatal(
-          "Connect skipped a record after a retriable error, such as a schema registry's timeout. No"
-              + " offset has passed that record. Restart the task, and raise errors.retry.timeout");
+          "Connect skipped a record after a retriable error, such as a schema "
+              + "registry's timeout. That record's offset was not committed. Restart the "
+              + "task, and raise errors.retry.timeout");
     }
   }
 
@@ -164,8 +166,8 @@ public abstract class BridgeSinkTask extends SinkTask {
   }
 
   /**
-   * Closes the Kafka producer on another thread, within 3 s. Closing the producer and the
-   * sender in sequence could take longer than Connect waits for a stop.
+   * Closes the Kafka producer on another thread, within 3 s. Closing the producer and the sender in
+   * sequence could take longer than Connect waits for a stop.
    */
   private void closeKafka() {
     if (kafka != null) {

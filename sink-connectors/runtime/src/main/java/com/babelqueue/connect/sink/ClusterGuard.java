@@ -11,8 +11,8 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
  * Fails the task if {@code kafka.bootstrap.servers} is not the Kafka cluster that the sink
- * consumes. Otherwise deduplication would combine one cluster's topic ids with another's offsets, and mistake
- * new records for duplicates (SINK-7). Owned by the task thread.
+ * consumes. Otherwise deduplication would combine one cluster's topic ids with another's offsets,
+ * and mistake new records for duplicates (SINK-7). Owned by the task thread.
  */
 final class ClusterGuard {
   private static final EscapingLogger LOG = EscapingLogger.of(ClusterGuard.class);

@@ -24,13 +24,16 @@ import org.jspecify.annotations.Nullable;
  * <p>This class resends nothing. After a failure, the messages behind the failed message return to
  * the engine, which resends them in order.
  *
- * <p>Thread-safe. Failures are reported under the lock, so the engine makes at most one more {@link Sender#send} call before it sees a failure. A <em>fence</em> returns that call's messages to the engine too, if they would overtake the failed message.
+ * <p>Thread-safe. Failures are reported under the lock, so the engine makes at most one more {@link
+ * Sender#send} call before it sees a failure. A <em>fence</em> returns that call's messages to the
+ * engine too, if they would overtake the failed message.
  *
  * @param <M> the broker-specific message type
  */
 public final class GroupedSends<M extends GroupedSends.Entry> {
   /** The retry reason of an unsent message that is queued behind a failed message. */
-  public static final String FOLLOWS = "it follows a message that has to be sent again";
+  public static final String FOLLOWS =
+      "the message waits behind an earlier message that must be resent";
 
   /** The destinations with a waiting message or a claimed group, by name. */
   private final Map<String, Destination> destinations = new HashMap<>();
@@ -105,7 +108,8 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   }
 
   /**
-   * Returns how many batches of this size the waiting messages would fill. It counts only destinations that have an unclaimed group.
+   * Returns how many batches of this size the waiting messages would fill. It counts only
+   * destinations that have an unclaimed group.
    */
   public synchronized int batches(int size) {
     int batches = 0;

@@ -17,8 +17,8 @@ public interface LossDetection {
   Duration INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * Reports newly assigned partitions, which the task owns until {@link Sender#revoked}. Also called while the
-   * sender is closed.
+   * Reports newly assigned partitions, which the task owns until {@link Sender#revoked}. Also
+   * called while the sender is closed.
    */
   void assigned(Collection<TopicPartition> partitions);
 
@@ -27,7 +27,8 @@ public interface LossDetection {
    * after each {@link Sender#open} before anything is sent, and then on each put unless the
    * connector is paused.
    *
-   * @return the offset to rewind to for each partition that lost messages, reported once; it may exceed the committed offset only if this task has sent the record at that offset
+   * @return the offset to rewind to for each partition that lost messages, reported once; it may
+   *     exceed the committed offset only if this task has sent the record at that offset
    * @throws BrokerException on an outage or a misconfiguration
    * @throws InterruptedException if the task is being stopped
    */
@@ -37,7 +38,8 @@ public interface LossDetection {
    * Returns the state that a partition's next owner needs to detect a loss. It is stored with the
    * committed offset.
    *
-   * @return null until the previous owner's checkpoint is read; null prevents the commit, which would overwrite that checkpoint
+   * @return null until the previous owner's checkpoint is read; null prevents the commit, which
+   *     would overwrite that checkpoint
    */
   @Nullable String checkpoint(TopicPartition partition);
 }

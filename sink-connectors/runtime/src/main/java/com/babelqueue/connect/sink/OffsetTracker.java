@@ -33,14 +33,16 @@ public final class OffsetTracker {
   }
 
   /**
-   * Starts tracking a record, even if its offset was seen before. The task never asks Connect to redeliver a tracked record (CONNECT-7), so a repeated offset means a new record: the
-   * log was truncated or the topic recreated.
+   * Starts tracking a record, even if its offset was seen before. The task never asks Connect to
+   * redeliver a tracked record (CONNECT-7), so a repeated offset means a new record: the log was
+   * truncated or the topic recreated.
    */
   Entry take(RecordOrigin origin) {
     Partition partition = partitions.computeIfAbsent(origin.partition(), name -> new Partition());
     if (origin.offset() <= partition.highest) {
       LOG.warn(
-          "The record at {} arrived after offset {}: the consumer has rewound, so the task sends the records from the lower offset on",
+          "The record at {} arrived after offset {}: the consumer has rewound, so the "
+              + "task continues from that record",
           origin,
           partition.highest);
       // Unfinished records before this offset stay tracked.
@@ -85,7 +87,8 @@ public final class OffsetTracker {
 
   /**
    * Returns the offsets to commit: each partition's first record that is not done, but never beyond
-   * Connect's position. Each offset carries the plugin version as metadata, since Connect would otherwise not commit a partition's initial offset (CONNECT-24).
+   * Connect's position. Each offset carries the plugin version as metadata, since Connect would
+   * otherwise not commit a partition's initial offset (CONNECT-24).
    *
    * @param current Connect's position in each partition
    */
@@ -191,7 +194,10 @@ public final class OffsetTracker {
     /** The highest offset accepted; -1 before the first. */
     private long highest = -1;
 
-    /** The target offset of a rewind; {@code Long.MAX_VALUE} without a rewind, or once the next record arrives. */
+    /**
+     * The target offset of a rewind; {@code Long.MAX_VALUE} without a rewind, or once the next
+     * record arrives.
+     */
     private long rewoundTo = Long.MAX_VALUE;
 
     /** The first unfinished offset when {@link #stalled} last checked; -1 for none. */

@@ -76,21 +76,24 @@ public final class OutboundMessage {
   }
 
   /**
-   * Returns the destination combined with its routing key, if any. The engine keeps one ordered queue per value, and a refusal blocks only that queue.
+   * Returns the destination combined with its routing key, if any. The engine keeps one ordered
+   * queue per value, and a refusal blocks only that queue.
    */
   public String queue() {
     return route == null ? destination : destination + " (" + route + ")";
   }
 
   /**
-   * Returns the body to send (PRJ-1): the record's value as bytes. In an envelope, the attempts counter is set to {@link #attempts()}.
+   * Returns the body to send (PRJ-1): the record's value as bytes. In an envelope, the attempts
+   * counter is set to {@link #attempts()}.
    */
   public byte[] body() {
     return body;
   }
 
   /**
-   * Returns the parsed envelope, whose members fill the broker's native fields. Its attempts count may be stale; use {@link #attempts()}. Null if the body is sent raw (PRJ-3).
+   * Returns the parsed envelope, whose members fill the broker's native fields. Its attempts count
+   * may be stale; use {@link #attempts()}. Null if the body is sent raw (PRJ-3).
    */
   public @Nullable Envelope envelope() {
     return envelope;
@@ -105,7 +108,8 @@ public final class OutboundMessage {
   }
 
   /**
-   * Returns the headers to copy to the message, sorted by name. Omitted are blank headers and the Kafka headers that the BabelQueue contract defines (HDR-2, HDR-5, HDR-6). Values are Strings,
+   * Returns the headers to copy to the message, sorted by name. Omitted are blank headers and the
+   * Kafka headers that the BabelQueue contract defines (HDR-2, HDR-5, HDR-6). Values are Strings,
    * {@code byte[]} if they are not UTF-8, or typed by {@code headers.types}. A header that the
    * sender derives from the envelope overrides a copied header of the same name (HDR-3).
    *
@@ -119,7 +123,8 @@ public final class OutboundMessage {
 
   /**
    * Whether this is an ordinary message of {@code message.format} raw or auto, or a tombstone. Such
-   * a message gets none of an envelope's defaults. False for an invalid envelope that {@code poison.policy=forward} sends under {@code message.format=babelqueue}.
+   * a message gets none of an envelope's defaults. False for an invalid envelope that {@code
+   * poison.policy=forward} sends under {@code message.format=babelqueue}.
    */
   public boolean isRaw() {
     return raw;
@@ -190,8 +195,8 @@ public final class OutboundMessage {
   }
 
   /**
-   * Renders an id template in such a way that its topic, partition and offset variables identify exactly one
-   * record (SINK-7).
+   * Renders an id template in such a way that its topic, partition and offset variables identify
+   * exactly one record (SINK-7).
    */
   public @Nullable String renderId(NameTemplate template) {
     return ids == null ? render(template) : ids.apply(template);

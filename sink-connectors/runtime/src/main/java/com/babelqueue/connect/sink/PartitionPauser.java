@@ -19,7 +19,8 @@ final class PartitionPauser {
   private static final int BLOCKED_FACTOR = 10;
 
   /**
-   * The limit of messages that wait for blocked destinations. Each uses about 1 KB of heap beyond its counted size.
+   * The limit of messages that wait for blocked destinations. Each uses about 1 KB of heap beyond
+   * its counted size.
    */
   private static final int MAX_BLOCKED = 20_000;
 
@@ -89,7 +90,8 @@ final class PartitionPauser {
   }
 
   /**
-   * Pauses a partition and rewinds it to a record. The pause lasts until that record's destination accepts messages or the blocked backlog shrinks.
+   * Pauses a partition and rewinds it to a record. The pause lasts until that record's destination
+   * accepts messages or the blocked backlog shrinks.
    */
   void defer(RecordOrigin next, String destination) {
     deferred.put(next.partition(), destination);

@@ -31,7 +31,10 @@ public final class PreviewedSend implements Send {
     outcome.put("destination", message.destination());
   }
 
-  /** Sets a field of the preview, such as a broker-specific field or the destination. A null value is ignored. */
+  /**
+   * Sets a field of the preview, such as a broker-specific field or the destination. A null value
+   * is ignored.
+   */
   public PreviewedSend with(String field, @Nullable Object value) {
     Preview.put(outcome, field, value);
     return this;

@@ -52,8 +52,9 @@ public interface Send {
   void refused(String reason, String detail);
 
   /**
-   * Reports a missing destination, route or permission, which an operator may fix. It is handled like {@link #refused}, but {@link SinkConfig#REFUSED_TIMEOUT} applies however the destination was chosen. With a fixed destination
-   * and no retry tiers, the task fails after the timeout.
+   * Reports a missing destination, route or permission, which an operator may fix. It is handled
+   * like {@link #refused}, but {@link SinkConfig#REFUSED_TIMEOUT} applies however the destination
+   * was chosen. With a fixed destination and no retry tiers, the task fails after the timeout.
    *
    * @param reason a short stable code, such as {@code no_route}
    * @param detail readable text, without any payload

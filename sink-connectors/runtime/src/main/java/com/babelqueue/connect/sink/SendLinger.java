@@ -9,7 +9,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Postpones reading a send's responses ({@link Sender#readAnswers}) while they are probably in
- * transit. Records for the next send are gathered meanwhile, which hides the round trip. After an idle period, the response to a single message is read immediately. Owned by the task thread.
+ * transit. Records for the next send are gathered meanwhile, which hides the round trip. After an
+ * idle period, the response to a single message is read immediately. Owned by the task thread.
  */
 final class SendLinger {
 
@@ -54,9 +55,11 @@ final class SendLinger {
   }
 
   /**
-   * Reads pending responses, unless they are probably still in transit and more records can be accepted.
+   * Reads pending responses, unless they are probably still in transit and more records can be
+   * accepted.
    *
-   * @param gathers whether there is capacity for more records; even after an empty put, the next fetch may bring some
+   * @param gathers whether there is capacity for more records; even after an empty put, the next
+   *     fetch may bring some
    * @return whether all responses are read
    */
   boolean readAnswers(BooleanSupplier gathers) throws BrokerException {

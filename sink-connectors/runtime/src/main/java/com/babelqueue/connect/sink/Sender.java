@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Failures.</b> After a retriable {@link BrokerException}, the engine calls {@link #close()},
  * then {@link #open} with backoff, and resends the unconfirmed messages in order. A non-retriable
- * exception fails the task. Unless it breaks the connection, one message's failure is reported through {@link Send} and not thrown, so that other messages continue.
+ * exception fails the task. Unless it breaks the connection, one message's failure is reported
+ * through {@link Send} and not thrown, so that other messages continue.
  */
 public interface Sender extends AutoCloseable {
   /**
@@ -57,8 +58,9 @@ public interface Sender extends AutoCloseable {
   default void readAnswers() throws BrokerException {}
 
   /**
-   * Whether the broker or the sender keeps later messages from overtaking a failed message, and reports those messages for retry. Otherwise the engine sends one message at a time after a failure. True
-   * for a sender that uses {@link GroupedSends}.
+   * Whether the broker or the sender keeps later messages from overtaking a failed message, and
+   * reports those messages for retry. Otherwise the engine sends one message at a time after a
+   * failure. True for a sender that uses {@link GroupedSends}.
    */
   default boolean holdsBack() {
     return false;

@@ -46,14 +46,17 @@ public abstract class SinkConfig extends BridgeConfig {
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
-          "The limit of unconfirmed messages per task; a lost connection can duplicate that many. A crash also repeats the messages confirmed since the last offset commit. A"
-              + " task commits after this many records, or 5000/tasks.max if that is more. "
-              + "The default is 10000 on Service Bus, Pulsar and Redis.");
+          "The limit of unconfirmed messages per task; a lost connection can duplicate "
+              + "that many. A crash also repeats the messages confirmed since the last offset"
+              + " commit. A task commits after max(this limit, 5000/tasks.max) records. The "
+              + "default is 10000 on Service Bus, Pulsar and Redis.");
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
       inFlightBytesSetting(
-          "The limit in bytes of one task's messages. Unconfirmed messages may use an eighth, queued messages a quarter, and messages for blocked destinations half. Each share is at least 4 MiB, or this setting's value if that is less. A single"
-              + " larger message is sent alone.");
+          "The limit in bytes of one task's messages. Unconfirmed messages may use an "
+              + "eighth, queued messages a quarter, and messages for blocked destinations "
+              + "half. Each share is at least 4 MiB, but never above this limit. A single "
+              + "larger message is sent alone.");
 
   public static final Setting<Integer> MAX_RATE =
       Setting.integer("max.messages.per.second", 0, Range.atLeast(0))
@@ -75,10 +78,14 @@ public abstract class SinkConfig extends BridgeConfig {
           .as(Duration::ofMillis)
           .medium(
               "Refusal timeout",
-              "How long in ms a queue, exchange or topic may keep refusing all messages. After that, each dynamically routed record gets one more attempt and is then "
-                  + "dead-lettered. A destination that is fixed or depends only on the topic may stay full or busy indefinitely; a missing fixed destination fails the task after this time. Other destinations continue until the backlog is"
-                  + " full (20000 records by default); then the partition waits. If one message keeps breaking the"
-                  + " connection for this long, a later message is tried first; see docs/delivery.md.");
+              "How long in ms a queue, exchange or topic may keep refusing all messages. "
+                  + "After that, each dynamically routed record gets one more attempt and is then"
+                  + " dead-lettered. A destination that is fixed or depends only on the topic may"
+                  + " stay full or busy indefinitely; a missing fixed destination fails the task "
+                  + "after this time. Other destinations continue until the backlog is full "
+                  + "(20000 records by default); then the partition waits. A message that keeps "
+                  + "breaking the connection for this long may be overtaken by a later one; see "
+                  + "docs/delivery.md.");
 
   public static final Setting<Delivery> DELIVERY =
       Setting.oneOf(Keys.DELIVERY, Delivery.AT_LEAST_ONCE)
@@ -120,8 +127,11 @@ public abstract class SinkConfig extends BridgeConfig {
       Setting.list(Keys.RETRY_TIERS, List.of(), new RetryTiers.Validator())
           .medium(
               "Retry tiers",
-              "The delays after which a delivery that the broker refused is retried, such as "
-                  + "5s,30s,5m,30m. The record waits in <topic>.retry.<n>, where n=1 is the shortest delay. The re-injection connector, given the same list, returns the record to its topic. If empty, the task itself resends the message, before anything else to its destination. Needs kafka.bootstrap.servers.");
+              "The delays before retrying a message that the broker refused, such as "
+                  + "5s,30s,5m,30m. The record waits in <topic>.retry.<n>, where n=1 is the "
+                  + "shortest delay. A re-injection connector with the same tiers returns the "
+                  + "record to its topic. If empty, the task itself resends the message, before "
+                  + "anything else to its destination. Needs kafka.bootstrap.servers.");
 
   public static final Setting<Integer> MAX_ATTEMPTS =
       Setting.integer("max.attempts", 3, Range.atLeast(1))
@@ -136,7 +146,7 @@ public abstract class SinkConfig extends BridgeConfig {
           DEAD_LETTER_VARIABLES,
           "The topic for records that cannot be sent or run out of attempts; it may contain ${topic}. Needs "
               + KafkaSettings.BOOTSTRAP_SERVERS
-              + "; otherwise Connect's errors.* settings apply.");
+              + "; without that, Connect's errors.* settings apply.");
 
   public static final Setting<List<String>> WORK_TOPICS =
       Setting.list(
@@ -151,10 +161,11 @@ public abstract class SinkConfig extends BridgeConfig {
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
-          "Record headers to copy to the message, as names in which * stands for any text. The "
-              + "bq- headers of an envelope are never copied, since native fields replace them. "
-              + "Headers that a source added with headers.metadata, and broker bookkeeping such as "
-              + "x-death, are copied only if renamed or named in full in this list.");
+          "Record headers to copy to the message, as names in which * stands for any "
+              + "text. The bq- headers of an envelope are never copied, since native fields "
+              + "replace them. Broker metadata, such as x-death or a source's "
+              + "headers.metadata headers, is copied only if renamed or listed here by its "
+              + "exact name.");
 
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       excludedHeadersSetting(
@@ -180,7 +191,8 @@ public abstract class SinkConfig extends BridgeConfig {
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_TOPIC);
 
   /**
-   * The minimum of each byte limit derived from {@code max.in.flight.bytes}. This size is harmless for the heap, and less would allow too few messages.
+   * The minimum of each byte limit derived from {@code max.in.flight.bytes}. This size is harmless
+   * for the heap, and less would allow too few messages.
    */
   private static final long MIN_PART_BYTES = 4L << 20;
 
@@ -207,7 +219,8 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /**
-   * Adds the common keys with another in-flight default, for fast brokers, where network latency would otherwise limit throughput.
+   * Adds the common keys with another in-flight default, for fast brokers, where network latency
+   * would otherwise limit throughput.
    *
    * @param inFlight the default of {@code max.in.flight.messages}
    */
@@ -253,7 +266,8 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /**
-   * Returns the destination's template, which may use {@link #VARIABLES}. Each destination's messages reach the sender in order.
+   * Returns the destination's template, which may use {@link #VARIABLES}. Each destination's
+   * messages reach the sender in order.
    */
   public abstract NameTemplate destination();
 
@@ -391,7 +405,9 @@ public abstract class SinkConfig extends BridgeConfig {
     return topics;
   }
 
-  /** Returns the address by which a work topic's retried and redriven records return to this sink. */
+  /**
+   * Returns the address by which a work topic's retried and redriven records return to this sink.
+   */
   public final ReturnAddress returnAddress(String work) {
     return ReturnAddress.of(work, topics, group);
   }

@@ -322,8 +322,8 @@ final class SinkEngine {
   }
 
   /**
-   * Passes accepted records to the pipeline. A fatal failure is thrown by the next put.
-   * Unprocessed records keep waiting.
+   * Passes accepted records to the pipeline. A fatal failure is thrown by the next put. Unprocessed
+   * records keep waiting.
    */
   private void admit() {
     try {
@@ -341,7 +341,8 @@ final class SinkEngine {
    * @param more whether Connect may have more records. If so, this method waits for outcomes only
    *     once the backlog is full. Brokers confirm in bursts, so enough messages must be queued to
    *     refill the send window
-   * @return whether the time ran out while sending. The limit lets Connect pause the task, which it does only between puts
+   * @return whether the time ran out while sending. The limit lets Connect pause the task, which it
+   *     does only between puts
    */
   private boolean send(boolean more) throws BrokerException {
     long begin = ticker.getAsLong();
@@ -438,8 +439,9 @@ final class SinkEngine {
    * Schedules the next put, since Connect otherwise calls only when it has records.
    *
    * @param gathering whether this call skipped waiting for confirmations, in case Connect has more
-   *     records. The next put then follows at once and waits for the confirmations, so that queued messages are sent promptly. A full send window also causes an immediate put, since
-   *     each put waits only briefly
+   *     records. The next put then follows at once and waits for the confirmations, so that queued
+   *     messages are sent promptly. A full send window also causes an immediate put, since each put
+   *     waits only briefly
    */
   private void callAgain(boolean gathering, boolean paused) {
     if (failure.isPresent()

@@ -99,7 +99,7 @@ final class SinkKafkaRules {
       if (topic.equals(parsed.deadLetterTopic().render(topic))) {
         problems.add(
             SinkConfig.DEAD_LETTER_TOPIC.key(),
-            "is one of "
+            "is listed in "
                 + Keys.TOPICS
                 + ", so the connector would read its own dead letters; choose another topic");
       }
@@ -142,7 +142,8 @@ final class SinkKafkaRules {
   }
 
   /**
-   * Logs the findings of {@link TopicRules} on another thread, so that Kafka cannot delay the connector's start.
+   * Logs the findings of {@link TopicRules} on another thread, so that Kafka cannot delay the
+   * connector's start.
    */
   static void warnOfTopics(SinkConfig config) {
     if (config.kafka().isPresent()) {

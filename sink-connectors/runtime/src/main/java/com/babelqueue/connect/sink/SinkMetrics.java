@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The state and counters of one task, exposed over JMX. Written by the task's
- * thread, read by any; counters never decrease.
+ * The state and counters of one task, exposed over JMX. Written by the task's thread, read by any;
+ * counters never decrease.
  */
 public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public final LongAdder received = new LongAdder();

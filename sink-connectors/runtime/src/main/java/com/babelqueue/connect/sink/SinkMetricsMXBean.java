@@ -5,7 +5,8 @@ import java.util.Map;
 
 /**
  * A sink task's JMX metrics, under {@code
- * babelqueue.connect:type=sink-task,connector=NAME,task=NUMBER}. The counters start at zero with the task. In the inherited metrics, a record is "settled" once the broker confirms its message.
+ * babelqueue.connect:type=sink-task,connector=NAME,task=NUMBER}. The counters start at zero with
+ * the task. In the inherited metrics, a record is "settled" once the broker confirms its message.
  */
 public interface SinkMetricsMXBean extends TaskStateMXBean {
   /** Records received from Kafka. */
@@ -71,8 +72,8 @@ public interface SinkMetricsMXBean extends TaskStateMXBean {
   long getInFlightBytes();
 
   /**
-   * Records read from Kafka and not yet delivered or dead-lettered. A sink's lag is this plus
-   * the lag of its consumer.
+   * Records read from Kafka and not yet delivered or dead-lettered. A sink's lag is this plus the
+   * lag of its consumer.
    */
   long getBufferedRecords();
 }

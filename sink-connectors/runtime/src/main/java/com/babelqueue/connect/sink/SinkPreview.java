@@ -14,7 +14,8 @@ import org.apache.kafka.connect.sink.SinkRecord;
 /**
  * Implements the {@code preview} command inside the plugin: maps a record as a task does, without
  * any I/O. The command line calls {@link #open} by reflection, so that signature must not change
- * (see {@link Preview}). For a connector XSinkConnector, the command line uses the subclass XSinkPreview if it exists. This class is not stable API. Not thread-safe.
+ * (see {@link Preview}). For a connector XSinkConnector, the command line uses the subclass
+ * XSinkPreview if it exists. This class is not stable API. Not thread-safe.
  */
 public class SinkPreview {
 
@@ -31,7 +32,8 @@ public class SinkPreview {
   }
 
   /**
-   * Returns the function from a converted and transformed record to its outcome. The outcome {@code refused} means that Connect's error reporter would get the record.
+   * Returns the function from a converted and transformed record to its outcome. The outcome {@code
+   * refused} means that Connect's error reporter would get the record.
    *
    * @param unknown takes a sentence for each thing that a preview cannot know
    */

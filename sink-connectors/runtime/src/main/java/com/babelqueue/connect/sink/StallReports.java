@@ -15,7 +15,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Reports which partitions stall and why: in the task's metrics, and in the committed offsets' metadata, which {@code status} can read without reaching the task's worker. Owned by the task's thread.
+ * Reports which partitions stall and why: in the task's metrics, and in the committed offsets'
+ * metadata, which {@code status} can read without reaching the task's worker. Owned by the task's
+ * thread.
  */
 final class StallReports {
   private final SinkTaskContext context;

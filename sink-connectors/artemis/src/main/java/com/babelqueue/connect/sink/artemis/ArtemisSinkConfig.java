@@ -55,17 +55,19 @@ public final class ArtemisSinkConfig extends SinkConfig {
       Setting.integer("artemis.priority", Message.DEFAULT_PRIORITY, Range.between(0, 9))
           .low(
               "Priority",
-              "The priority of all messages; higher priorities are delivered first. If set, it"
-                  + " overrides the message's own priority. Leaving it out is not the"
-                  + " same as 4: only messages without a priority then get 4.");
+              "The priority of all messages; higher priorities are delivered first. Leaving"
+                  + " it out is not the same as setting 4: if unset, a message keeps its own "
+                  + "priority, or gets 4 if it has none.");
 
   private static final Setting<Long> TIME_TO_LIVE =
       Setting.number("artemis.time.to.live.ms", 0, Range.atLeast(0))
           .low(
               "Time to live",
-              "The time to live in ms, counted from the send or the end of a delivery delay; 0 for no expiry. The broker moves an expired message to"
-                  + " the expiry-address, or drops it if there is none. If set, it overrides the message's own"
-                  + " time to live. Leaving it out is not the same as 0: each message then keeps its own time to live, if any.");
+              "The time to live in ms, counted from the send or the end of a delivery "
+                  + "delay; 0 for no expiry. The broker moves an expired message to the "
+                  + "expiry-address, or drops it if there is none. Leaving it out is not the same"
+                  + " as setting 0: if unset, a message keeps its own time to live; any value "
+                  + "overrides that.");
 
   static final Setting<Boolean> CORE_IDS =
       Setting.flag("artemis.core.message.ids", true)

@@ -19,7 +19,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
 /**
- * Moves records of Kafka topics into queues of ActiveMQ Artemis, in each partition's order. {@link ArtemisSinkConfig} lists the settings.
+ * Moves records of Kafka topics into queues of ActiveMQ Artemis, in each partition's order. {@link
+ * ArtemisSinkConfig} lists the settings.
  */
 public final class ArtemisSinkConnector extends BridgeSinkConnector {
   @Override

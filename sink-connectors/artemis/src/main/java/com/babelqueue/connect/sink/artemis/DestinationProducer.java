@@ -110,7 +110,8 @@ final class DestinationProducer {
   }
 
   /**
-   * Checks that an address has an anycast queue. If the address is only a topic with subscriptions, Artemis confirms anycast messages and discards them.
+   * Checks that an address has an anycast queue. If the address is only a topic with subscriptions,
+   * Artemis confirms anycast messages and discards them.
    *
    * @throws JMSException if there is no queue; other failures, such as a missing browse permission,
    *     are ignored here
@@ -150,7 +151,8 @@ final class DestinationProducer {
   }
 
   /**
-   * Passes a message to the client once there is credit. The client buffers it until the write batch is flushed.
+   * Passes a message to the client once there is credit. The client buffers it until the write
+   * batch is flushed.
    *
    * @return false if no credit came in time; the send is then marked for retry
    * @throws JMSException if the connection has failed

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the route to a destination from the broker's addresses and queues. A producer sends to an
  * address with a routing type, and Artemis confirms a message even if that address has no queue of
- * that type. The configured name is used unchanged if messages sent to it can reach a queue. Used on the lookup's
- * thread.
+ * that type. The configured name is used unchanged if messages sent to it can reach a queue. Used
+ * on the lookup's thread.
  */
 final class RouteRules {
   private static final String SETTING = ArtemisSinkConfig.QUEUE.key();

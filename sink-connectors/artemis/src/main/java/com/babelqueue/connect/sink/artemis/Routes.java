@@ -93,8 +93,9 @@ final class Routes {
   }
 
   /**
-   * Renews the cached routes whose target is unchanged. All routes share one {@link ManagementLookup}, since opening it stalls sending for about ten round trips. Changed routes are looked up
-   * when they are next used.
+   * Renews the cached routes whose target is unchanged. All routes share one {@link
+   * ManagementLookup}, since opening it stalls sending for about ten round trips. Changed routes
+   * are looked up when they are next used.
    */
   private void renewAll(long now) throws JMSException {
     renewedAt = now;

@@ -117,7 +117,7 @@ final class SendingConnection {
         ArtemisConnections.needArtemis(
             connection,
             SinkConfig.DELIVERY.key(),
-            "keeps no ids by which it could drop duplicates");
+            "has no duplicate detection that this sink can use; choose at-least-once");
         partitions = PartitionIds.open(config.kafka(), TaskSettings.name(config));
       }
       opened =

@@ -1,6 +1,9 @@
 package com.babelqueue.connect.sink.pulsar;
 
-/** Predicts where the client starts a new batch; it may predict a boundary too early, but never too late. */
+/**
+ * Predicts where the client starts a new batch; it may predict a boundary too early, but never too
+ * late.
+ */
 final class BatchBounds {
   /**
    * Half the client's batch size, since the client counts more than bodies, keys and properties.

@@ -16,7 +16,9 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.SchemaSerializationException;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
 
-/** Converts outbound messages to Pulsar's format (PRJ-5) and passes them to the client. Stateless. */
+/**
+ * Converts outbound messages to Pulsar's format (PRJ-5) and passes them to the client. Stateless.
+ */
 final class PulsarMessages {
   static final String MALFORMED =
       "a message property holds half a surrogate pair, which UTF-8 cannot encode";

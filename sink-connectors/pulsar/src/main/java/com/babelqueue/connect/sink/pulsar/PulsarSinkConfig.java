@@ -60,8 +60,10 @@ public final class PulsarSinkConfig extends SinkConfig {
       Setting.flag("pulsar.schema.validation", false)
           .medium(
               "Write under the topic's schema",
-              "Whether each body is validated against its Pulsar schema. If true, a record without the header pulsar.schema gets the topic's latest schema. A schema in that header always applies. Bodies are sent unchanged. "
-                  + "Needed where the namespace enforces schema validation. A record that does not match is dead-lettered.");
+              "Whether each body is validated against its Pulsar schema. A schema in the "
+                  + "header pulsar.schema is always used; if true, other records get the topic's "
+                  + "latest schema. Bodies are sent unchanged. Needed where the namespace "
+                  + "enforces schema validation. A record that does not match is dead-lettered.");
 
   static final Setting<BatchingMode> BATCHING =
       Setting.oneOf("pulsar.batching", BatchingMode.TOPIC)
@@ -135,7 +137,9 @@ public final class PulsarSinkConfig extends SinkConfig {
     } else if (text.contains("://") && !text.startsWith("persistent://")) {
       problems.accept(
           TOPIC.key(),
-          TOPIC + ": a non-persistent topic does not store messages; use persistent://");
+          TOPIC
+              + ": only persistent topics are supported; use the prefix persistent:// or no "
+              + "prefix");
     }
     if (delivery() == Delivery.EXACTLY_ONCE && BATCHING.of(this) == BatchingMode.KEY) {
       problems.accept(
@@ -204,7 +208,8 @@ public final class PulsarSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns a new client factory, with no record of earlier successful connections to influence its failure classification.
+   * Returns a new client factory, with no record of earlier successful connections to influence its
+   * failure classification.
    */
   PulsarClients clients() {
     return new PulsarClients(settings, TOPIC.key(), null);

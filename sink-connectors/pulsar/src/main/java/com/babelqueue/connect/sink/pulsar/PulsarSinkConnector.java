@@ -20,7 +20,8 @@ import org.apache.kafka.connect.connector.Task;
 import org.apache.pulsar.client.api.PulsarClient;
 
 /**
- * Writes Kafka records to Apache Pulsar topics, at least once or exactly once, in each partition's order.
+ * Writes Kafka records to Apache Pulsar topics, at least once or exactly once, in each partition's
+ * order.
  */
 public final class PulsarSinkConnector extends BridgeSinkConnector {
   @Override

@@ -118,9 +118,11 @@ final class SendingSession {
   }
 
   /**
-   * Sends messages, in order for each topic. Topics whose producers are still being created are served last.
+   * Sends messages, in order for each topic. Topics whose producers are still being created are
+   * served last.
    *
-   * @throws BrokerException on an outage or a misconfiguration. Once the session has failed, every call throws before sending, so that nothing overtakes the lost messages
+   * @throws BrokerException on an outage or a misconfiguration. Once the session has failed, every
+   *     call throws before sending, so that nothing overtakes the lost messages
    */
   void send(List<Send> sends) throws BrokerException, InterruptedException {
     BrokerException known = loss.get();

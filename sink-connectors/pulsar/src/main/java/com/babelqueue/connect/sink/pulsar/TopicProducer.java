@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends to one topic and reports each message's outcome.
  *
- * <p>A refusal by the cluster or the client fails a whole batch. A refused message that may have shared a
- * batch is therefore retried, and batching is turned off for the topic, so that only the faulty
- * message is rejected.
+ * <p>A refusal by the cluster or the client fails a whole batch. A refused message that may have
+ * shared a batch is therefore retried, and batching is turned off for the topic, so that only the
+ * faulty message is rejected.
  *
  * <p>Owned by the task thread; outcomes are reported on the client's threads.
  */
@@ -249,7 +249,8 @@ final class TopicProducer {
 
   /**
    * Waits for all outcomes if the message starts a new batch. If Pulsar refused a batch and stored
-   * the next, it would drop the first batch's resend as a duplicate, because of its lower sequence ids.
+   * the next, it would drop the first batch's resend as a duplicate, because of its lower sequence
+   * ids.
    */
   private void awaitPreviousBatch(OutboundMessage next, @Nullable EncodedSchema schema)
       throws BrokerException, InterruptedException {

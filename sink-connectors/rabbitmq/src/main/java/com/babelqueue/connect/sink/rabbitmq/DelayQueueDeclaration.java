@@ -17,10 +17,11 @@ import java.util.concurrent.TimeoutException;
  * Declares the queue that holds messages of one delay until they expire into their destination
  * queue (DLY-3).
  *
- * <p>A delay queue with {@code x-expires} has to be classic, because redeclaring restarts the expiry timer only of a classic queue. A quorum queue's timer is restarted only by a fetch, which lets later messages
- * overtake the fetched one. Releases up to 1.4.0 left the type to the virtual host, so an existing
- * delay queue may be a quorum queue. New messages then go to a <em>substitute</em>: a classic queue
- * with another name. Owned by the task's thread.
+ * <p>A delay queue with {@code x-expires} has to be classic, because redeclaring restarts the
+ * expiry timer only of a classic queue. A quorum queue's timer is restarted only by a fetch, which
+ * lets later messages overtake the fetched one. Releases up to 1.4.0 left the type to the virtual
+ * host, so an existing delay queue may be a quorum queue. New messages then go to a
+ * <em>substitute</em>: a classic queue with another name. Owned by the task's thread.
  */
 final class DelayQueueDeclaration {
   private static final EscapingLogger LOG = EscapingLogger.of(DelayQueueDeclaration.class);
@@ -157,7 +158,8 @@ final class DelayQueueDeclaration {
   }
 
   /**
-   * Whether a queue exists. Any failure counts as false; after an outage, the following renewal throws.
+   * Whether a queue exists. Any failure counts as false; after an outage, the following renewal
+   * throws.
    */
   private boolean exists(String name) throws BrokerException {
     try (Channel channel = channels.open()) {

@@ -90,7 +90,8 @@ final class DelayQueues {
   /**
    * The queue that a delay's messages are published to.
    *
-   * @param isClassic whether it is known to be classic, so that redeclaring restarts its expiry timer
+   * @param isClassic whether it is known to be classic, so that redeclaring restarts its expiry
+   *     timer
    */
   record Target(String queue, boolean isClassic) {}
 

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the dynamically routed exchanges and routing keys that the RabbitMQ user may not publish to.
- * RabbitMQ refuses such a message by closing the channel, and all unconfirmed messages must be
+ * Tracks the dynamically routed exchanges and routing keys that the RabbitMQ user may not publish
+ * to. RabbitMQ refuses such a message by closing the channel, and all unconfirmed messages must be
  * resent. So until the permission is granted, retries use a separate channel and do not disturb
  * other messages.
  *

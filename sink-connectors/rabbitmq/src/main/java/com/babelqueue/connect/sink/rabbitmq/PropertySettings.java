@@ -117,7 +117,8 @@ final class PropertySettings {
           RabbitMqProjection.ILLEGAL, PREFIX + name + " is longer than 255 bytes");
     }
     try {
-      Objects.requireNonNull(KNOWN.get(name), "was checked").set(properties, value);
+      Objects.requireNonNull(KNOWN.get(name), "internal error: unknown property")
+          .set(properties, value);
     } catch (NumberFormatException e) {
       throw new UnfitMessageException(
           RabbitMqProjection.ILLEGAL, PREFIX + name + " is not a number in the property's range");

@@ -72,7 +72,11 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.oneOf("rabbitmq.delay", DelayMode.NONE)
           .medium(
               "Delays",
-              "How messages are delayed. none refuses a delayed record with the reason delay. exchange uses the x-delayed-message plugin. queue uses a durable queue <queue>.delay.<ms> whose messages expire into the destination. quorum uses a quorum queue <queue>.quorum.delay.<ms>, which also keeps messages while the destination is full or missing.");
+              "How messages are delayed. none dead-letters a delayed record with the reason"
+                  + " delay. exchange uses the x-delayed-message plugin. queue uses a durable "
+                  + "queue <queue>.delay.<ms> whose messages expire into the destination. quorum "
+                  + "uses a quorum queue <queue>.quorum.delay.<ms>, which also keeps messages "
+                  + "while the destination is full or missing.");
 
   static final Setting<String> DELAY_EXCHANGE =
       Setting.text("rabbitmq.delay.exchange", null, new ConfigDef.NonEmptyString())
@@ -84,11 +88,13 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.integer("rabbitmq.delay.queues.max", 100, Range.between(1, 10_000))
           .low(
               "Delay queues",
-              "The maximum number of delay queues per task. A record that needs one more queue is refused with the reason delay. An unused queue deletes itself after its "
-                  + "delay plus about two hours, except with rabbitmq.delay=quorum.");
+              "The maximum number of delay queues per task. A record that would exceed it "
+                  + "is dead-lettered with the reason delay. An unused queue deletes itself after"
+                  + " its delay plus about two hours, except with rabbitmq.delay=quorum.");
 
   /**
-   * The largest body to send. The default is the limit before RabbitMQ 4; later versions default to 16 MiB.
+   * The largest body to send. The default is the limit before RabbitMQ 4; later versions default to
+   * 16 MiB.
    */
   private static final Setting<Integer> MAX_MESSAGE_BYTES =
       Setting.integer(
@@ -97,15 +103,15 @@ public final class RabbitMqSinkConfig extends SinkConfig {
               Range.between(1, RabbitMqSettings.LARGEST_MESSAGE_BYTES))
           .low(
               "Largest message",
-              "The largest body in bytes to send; a larger body is rejected with the reason too_large. The "
-                  + "broker's own max_message_size cannot be queried: if it is smaller, the first "
-                  + "larger message causes a reconnect, from which the sink learns the limit.");
+              "The largest body in bytes to send; a larger body is rejected with the reason"
+                  + " too_large. If the broker's max_message_size is smaller, the first oversized"
+                  + " message causes a reconnect, and the sink learns that limit from the error.");
 
   /** All settings, for validation and for the generated reference. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private static final String NO_DESTINATION =
-      "Either " + QUEUE + " or " + EXCHANGE + " must say where messages go";
+      "Either " + QUEUE + " or " + EXCHANGE + " must be set";
 
   private final RabbitMqSettings broker;
   private final QueueDeclaration declaration;
@@ -171,7 +177,8 @@ public final class RabbitMqSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns the routing key's template, or null without an exchange. A key without a binding blocks only its own messages.
+   * Returns the routing key's template, or null without an exchange. A key without a binding blocks
+   * only its own messages.
    */
   @Override
   public @Nullable NameTemplate route() {

@@ -30,7 +30,7 @@ public final class RabbitMqSinkPreview extends SinkPreview {
     } catch (UnfitMessageException e) {
       send.rejected(e.reason(), String.valueOf(e.getMessage()));
     } catch (BrokerException e) {
-      throw new IllegalStateException("The preview unexpectedly tried to contact the broker", e);
+      throw new IllegalStateException("internal error: the preview tried to contact the broker", e);
     }
   }
 

@@ -114,7 +114,8 @@ final class Routing {
     }
     if (DelayQueues.expiresAfter(ms) > MAX_DELAY_MS) {
       throw new UnfitMessageException(
-          DELAY, "a delay of " + ms + " ms is longer than a delay queue can be kept");
+          DELAY,
+          "a delay of " + ms + " ms is too long for a delay queue; the limit is about 49 days");
     }
     // Quorum and classic delay queues have different names, since a queue cannot change its type. A
     // source's queue wildcard matches neither name.

@@ -20,8 +20,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that queues and exchanges exist, and declares them if configured. A fixed destination is handled on connecting, and any other when a message first needs it. Each request uses a separate channel, since a
- * refusal closes its channel and fails every unconfirmed publish there.
+ * Checks that queues and exchanges exist, and declares them if configured. A fixed destination is
+ * handled on connecting, and any other when a message first needs it. Each request uses a separate
+ * channel, since a refusal closes its channel and fails every unconfirmed publish there.
  *
  * <p>Owned by the task thread, or by the validating thread.
  */

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A return has no sequence number, and the sink must not add one to the message. But returns
  * arrive in publishing order, each before its confirm. So the search starts after the last returned
- * publish, and compares exchange, routing key and body. If several publishes match, the one with the most similar properties is chosen, since a headers exchange routes by them; fully equal publishes are
- * interchangeable. A returned message is unroutable, whether the broker then confirms it positively
- * (RabbitMQ) or negatively (Qpid).
+ * publish, and compares exchange, routing key and body. If several publishes match, the one with
+ * the most similar properties is chosen, since a headers exchange routes by them; fully equal
+ * publishes are interchangeable. A returned message is unroutable, whether the broker then confirms
+ * it positively (RabbitMQ) or negatively (Qpid).
  *
  * <p>Thread-safe: the task thread adds, and the client's thread delivers responses one at a time in
  * wire order. Outcomes are reported outside the lock.

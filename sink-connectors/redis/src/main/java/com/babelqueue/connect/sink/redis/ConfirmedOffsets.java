@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There is no stored offset to rewind to if Redis has none for the queue, or if this class no
  * longer tracks the queue. Then only the <i>recent</i> records are resent, those of the last one or
- * two {@link #WINDOW}s. A failover loses only recent writes. If older offsets are missing too, the server was emptied or replaced, and the whole topic must not be resent.
+ * two {@link #WINDOW}s. A failover loses only recent writes. If older offsets are missing too, the
+ * server was emptied or replaced, and the whole topic must not be resent.
  *
  * <p>A checkpoint, stored in the committed offset's metadata, is {@code redis/1 <partition id>
  * <recent from> <forgotten up to>}, then {@code <queue>:<first>:<last>} for the most recently
@@ -70,7 +71,8 @@ final class ConfirmedOffsets {
   private long windowBegan;
 
   /**
-   * Parses the checkpoint of the partition's previous owner. Offsets from the committed offset on are ignored, since those records are resent anyway.
+   * Parses the checkpoint of the partition's previous owner. Offsets from the committed offset on
+   * are ignored, since those records are resent anyway.
    *
    * @param inUse whether the connector still writes to a queue
    * @throws IllegalArgumentException if the checkpoint is damaged or of another version

@@ -76,8 +76,8 @@ class ListPush {
   }
 
   /**
-   * Returns the push to write after the reply: the next push, or this push if it must be sent again in another form.
-   * After a refusal, returns empty and marks the later pushes' messages for retry.
+   * Returns the push to write after the reply: the next push, or this push if it must be sent again
+   * in another form. After a refusal, returns empty and marks the later pushes' messages for retry.
    */
   Optional<ListPush> following() {
     if (accepted) {
@@ -152,7 +152,8 @@ class ListPush {
   /**
    * Reads the reply.
    *
-   * @return false if the server did nothing, and this push must be sent again in another form (a script instead of a transaction)
+   * @return false if the server did nothing, and this push must be sent again in another form (a
+   *     script instead of a transaction)
    * @throws JedisDataException if the server refuses it
    */
   boolean read(Connection from) {
@@ -178,7 +179,9 @@ class ListPush {
     } else if (errorText.contains("invalid bulk length")) {
       throw BrokerException.misconfigured(
           RedisSinkConfig.MAX_ELEMENT_BYTES.key(),
-          "the server's size limit is too low for an element of list " + list,
+          "is above the server's size limit; lower it to proto-max-bulk-len. The server"
+              + " refused an oversized element of queue "
+              + list,
           refusal);
     } else if (errorText.contains("exhausted the last possible ID")) {
       sends.forEach(send -> send.unroutable("no_stream", "stream " + list + " has no ids left"));

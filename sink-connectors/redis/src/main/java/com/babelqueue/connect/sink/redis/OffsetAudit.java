@@ -93,7 +93,8 @@ final class OffsetAudit implements LossDetection {
   }
 
   /**
-   * Reads the checkpoints of new partitions. Must run before a send, which could advance the stored offsets and hide a loss.
+   * Reads the checkpoints of new partitions. Must run before a send, which could advance the stored
+   * offsets and hide a loss.
    */
   void readCheckpoints() throws BrokerException, InterruptedException {
     if (unread.isEmpty()) {

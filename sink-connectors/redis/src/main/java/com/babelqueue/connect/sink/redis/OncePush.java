@@ -19,9 +19,10 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /**
- * Pushes all elements in one atomic script, optionally exactly once. For exactly-once, a separate hash holds each partition's last pushed offset; the script pushes only later records
- * and advances that offset. So neither a crash, a retry nor a zombie task duplicates an element.
- * Used by the task thread.
+ * Pushes all elements in one atomic script, optionally exactly once. For exactly-once, a separate
+ * hash holds each partition's last pushed offset; the script pushes only later records and advances
+ * that offset. So neither a crash, a retry nor a zombie task duplicates an element. Used by the
+ * task thread.
  */
 class OncePush extends ListPush {
   private static final EscapingLogger LOG = EscapingLogger.of(OncePush.class);

@@ -18,7 +18,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
 /**
- * Writes Kafka records to Redis lists and streams, at least once or exactly once, in each partition's order.
+ * Writes Kafka records to Redis lists and streams, at least once or exactly once, in each
+ * partition's order.
  */
 public final class RedisSinkConnector extends BridgeSinkConnector {
   @Override
@@ -66,7 +67,8 @@ public final class RedisSinkConnector extends BridgeSinkConnector {
     if (config.nullValues() == SinkConfig.NullValues.SEND && !config.writesStreams() && !framed) {
       problems.add(
           SinkConfig.NULL_VALUES.key(),
-          "the value send needs a header for the record's key, which a plain list element cannot carry; write to a stream, or set "
+          "null.values=send needs a header for the record's key, which a plain list "
+              + "element cannot carry; write to a stream, or set "
               + RedisSinkConfig.FRAME_ENABLED
               + "=true on a list that is not Laravel's");
     }

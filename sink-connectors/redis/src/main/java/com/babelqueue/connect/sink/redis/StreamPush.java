@@ -14,7 +14,8 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.Protocol.Command;
 
 /**
- * Adds entries to a stream, with the body and headers as fields. It uses a {@link StreamTransaction} if possible, and otherwise {@link OncePush}'s Lua script.
+ * Adds entries to a stream, with the body and headers as fields. It uses a {@link
+ * StreamTransaction} if possible, and otherwise {@link OncePush}'s Lua script.
  */
 final class StreamPush extends OncePush {
   /** The maximum number of headers per entry that a Lua script can pass to XADD. */

@@ -26,7 +26,8 @@ final class StreamTransaction {
   private static final byte[] QUEUED = "QUEUED".getBytes(UTF_8);
 
   /**
-   * The generic error codes. Unlike OOM, for example, they may mean that the server does not support the transaction.
+   * The generic error codes. Unlike OOM, for example, they may mean that the server does not
+   * support the transaction.
    */
   private static final Set<String> UNEXPLAINED = Set.of("ERR", "EXECABORT");
 
@@ -155,7 +156,8 @@ final class StreamTransaction {
   }
 
   /**
-   * Whether an EXEC error would fail the fallback Lua script too. NOPERM would not, since the script needs no EXEC.
+   * Whether an EXEC error would fail the fallback Lua script too. NOPERM would not, since the
+   * script needs no EXEC.
    */
   private static boolean namesState(JedisDataException ofExec) {
     String code = RedisFailures.code(ofExec);

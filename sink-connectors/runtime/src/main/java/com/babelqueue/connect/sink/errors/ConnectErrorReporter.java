@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The reporter returns a completed future both when there is nothing to write and when its
  * producer refused the record (CONNECT-17). With a dead-letter topic, Connect's JMX failure counter
- * shows whether the record was refused. Without JMX, a completed future counts as a refusal. So a write that succeeds immediately is repeated, duplicating the dead letter; if that happens again, the task fails.
+ * shows whether the record was refused. Without JMX, a completed future counts as a refusal. So a
+ * write that succeeds immediately is repeated, duplicating the dead letter; if that happens again,
+ * the task fails.
  */
 final class ConnectErrorReporter implements ErrantRecordHandler {
 

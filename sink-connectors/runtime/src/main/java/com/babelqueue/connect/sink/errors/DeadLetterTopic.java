@@ -21,9 +21,10 @@ import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Writes records that will not be sent to their dead-letter topic (DLQ-1). A valid envelope
- * gets the {@code dead_letter} block (DL-1 to DL-3); any other record gets error headers, and keeps its key and value (DL-5, POI-2) unless {@code poison.sdk.format} wraps the value. Owned by the
- * task's thread.
+ * Writes records that will not be sent to their dead-letter topic (DLQ-1). A valid envelope gets
+ * the {@code dead_letter} block (DL-1 to DL-3); any other record gets error headers, and keeps its
+ * key and value (DL-5, POI-2) unless {@code poison.sdk.format} wraps the value. Owned by the task's
+ * thread.
  */
 final class DeadLetterTopic implements ErrantRecordHandler {
   /**

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param origin its position in Kafka
  * @param envelope the record's valid envelope, or null, in which case the value is not edited as an
  *     envelope (DL-5)
- * @param attempts the attempts count, reconciled from header and body (KFK-4); 0 without an envelope
+ * @param attempts the attempts count, reconciled from header and body (KFK-4); 0 without an
+ *     envelope
  * @param error the reason
  */
 public record ErrantRecord(

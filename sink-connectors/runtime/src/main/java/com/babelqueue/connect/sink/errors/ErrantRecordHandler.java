@@ -12,14 +12,16 @@ public interface ErrantRecordHandler {
   /**
    * Takes a record.
    *
-   * @return a future that completes once a retry or dead-letter topic has the record; only then may its offset be committed. A failed future fails the task
+   * @return a future that completes once a retry or dead-letter topic has the record; only then may
+   *     its offset be committed. A failed future fails the task
    * @throws ConnectException if there is no such topic; the task fails and the record is
    *     redelivered
    */
   Future<?> take(ErrantRecord errant);
 
   /**
-   * Whether another thread completes the future from {@link #take}. Otherwise the task thread completes it, through {@link OutcomeQueue}, and must not block on it.
+   * Whether another thread completes the future from {@link #take}. Otherwise the task thread
+   * completes it, through {@link OutcomeQueue}, and must not block on it.
    */
   boolean isCompletedByOthers();
 }

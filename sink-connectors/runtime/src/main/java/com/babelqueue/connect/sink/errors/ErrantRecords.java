@@ -31,7 +31,8 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks errant or refused records until they are written to a retry or dead-letter topic. Only then may their offsets be committed. Owned by the task thread.
+ * Tracks errant or refused records until they are written to a retry or dead-letter topic. Only
+ * then may their offsets be committed. Owned by the task thread.
  */
 public final class ErrantRecords {
   private static final EscapingLogger LOG = EscapingLogger.of(ErrantRecords.class);

@@ -26,7 +26,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes retries and dead letters to Kafka, acknowledged by all in-sync replicas. A retriable failure is retried with a backoff for each topic, and nothing is skipped (SET-1). Owned by the
+ * Writes retries and dead letters to Kafka, acknowledged by all in-sync replicas. A retriable
+ * failure is retried with a backoff for each topic, and nothing is skipped (SET-1). Owned by the
  * task's thread; results come from the producer's thread through {@link OutcomeQueue}.
  */
 public final class KafkaWrites {

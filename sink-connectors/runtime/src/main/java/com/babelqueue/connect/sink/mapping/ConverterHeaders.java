@@ -8,7 +8,9 @@ import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * The headers in which a schema registry's serializer names the schema of a key or value. These headers are dropped once a converter has decoded the data, and kept if the bytes pass unchanged. Immutable.
+ * The headers in which a schema registry's serializer names the schema of a key or value. These
+ * headers are dropped once a converter has decoded the data, and kept if the bytes pass unchanged.
+ * Immutable.
  */
 final class ConverterHeaders {
 

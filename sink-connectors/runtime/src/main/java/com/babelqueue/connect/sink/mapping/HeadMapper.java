@@ -117,7 +117,8 @@ final class HeadMapper {
   }
 
   /**
-   * Builds the properties and headers for the format babelqueue, which never adapts the record's headers to the broker.
+   * Builds the properties and headers for the format babelqueue, which never adapts the record's
+   * headers to the broker.
    */
   private MessageHead withUnchangedHeaders(MessageProperties properties, List<NativeHeader> own) {
     if (overrides.isEmpty()) {

@@ -94,7 +94,8 @@ public final class HeaderMapper {
   }
 
   /**
-   * Whether a header is copied. A renamed header is copied even if {@link BookkeepingHeaders} lists it.
+   * Whether a header is copied. A renamed header is copied even if {@link BookkeepingHeaders} lists
+   * it.
    */
   private boolean isWanted(String name, SinkRecord record) {
     return (travels(name) && !ofConverters.isStale(name, record))
@@ -109,7 +110,8 @@ public final class HeaderMapper {
   /**
    * Returns the properties and typed headers of a record.
    *
-   * @param raw false for an envelope; blank headers and the properties that the envelope supplies are then dropped
+   * @param raw false for an envelope; blank headers and the properties that the envelope supplies
+   *     are then dropped
    * @throws IllegalArgumentException if a property's header has an invalid value
    */
   MessageHead typed(SinkRecord record, boolean raw) {

@@ -38,7 +38,8 @@ public sealed interface MessageMappingResult {
   record Fatal(RecordError error, String setting) implements MessageMappingResult {}
 
   /**
-   * The record is skipped because it is a retry or redrive for the sink with this consumer group (RTY-7).
+   * The record is skipped because it is a retry or redrive for the sink with this consumer group
+   * (RTY-7).
    */
   record OfOtherSink(String group) implements MessageMappingResult {}
 }

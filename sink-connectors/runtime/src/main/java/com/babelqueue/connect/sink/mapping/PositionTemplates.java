@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Renders the templates of ids, properties and headers so that two records never render the same
  * topic, partition and offset (SINK-7). In a template with {@code ${offset}}, {@code ${topic}} is
- * the consumed topic. But if a transform renamed the topic and the new name is unambiguous, the new name is used, since consumers have already stored ids that contain it. Immutable.
+ * the consumed topic. But if a transform renamed the topic and the new name is unambiguous, the new
+ * name is used, since consumers have already stored ids that contain it. Immutable.
  */
 final class PositionTemplates {
   /**

@@ -75,7 +75,7 @@ final class PropertyOverrides {
           if (value == null && !text.isEmpty()) {
             throw new IllegalArgumentException(
                 PropertyTemplates.key(property)
-                    + " must give "
+                    + " must evaluate to "
                     + PropertyTemplates.expected(property));
           }
           if (value == BodyKind.TEXT && !Utf8.isValid(body)) {

@@ -21,9 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts a record's value to the body of an ordinary message. Stateless. */
 public final class RawBody {
 
-  /**
-   * Matches a charset other than UTF-8. Connect data is always sent in UTF-8.
-   */
+  /** Matches a charset other than UTF-8. Connect data is always sent in UTF-8. */
   private static final Pattern OTHER_CHARSET =
       Pattern.compile("(?i)(;\\s*+charset=)(?!\"?utf-8)[^;]*");
 

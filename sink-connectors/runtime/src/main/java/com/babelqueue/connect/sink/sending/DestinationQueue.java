@@ -9,9 +9,10 @@ import java.util.function.Predicate;
 /**
  * The messages of one destination, in the order in which they were accepted.
  *
- * <p>After a failure the queue is held (sends nothing) until its sends in flight have ended. Then one message is resent, and more with each success. An exponential backoff applies only if nothing was confirmed since sending last resumed. New
- * messages follow once all earlier ones are confirmed, so that nothing overtakes a message that is
- * known to have failed.
+ * <p>After a failure the queue is held (sends nothing) until its sends in flight have ended. Then
+ * one message is resent, and more with each success. An exponential backoff applies only if nothing
+ * was confirmed since sending last resumed. New messages follow once all earlier ones are
+ * confirmed, so that nothing overtakes a message that is known to have failed.
  *
  * <p>Owned by the task thread.
  */
@@ -54,7 +55,8 @@ final class DestinationQueue {
   private boolean progressing;
 
   /**
-   * The monotonic time in ns at which the backoff ends; used only while {@code held && !progressing}.
+   * The monotonic time in ns at which the backoff ends; used only while {@code held &&
+   * !progressing}.
    */
   private long heldUntil;
 
@@ -189,7 +191,8 @@ final class DestinationQueue {
   }
 
   /**
-   * Whether the destination refuses messages, is still recovering from a failure (as a nearly full queue is), or does not respond.
+   * Whether the destination refuses messages, is still recovering from a failure (as a nearly full
+   * queue is), or does not respond.
    */
   boolean isBlocked(long now) {
     return blocked

@@ -58,7 +58,8 @@ final class DestinationQueues {
    *
    * @param backoffs creates each queue's backoff
    * @param holdsBack see {@link Sender#holdsBack}
-   * @param dynamicRouting whether the destination or route varies by record. Send windows are then unlimited until a refusal, since small windows would reorder messages whose routing keys
+   * @param dynamicRouting whether the destination or route varies by record. Send windows are then
+   *     unlimited until a refusal, since small windows would reorder messages whose routing keys
    *     lead to one queue
    */
   DestinationQueues(
@@ -188,8 +189,8 @@ final class DestinationQueues {
   }
 
   /**
-   * Ends the attempt of a message whose refusal timeout has expired. Later messages are
-   * sent without a backoff.
+   * Ends the attempt of a message whose refusal timeout has expired. Later messages are sent
+   * without a backoff.
    */
   void gaveUp(PendingMessage pending) {
     queue(pending).gaveUp();

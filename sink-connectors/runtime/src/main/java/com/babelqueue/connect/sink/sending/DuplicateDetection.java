@@ -79,7 +79,8 @@ public final class DuplicateDetection {
   /**
    * Checks an accepted message for duplicates.
    *
-   * @return whether to send it now. Otherwise it is a skipped duplicate, or waits behind an earlier message with the same id; {@link #succeeded} or {@link #failed} returns a waiting message
+   * @return whether to send it now. Otherwise it is a skipped duplicate, or waits behind an earlier
+   *     message with the same id; {@link #succeeded} or {@link #failed} returns a waiting message
    */
   boolean admit(PendingMessage pending) {
     String id = pending.message.idempotencyKey();

@@ -29,7 +29,8 @@ final class InFlightSends {
   private final SinkMetrics metrics;
 
   /**
-   * The send window, which shrinks to one message after a lost connection or a {@link Suspects} trial, so that the next connection loss can be attributed to a single message.
+   * The send window, which shrinks to one message after a lost connection or a {@link Suspects}
+   * trial, so that the next connection loss can be attributed to a single message.
    */
   private final SendWindow window = new SendWindow(SendWindow.WIDE);
 
@@ -59,8 +60,9 @@ final class InFlightSends {
   }
 
   /**
-   * Whether a destination may have more messages in flight: it may use at most three times the capacity that is still free. So one unresponsive destination leaves a quarter of the capacity to other
-   * destinations, and several unresponsive destinations still leave some.
+   * Whether a destination may have more messages in flight: it may use at most three times the
+   * capacity that is still free. So one unresponsive destination leaves a quarter of the capacity
+   * to other destinations, and several unresponsive destinations still leave some.
    *
    * @param messages how many messages the destination has in flight
    * @param destinationBytes their bytes

@@ -6,9 +6,7 @@ import com.babelqueue.connect.sink.RecordOrigin;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A message that the broker has not confirmed yet, with its record. Owned by the task's thread.
- */
+/** A message that the broker has not confirmed yet, with its record. Owned by the task's thread. */
 public final class PendingMessage {
   final SinkRecord record;
   final RecordOrigin origin;

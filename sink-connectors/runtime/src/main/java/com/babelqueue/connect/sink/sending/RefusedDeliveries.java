@@ -18,8 +18,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 
 /**
  * Handles temporary refusals. A message is resent until its destination has accepted nothing for
- * {@link SinkConfig#REFUSED_TIMEOUT}; then a dynamically routed record may go to a retry or dead-letter topic, and an
- * unroutable fixed destination fails the task. Owned by the task thread.
+ * {@link SinkConfig#REFUSED_TIMEOUT}; then a dynamically routed record may go to a retry or
+ * dead-letter topic, and an unroutable fixed destination fails the task. Owned by the task thread.
  */
 final class RefusedDeliveries {
   private static final long MIN_GRACE_NANOS = Duration.ofSeconds(5).toNanos();
@@ -129,7 +129,8 @@ final class RefusedDeliveries {
   /**
    * Resends a message, or abandons it.
    *
-   * @param mayBlame whether the record goes to a retry or dead-letter topic after the refusal timeout
+   * @param mayBlame whether the record goes to a retry or dead-letter topic after the refusal
+   *     timeout
    */
   private void resendOrGiveUp(PendingMessage pending, RecordError error, boolean mayBlame) {
     long now = ticker.getAsLong();

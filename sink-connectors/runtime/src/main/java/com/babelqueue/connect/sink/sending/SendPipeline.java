@@ -47,7 +47,9 @@ public final class SendPipeline {
   private final RefusedDeliveries refused;
 
   /**
-   * The messages being written to a retry or dead-letter topic under exactly-once. Nothing is sent meanwhile: the broker would store a later offset, so after a crash these messages would be skipped as already sent.
+   * The messages being written to a retry or dead-letter topic under exactly-once. Nothing is sent
+   * meanwhile: the broker would store a later offset, so after a crash these messages would be
+   * skipped as already sent.
    */
   private final List<PendingMessage> awaitingKafka = new ArrayList<>();
 

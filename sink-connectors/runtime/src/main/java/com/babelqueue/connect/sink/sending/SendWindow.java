@@ -13,7 +13,10 @@ final class SendWindow {
   static final int WIDE = 1 << 20;
 
   /**
-   * The size below which the window counts as narrow. Above the threshold, a narrow window grows by half a message per round trip, and a larger window by one message per hundred confirmations. A full queue refuses about one window of messages, so this growth rate resends about 1% of messages.
+   * The size below which the window counts as narrow. Above the threshold, a narrow window grows by
+   * half a message per round trip, and a larger window by one message per hundred confirmations. A
+   * full queue refuses about one window of messages, so this growth rate resends about 1% of
+   * messages.
    */
   private static final int NARROW = 50;
 

@@ -10,10 +10,10 @@ import java.util.function.Predicate;
 
 /**
  * Identifies a message that keeps breaking the connection (SINK-2). A lost connection alone is no
- * evidence, since a failing broker may accept connections and then drop them. Evidence is either a broker or client
- * error that blames the message, or a successful <em>trial</em>. In a trial, which starts after
- * {@code refused.timeout.ms}, the suspect is skipped once to test whether a later message reaches
- * the same destination. Owned by the task thread.
+ * evidence, since a failing broker may accept connections and then drop them. Evidence is either a
+ * broker or client error that blames the message, or a successful <em>trial</em>. In a trial, which
+ * starts after {@code refused.timeout.ms}, the suspect is skipped once to test whether a later
+ * message reaches the same destination. Owned by the task thread.
  */
 final class Suspects {
   private static final EscapingLogger LOG = EscapingLogger.of(Suspects.class);

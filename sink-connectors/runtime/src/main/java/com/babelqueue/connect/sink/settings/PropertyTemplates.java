@@ -61,7 +61,7 @@ public final class PropertyTemplates {
       case PRIORITY -> "The message priority.";
       case TTL_MS -> "The time to live in ms, counted from the send or the end of a delay.";
       case APP_ID -> "The application id.";
-      case PERSISTENT -> "Whether the broker stores the message on disk, as it does by default.";
+      case PERSISTENT -> "Whether the broker stores the message on disk (the default).";
       case GROUP -> "The message group or session, such as ${key}.";
       case REPLY_TO_GROUP -> "The group or session for replies.";
       case TO -> "The To address; it does not choose the destination.";

@@ -21,8 +21,8 @@ record Outgoing(
   private static final int OVERHEAD = 512;
 
   /**
-   * The growth factor when a JSON body is encoded as AMQP values: one digit and its comma in JSON may become nine bytes in
-   * AMQP.
+   * The growth factor when a JSON body is encoded as AMQP values: one digit and its comma in JSON
+   * may become nine bytes in AMQP.
    */
   private static final int TYPED_GROWTH = 5;
 

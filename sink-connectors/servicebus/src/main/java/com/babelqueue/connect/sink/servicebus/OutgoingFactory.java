@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingFactory {
 
   static final String TIME_TO_LIVE_RULE =
-      "must give a number from 1 to " + ServiceBusProperties.UNLIMITED_TTL;
+      "must evaluate to a number from 1 to " + ServiceBusProperties.UNLIMITED_TTL;
 
   private static final Pattern POSITIVE = Pattern.compile("[1-9][0-9]{0,9}");
 
@@ -60,7 +60,8 @@ final class OutgoingFactory {
     if (!isName(message.destination())) {
       send.rejected(
           "destination",
-          ServiceBusSinkConfig.ENTITY + " gives this record an illegal name for a queue or topic");
+          ServiceBusSinkConfig.ENTITY
+              + " evaluates to an illegal name for this record's queue or topic");
       return null;
     }
     ServiceBusProjection projection =

@@ -27,7 +27,8 @@ import reactor.core.publisher.Mono;
  * from a different group, and turns the responses into outcomes.
  *
  * <p>The session's thread owns all state that is not marked as shared. The first outage or
- * misconfiguration ends the session: nothing more is sent, so that nothing overtakes, and the engine resends the unconfirmed messages.
+ * misconfiguration ends the session: nothing more is sent, so that nothing overtakes, and the
+ * engine resends the unconfirmed messages.
  */
 final class SendSession implements AutoCloseable {
   /** The limit of open sender links. It is exceeded only while all links have messages to send. */
@@ -177,7 +178,8 @@ final class SendSession implements AutoCloseable {
           entityFailed(
               batch,
               cause,
-              send -> send.unroutable("not_allowed", batch.entity.name + " accepts no sender"));
+              send ->
+                  send.unroutable("not_allowed", batch.entity.name + " does not allow sending"));
       default -> end(failures.of("connecting to " + batch.entity.name, cause));
     }
   }
@@ -200,8 +202,8 @@ final class SendSession implements AutoCloseable {
 
   /**
    * Handles the not-allowed error. It can mean a missing session id, a batch that mixes partitions,
-   * or a message without an id on an entity that partitions by id. Resending the messages one by one
-   * reveals the cause.
+   * or a message without an id on an entity that partitions by id. Resending the messages one by
+   * one reveals the cause.
    */
   private void notAllowed(BatchSend batch, Throwable cause) {
     Outgoing first = batch.messages.get(0);
@@ -281,7 +283,7 @@ final class SendSession implements AutoCloseable {
             send.rejected(
                 "destination",
                 ServiceBusSinkConfig.ENTITY
-                    + " names a queue or topic for this record that does not exist"));
+                    + " routes this record to a queue or topic that does not exist"));
   }
 
   private void forbidden(BatchSend batch, Throwable cause) {

@@ -54,7 +54,10 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       Setting.text("servicebus.partition.key", null, new NameTemplate.Validator(VARIABLES))
           .low(
               "Partition key",
-              "The partition key of each message. A partitioned entity keeps the order only within a key. With duplicate detection, it accepts batches only if they have a key. If a session id is set too, both must be equal.");
+              "The partition key of each message. A partitioned entity keeps the order only"
+                  + " within a key. With duplicate detection, only messages with a key are "
+                  + "batched. Ignored for a message with a session id, also from mq_group; if "
+                  + "servicebus.session.id is set, both settings must be equal.");
 
   static final Setting<String> TIME_TO_LIVE =
       Setting.text("servicebus.time.to.live.ms", null, new NameTemplate.Validator(VARIABLES))
@@ -84,8 +87,8 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                   + " KB on the Standard tier). A larger message is sent alone.");
 
   /**
-   * The limit of concurrent batches. The default sustains throughput at about 20 ms latency when every message
-   * has its own session.
+   * The limit of concurrent batches. The default sustains throughput at about 20 ms latency when
+   * every message has its own session.
    */
   static final Setting<Integer> SEND_CONCURRENCY =
       Setting.integer("servicebus.send.concurrency", 64, Range.between(1, 1_000))
@@ -95,8 +98,9 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                   + " or for each Kafka partition if messages have neither.");
 
   /**
-   * The default of {@code max.in.flight.messages}. Each Kafka partition has only one batch in flight, and Connect reads 1 MiB of each partition in turn, so only a high limit lets partitions send in
-   * parallel.
+   * The default of {@code max.in.flight.messages}. Each Kafka partition has only one batch in
+   * flight, and Connect reads 1 MiB of each partition in turn, so only a high limit lets partitions
+   * send in parallel.
    */
   private static final int IN_FLIGHT = 10_000;
 
@@ -127,7 +131,8 @@ public final class ServiceBusSinkConfig extends SinkConfig {
         throw new ConfigException(
             setting,
             text,
-            "is for dead letters, and only Service Bus writes there; name a queue or topic");
+            "is a dead-letter queue, to which only Service Bus can write; name a queue or"
+                + " topic");
       }
       if (entity.subscription() != null) {
         throw new ConfigException(

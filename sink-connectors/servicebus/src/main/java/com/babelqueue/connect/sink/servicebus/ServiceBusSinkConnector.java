@@ -23,9 +23,7 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
-/**
- * Writes Kafka records to Azure Service Bus queues and topics, with or without sessions.
- */
+/** Writes Kafka records to Azure Service Bus queues and topics, with or without sessions. */
 public final class ServiceBusSinkConnector extends BridgeSinkConnector {
 
   @Override

@@ -130,7 +130,7 @@ final class Destinations implements AutoCloseable {
    * the permission can be granted.
    */
   static void reportMissing(Send send, boolean surely) {
-    String names = SqsSinkConfig.QUEUE + " names a queue for this record that does not exist";
+    String names = SqsSinkConfig.QUEUE + " routes this record to a queue that does not exist";
     if (surely) {
       send.rejected(MISSING, names + ", or is in another region");
     } else {

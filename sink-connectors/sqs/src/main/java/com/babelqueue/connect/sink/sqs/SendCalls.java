@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * and none waits for a timer.
  *
  * <p>The first {@link BatchCall} that throws counts as a lost connection: nothing more is sent, so
- * that nothing overtakes, and the engine resends the unconfirmed messages. The failure is reported once
- * the other calls have ended, since the engine would otherwise abandon those calls and send their
- * messages twice. The task thread adds messages; the pool's threads report outcomes.
+ * that nothing overtakes, and the engine resends the unconfirmed messages. The failure is reported
+ * once the other calls have ended, since the engine would otherwise abandon those calls and send
+ * their messages twice. The task thread adds messages; the pool's threads report outcomes.
  */
 final class SendCalls implements AutoCloseable {
   /** The initial backoff before a throttled message is resent; it doubles each time. */

@@ -70,18 +70,21 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.flag("sqs.pack", false)
           .low(
               "Pack what does not fit",
-              "Whether to encode data that SQS would refuse: more than ten attributes, empty values, illegal names and characters, and "
-                  + "binary bodies, which are sent as Base64. The attribute bq-packed describes the packed data, which only this project's SQS source restores. If false, refused headers are dropped and refused bodies become "
-                  + "dead letters. Leaving it out is not the same as false: ordinary messages"
-                  + " (message.format raw or auto) are then packed where needed, and envelopes are not.");
+              "Whether to encode data that SQS would refuse: more than ten attributes, "
+                  + "empty values, illegal names and characters, and binary bodies, which are "
+                  + "sent as Base64. The attribute bq-packed describes the packed data, which "
+                  + "only this project's SQS source restores. If false, refused headers are "
+                  + "dropped and refused bodies become dead letters. Leaving it out is not the "
+                  + "same as setting false: if unset, ordinary messages (message.format raw or "
+                  + "auto) are packed where needed, and envelopes are not.");
 
   /** The batch size, whose maximum is SQS's limit for all messages of a batch together. */
   static final Setting<Integer> BATCH_BYTES =
       Setting.integer("sqs.batch.bytes", QUEUE_DECIDES, Range.between(0, 1024 * 1024))
           .low(
               "Batch bytes",
-              "The most bytes of one batch of up to ten messages, attributes included; 0 means the queue's "
-                  + "MaximumMessageSize. A larger message is sent alone.");
+              "The byte limit of a batch of up to ten messages, attributes included; 0 "
+                  + "means the queue's MaximumMessageSize. A larger message is sent alone.");
 
   /**
    * The limit of concurrent batches. The default allows about 30,000 messages a second at 20 ms a
@@ -91,7 +94,8 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.integer("sqs.send.threads", 64, Range.between(1, 256))
           .low(
               "Send threads",
-              "The limit of concurrent batches; a low sqs.max.connections lowers this limit, but not below 16. A FIFO message group is in only one batch at a time.");
+              "The limit of concurrent batches. A low sqs.max.connections reduces it, but "
+                  + "not below 16. A FIFO message group is in only one batch at a time.");
 
   /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
@@ -119,7 +123,8 @@ public final class SqsSinkConfig extends SinkConfig {
       throw new ConfigException(
           key,
           value,
-          "SQS would drop all messages but the first; use a variable such as ${header.event-id}");
+          "is constant, so SQS would drop all messages but the first; use a variable "
+              + "such as ${header.event-id}");
     }
   }
 
@@ -178,8 +183,8 @@ public final class SqsSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns a queue from which to derive the region and endpoint: the fixed queue, or the template with sample values.
-   * The list is empty if the region or endpoint varies by record.
+   * Returns a queue from which to derive the region and endpoint: the fixed queue, or the template
+   * with sample values. The list is empty if the region or endpoint varies by record.
    */
   List<SqsQueue> sampleQueues() {
     SqsQueue one = SqsQueue.parse(QUEUE.key(), destination.render(QueueTemplate.SAMPLE));
