@@ -36,7 +36,7 @@ public final class ArtemisSourceConfig extends SourceConfig {
       Setting.text("artemis.selector", null, new NonEmptyString())
           .low(
               "Selector",
-              "A JMS selector on properties and headers, such as region = 'eu'. Messages that do not match stay on their queue; a subscription discards them. Changing a subscription's "
+              "A JMS selector on properties and headers, such as region = 'eu'. Non-matching messages stay on their queue; a subscription discards them. Changing a subscription's "
                   + "selector makes Artemis recreate the subscription and drop its messages.");
 
   /** All settings, for validation and for the generated reference. */

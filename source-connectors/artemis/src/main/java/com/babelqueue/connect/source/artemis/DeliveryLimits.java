@@ -60,7 +60,7 @@ final class DeliveryLimits {
     List<String> dropping = queues.stream().filter(queue -> of(queue).drops()).toList();
     if (!dropping.isEmpty()) {
       LOG.warn(
-          "Artemis drops a message of {} after {} lost connections or worker crashes, since there is"
+          "Artemis drops a message from {} after {} lost connections or worker crashes, since there is"
               + " no dead-letter queue. Set a dead-letter-address that has a queue, or"
               + " max-delivery-attempts=-1, in the address settings",
           named(dropping),

@@ -57,6 +57,6 @@ final class SessionSignals extends ConnectionLoss {
   public void onConsumerClosed(MessageConsumer consumer, @Nullable Throwable cause) {
     signal.fail(
         BrokerException.unavailable(
-            "the broker closed the consumer of a queue, which may have been deleted", cause));
+            "the broker closed a consumer; check whether its queue was deleted", cause));
   }
 }

@@ -135,7 +135,9 @@ final class Acknowledger {
       if (problem == null) {
         copied.add(deliveries.get(i));
       } else {
-        failed.add(new Unsettled(deliveries.get(i), "no dead-letter copy: " + problem));
+        failed.add(
+            new Unsettled(
+                deliveries.get(i), "copying to the dead-letter topic failed: " + problem));
       }
     }
 

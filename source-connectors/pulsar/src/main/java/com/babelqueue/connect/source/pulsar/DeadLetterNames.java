@@ -20,14 +20,14 @@ final class DeadLetterNames {
       Setting.text(
               "pulsar.dead.letter.topic", "${queue}.dlq", new NameTemplate.Validator(VARIABLES))
           .low(
-              "Topic of rejected messages",
-              "The topic that rejected messages are copied to, in the source topic's namespace. Pulsar's clients name their dead-letter topics "
+              "Dead-letter topic",
+              "The topic that rejected messages are copied to, in the source topic's namespace. To match Pulsar's own clients, use "
                   + "${queue}-${subscription}-DLQ.");
 
   static final Setting<String> SUBSCRIPTION =
       Setting.text("pulsar.dead.letter.subscription", null, new ConfigDef.NonEmptyString())
           .low(
-              "Subscription of rejected messages",
+              "Dead-letter subscription",
               "The subscription created on the dead-letter topic, so that Pulsar retains the copies. By default pulsar.subscription.name.");
 
   private final NameTemplate topic;

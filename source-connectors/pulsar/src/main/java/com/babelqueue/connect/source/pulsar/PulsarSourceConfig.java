@@ -61,7 +61,7 @@ public final class PulsarSourceConfig extends SourceConfig {
               "A regular expression for the topics of one namespace, such as orders-.* or tenant/namespace/orders-.*; "
                   + "topics created later are found too. One task reads them all, unless "
                   + CONSUMERS_PER_QUEUE
-                  + " is above 1. Each matching topic and each partition may hold three messages beyond "
+                  + " is above 1. The task may prefetch three messages per topic and partition beyond "
                   + MAX_IN_FLIGHT_MESSAGES
                   + ".");
 
@@ -82,7 +82,7 @@ public final class PulsarSourceConfig extends SourceConfig {
   private static final Setting<String> INITIAL_POSITION =
       Setting.text("pulsar.subscription.initial.position", "earliest", POSITIONS)
           .low(
-              "First position",
+              "Initial position",
               "Where a new subscription starts: earliest (the oldest retained message) or latest "
                   + "(new messages).");
 
@@ -90,7 +90,7 @@ public final class PulsarSourceConfig extends SourceConfig {
   private static final Setting<Integer> MAX_UNACKED =
       Setting.integer("pulsar.max.unacked.messages", 50_000, Range.atLeast(0))
           .low(
-              "Broker's limit of unsettled messages",
+              "Broker's unacknowledged limit",
               "The cluster's maxUnackedMessagesPerConsumer; 0 is unlimited. "
                   + "max.in.flight.messages must be lower, or the cluster would stop delivering before the connector reaches its limit. "
                   + "Prefetched messages count towards both limits. A producer's batch arrives whole, and may exceed the limits.");

@@ -342,7 +342,9 @@ final class QueueSafetyCheck {
           throw BrokerException.unusable(
               RabbitMqSourceConfig.STREAM_OFFSET.key(),
               isStream
-                  ? "must say where to start, since queue " + queue + " is a stream"
+                  ? "must be set to a start position such as first, since queue "
+                      + queue
+                      + " is a stream"
                   : "must be empty, since queue " + queue + " is not a stream",
               e);
         }

@@ -60,7 +60,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
               "Delivery limit by policy",
               "The delivery-limit that a RabbitMQ policy gives the quorum queues, since clients cannot see policies; -1 for unlimited. "
                   + "If empty, the queue's x-delivery-limit applies, or RabbitMQ 4's default of 20. "
-                  + "A message close to the limit is written to Kafka instead of being requeued.");
+                  + "A message close to the limit is dead-lettered or held instead of being requeued.");
 
   static final Setting<String> STREAM_OFFSET =
       Setting.text("rabbitmq.stream.offset", "", StreamStart.VALIDATOR)

@@ -300,7 +300,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   /** Always throws; validation refuses the settings that would reject. */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) {
-    throw new UnsupportedOperationException("messages of a RabbitMQ stream cannot be rejected");
+    throw new UnsupportedOperationException(
+        "internal error: messages of a RabbitMQ stream cannot be rejected");
   }
 
   /** Does nothing, since the messages stay in the stream and the next task reads them again. */

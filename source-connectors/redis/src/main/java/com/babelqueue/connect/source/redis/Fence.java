@@ -173,7 +173,7 @@ final class Fence {
   static BrokerException replaced(String doing, Throwable refusal) {
     return BrokerException.outage(
         doing
-            + ": this task was replaced by a newer one and leaves the queue to the newer task. If this error persists,"
+            + ": this task was replaced by a newer task and has stopped reading the queue. If this error persists,"
             + " another connector of the same name reads the queue; rename one of the two connectors",
         refusal);
   }

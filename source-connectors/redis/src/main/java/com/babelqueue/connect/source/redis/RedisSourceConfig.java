@@ -43,8 +43,8 @@ public final class RedisSourceConfig extends SourceConfig {
               ListTemplate.VALIDATOR)
           .low(
               "Processing list",
-              "The list that holds a queue's messages in flight; ${reader} numbers the tasks that read the queue, from 0. Nobody else may use the list: a starting task requeues its contents, and those of removed tasks' lists. In a cluster the list must be in the queue's hash slot, as "
-                  + "{${queue}}:processing:${connector}-${reader} is.");
+              "The list that holds a queue's messages in flight; ${reader} numbers the tasks that read the queue, from 0. Nobody else may use the list: a starting task requeues everything in it and in removed tasks' lists. In a cluster the list must share the queue's hash slot, as in "
+                  + "{${queue}}:processing:${connector}-${reader}.");
 
   static final Setting<String> DEAD_LETTER_LIST =
       Setting.text("redis.dead.letter.list", ListTemplate.QUEUE + ".dlq", ListTemplate.VALIDATOR)
@@ -52,7 +52,7 @@ public final class RedisSourceConfig extends SourceConfig {
               "Dead-letter list",
               "The list (for streams, the stream) for messages that poison.policy, oversize.policy or dropped.records "
                   + "rejects. Elements are moved "
-                  + "unchanged. In a cluster the list must be in the queue's hash slot, as {${queue}}.dlq is.");
+                  + "unchanged. In a cluster the list must share the queue's hash slot, as in {${queue}}.dlq.");
 
   private static final Setting<String> STREAM_GROUP =
       Setting.text("redis.stream.group", "")
@@ -70,7 +70,7 @@ public final class RedisSourceConfig extends SourceConfig {
   private static final Setting<Long> STREAM_CLAIM_IDLE =
       Setting.number("redis.stream.claim.idle.ms", 60_000, ConfigDef.Range.atLeast(1_000))
           .low(
-              "Take over after (ms)",
+              "Claim after (ms)",
               "How long in ms another consumer's pending entry must be idle before the connector claims it. The connector renews its own in-flight entries after half that time.");
 
   private static final Setting<Boolean> STREAM_DELETE =

@@ -44,7 +44,7 @@ final class Session {
   private OpenQueue open(String queue) {
     OpenQueue open = queues.get(queue);
     if (open == null) {
-      throw new IllegalStateException("queue " + queue + " is not open");
+      throw new IllegalStateException("internal error: queue " + queue + " is not open");
     }
     return open;
   }

@@ -241,7 +241,8 @@ final class ServiceBusSettlement {
     } catch (InterruptedException e) {
       throw BrokerException.interrupted("settlement", e);
     } catch (ExecutionException e) {
-      throw new IllegalStateException("a settlement call failed unexpectedly", e.getCause());
+      throw new IllegalStateException(
+          "internal error: a settlement call failed unexpectedly", e.getCause());
     }
   }
 

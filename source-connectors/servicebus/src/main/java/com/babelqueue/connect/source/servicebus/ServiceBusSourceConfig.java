@@ -42,7 +42,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .as(Duration::ofMillis)
           .low(
               "Lock duration",
-              "The lock duration in ms of the queues and subscriptions. 0 reads the duration from the messages, which needs a"
+              "The lock duration in ms of the queues and subscriptions. If 0, it is inferred from the messages, which needs a"
                   + " roughly correct clock on the worker. Locks are renewed until the message is"
                   + " settled.");
 

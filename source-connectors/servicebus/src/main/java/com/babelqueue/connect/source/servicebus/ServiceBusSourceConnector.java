@@ -46,7 +46,7 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
     if (config.rejects() && config.entities().stream().anyMatch(EntityPath::deadLetters)) {
       problems.add(
           ServiceBusSourceConfig.QUEUES.key(),
-          "names a dead-letter queue, whose messages cannot be dead-lettered again; use reject in none of poison.policy, oversize.policy and dropped.records");
+          "names a dead-letter queue, whose messages cannot be dead-lettered again; do not set poison.policy, oversize.policy or dropped.records to reject");
     }
     if (config.largestShare() > ServiceBusSourceConfig.MAX_ENTITIES) {
       problems.add(

@@ -78,7 +78,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
           SourceConfig.POISON_POLICY.key(),
           "queue "
               + queue.name()
-              + " has no redrive policy, so rejected messages would be redelivered for ever; add a redrive policy, or use reject in none of poison.policy, oversize.policy and dropped.records",
+              + " has no redrive policy, so rejected messages would be redelivered for ever; add a redrive policy, or do not set poison.policy, oversize.policy or dropped.records to reject",
           null);
     }
     try {
