@@ -22,7 +22,7 @@ class ConsumerSettingsTest {
     "orders, 6, ${env:TASKS}, 1398101, 6 partitions",
     "'orders,refunds', 3 1, 2, 2796202, 3 partitions",
     "${env:TOPICS}, 1, 1, , a config provider",
-    "'', 1, 1, , a pattern"
+    "'', 1, 1, , topics.regex"
   })
   void thePartitionsOfTheBusiestTaskShareTheFetch(
       String topics, String partitions, String tasks, String fetch, String remark) {
