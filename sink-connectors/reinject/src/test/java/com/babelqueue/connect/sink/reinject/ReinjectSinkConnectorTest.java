@@ -49,7 +49,7 @@ class ReinjectSinkConnectorTest {
     "value.converter, org.apache.kafka.connect.json.JsonConverter, value.converter, ByteArray",
     "header.converter, '', header.converter, ByteArray",
     "retry.tier, 5s, retry.tier, retry.tiers",
-    "kafka.client.acks, 1, kafka.client.acks, fixed",
+    "kafka.client.acks, 1, kafka.client.acks, cannot be overridden",
     "kafka.bootstrap, localhost:9092, kafka.bootstrap, kafka.bootstrap.servers",
     "reconnect.backoff.ms, 60000, reconnect.backoff.max.ms, shorter",
     "mode, both, mode, retry"
