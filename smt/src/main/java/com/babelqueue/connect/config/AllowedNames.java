@@ -22,8 +22,8 @@ public final class AllowedNames {
 
   /**
    * The usual names of the topics in which Kafka Connect and related tools keep their state.
-   * Routing must not reach them, since whoever writes to them controls which connectors run. The
-   * names are guesses, because a connector cannot ask its worker for the actual names.
+   * Routing must not reach these topics, since their records control which connectors run. The
+   * names are guesses, because a connector cannot read its worker's settings.
    */
   public static final List<String> STATE_TOPICS =
       List.of(

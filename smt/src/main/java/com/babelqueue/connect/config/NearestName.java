@@ -31,8 +31,8 @@ public final class NearestName {
 
   /** Whether {@code name} is close enough to {@code known} to count as a typo. */
   public static boolean isTypoOf(String name, String known) {
-    // Two edits count as a typo only in a long name or as swapped letters, since they can turn a
-    // short name into another word.
+    // Two edits can turn a short name into another word, so they count as a typo only if the name
+    // is long or letters were swapped.
     int distance = distance(name, known);
     return distance <= 1
         || (distance == 2 && (known.length() >= LONG_NAME || letters(name).equals(letters(known))));

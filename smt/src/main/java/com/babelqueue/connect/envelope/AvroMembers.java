@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public interface AvroMembers {
 
   /**
-   * The Avro field for a JSON member whose name differs from the field's.
+   * The Avro field that a differently named JSON member maps to.
    *
    * @param rank the priority if several members map to one field; the lowest wins
    */
@@ -29,8 +29,8 @@ public interface AvroMembers {
   List<Schema> branches(Schema schema);
 
   /**
-   * Returns the union's branch for a wrapper name of Avro's JSON encoding, such as {@code int}, or
-   * null.
+   * Returns the union branch that a wrapper in Avro's JSON encoding names, as in <code>{"int":1}
+   * </code>; null if none.
    */
   @Nullable Schema wrappedBy(Schema union, String member);
 }

@@ -60,7 +60,7 @@ final class AvroUnions {
 
   /**
    * Refuses Avro's JSON encoding of a union: an object whose only member is named after a branch.
-   * Such an object is accepted only if a branch would also keep that member as ordinary data.
+   * The object is still accepted if a record or map branch can store that member.
    *
    * @param opened a reader that has just opened the object; it is not advanced
    */
@@ -96,7 +96,10 @@ final class AvroUnions {
             + " without that wrapper");
   }
 
-  /** Whether a map's value schema can hold this value or, for an object, one of its members. */
+  /**
+   * Whether a map's value schema can hold the reader's current value, or at least one of its
+   * members.
+   */
   private static boolean keepsSome(Schema values, JsonReader reader, AvroMembers names)
       throws BrokenJson {
     List<Schema> kinds =

@@ -34,7 +34,9 @@ public final class ContractHeaders {
    */
   public static final String ATTEMPTS = "bq-attempts";
 
-  /** {@code meta.created_at} in milliseconds; SQS and Service Bus only, never on Kafka. */
+  /**
+   * The SQS and Service Bus property for {@code meta.created_at} in milliseconds; never on Kafka.
+   */
   public static final String CREATED_AT = "bq-created-at";
 
   /** The header for a delayed or retried record's delay in milliseconds (DLY-3, DEL-2). */
@@ -44,7 +46,8 @@ public final class ContractHeaders {
   public static final String ORIGINAL_TOPIC = "bq-original-topic";
 
   /**
-   * The header for the sink connector that owns a retry, dead letter or redriven record (RTY-7).
+   * The header that names the sink connector to which a retry, dead letter or redriven record
+   * belongs (RTY-7).
    */
   public static final String SINK = "bq-sink";
 
@@ -81,7 +84,6 @@ public final class ContractHeaders {
     }
   }
 
-  /** Removes every header whose name has the prefix. */
   public static void removeAll(Headers headers, String prefix) {
     Set<String> names = new HashSet<>();
     headers.forEach(header -> names.add(header.key()));

@@ -34,7 +34,8 @@ public final class DroppedMembers {
   /**
    * Creates an empty collection.
    *
-   * @param showsNames false to hide member names in errors and logs, as an envelope's data requires
+   * @param showsNames false to hide member names in errors and logs, which must not quote an
+   *     envelope's data
    */
   public DroppedMembers(boolean showsNames) {
     this.showsNames = showsNames;

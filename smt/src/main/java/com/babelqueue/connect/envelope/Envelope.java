@@ -39,8 +39,8 @@ public final class Envelope {
   }
 
   /**
-   * Whether a BabelQueue SDK's consumer would pass this message to a handler, even if it is not
-   * acceptable (ACC-4).
+   * Whether a BabelQueue SDK's consumer would pass this message to a handler. SDKs check less than
+   * {@link #isAcceptable} does (ACC-4).
    */
   public boolean decodes() {
     return reading.identity() != null && EnvelopeTypes.match(reading.body, maxDepth);

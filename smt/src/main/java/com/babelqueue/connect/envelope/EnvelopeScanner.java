@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable and thread-safe.
  */
 public final class EnvelopeScanner {
-  /** The default limit of nesting levels. */
   public static final int DEFAULT_MAX_DEPTH = 512;
 
   private final int maxDepth;

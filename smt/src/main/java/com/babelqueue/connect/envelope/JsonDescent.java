@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value a String for a string, which may itself hold JSON, and a {@link Fragment} for any
  *     other value; null for JSON's null, or if the path matches nothing
- * @param rest the part of the path that remains to be followed within a string
+ * @param rest the remaining path, to follow in the JSON that a String {@code value} holds
  */
 public record JsonDescent(@Nullable Object value, MemberPath rest) {
   private static final MemberPath END = MemberPath.ofNames(List.of());

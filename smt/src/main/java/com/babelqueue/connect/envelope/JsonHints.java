@@ -27,8 +27,8 @@ public final class JsonHints {
   public static final String NAME = "babelqueue.name.";
 
   /**
-   * The prefix of the hint for a field's default as JSON, used if the field's schema cannot hold
-   * the default.
+   * The prefix of the hint that stores a field's default as JSON, if the field's Connect schema
+   * cannot hold it.
    */
   public static final String DEFAULT = "babelqueue.default.";
 
@@ -141,8 +141,8 @@ public final class JsonHints {
   }
 
   /**
-   * Returns the fields that may hold a member, in schema order: by name, by hint, or the map of
-   * additional members.
+   * Returns the fields that may hold a member, in schema order: those with its name or {@link
+   * #NAME} hint, and the {@link #ADDITIONAL} map.
    */
   static List<Field> candidates(Schema struct, String member) {
     List<@Nullable Field> fields = new ArrayList<>(2);

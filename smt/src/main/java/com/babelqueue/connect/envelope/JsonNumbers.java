@@ -36,8 +36,8 @@ final class JsonNumbers {
   }
 
   /**
-   * Parses a double; returns null unless {@link Double#toString} gives the lexeme's value back.
-   * Converters preserve the value of such a double.
+   * Parses a double; returns null unless {@link Double#toString} prints the same number as the
+   * lexeme, so that converters preserve the number.
    */
   static @Nullable Double exactDouble(String lexeme) {
     BigDecimal number = decimal(lexeme);
@@ -91,8 +91,8 @@ final class JsonNumbers {
   }
 
   /**
-   * Whether converting {@code number} to a double and printing it can give the lexeme, as 19.99
-   * gives 19.989999999999998.
+   * Whether the lexeme can be {@code number} printed as a double. For example, 19.99 can print as
+   * 19.989999999999998.
    */
   static boolean isPrintOf(String lexeme, BigDecimal number) {
     Double printed = printedDouble(lexeme);
@@ -114,9 +114,9 @@ final class JsonNumbers {
   }
 
   /**
-   * Parses a large integer as a double if the double's shortest text has the same value. JavaScript
-   * and Go write doubles such as 1e20 with all their zeros. Returns null for any other lexeme,
-   * which is more likely an id than a double.
+   * Parses a large integer as a double, since JavaScript and Go write doubles such as 1e20 with all
+   * their zeros. Returns null unless the double's shortest text equals the integer, which is
+   * otherwise probably an id.
    */
   static @Nullable Double shortestDouble(String lexeme) {
     Double printed = printedDouble(lexeme);

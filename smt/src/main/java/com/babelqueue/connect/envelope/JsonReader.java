@@ -55,8 +55,8 @@ final class JsonReader extends JsonCursor {
   }
 
   /**
-   * Returns a new reader that rereads this reader's latest value, and has already called {@code
-   * readValue}.
+   * Returns a second reader for the current value, on which {@code readValue} has already been
+   * called.
    */
   JsonReader again() throws BrokenJson {
     JsonReader reader = new JsonReader(json, maxDepth);
@@ -113,7 +113,6 @@ final class JsonReader extends JsonCursor {
     }
   }
 
-  /** Type of the value that was read last. */
   JsonType type() {
     return type;
   }

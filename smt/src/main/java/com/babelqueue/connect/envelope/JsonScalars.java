@@ -48,8 +48,7 @@ public final class JsonScalars {
   }
 
   /**
-   * Returns the scalar at a path, for callers that must distinguish invalid JSON from an absent
-   * value.
+   * Returns the scalar at a path, or null. Unlike {@link #at}, it throws for invalid JSON.
    *
    * @return a BigDecimal for a number of reasonable length, otherwise as {@link #at}
    * @throws IllegalArgumentException if the bytes are not one JSON text in UTF-8, or the path has

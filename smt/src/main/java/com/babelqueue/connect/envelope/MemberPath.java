@@ -41,7 +41,7 @@ public final class MemberPath {
     }
   }
 
-  /** The text between two dots, without its backticks. */
+  /** One dot-separated segment of a path, without its backticks. */
   private record Step(String text, int quotedLength) {}
 
   private static final int UNQUOTED = -1;

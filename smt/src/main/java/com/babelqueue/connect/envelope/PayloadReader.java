@@ -68,8 +68,7 @@ public final class PayloadReader {
   /**
    * Creates a reader that accepts unpaired surrogates and any number of absent fields.
    *
-   * @param dropsUnknown whether a member that a Struct's schema does not name is dropped instead of
-   *     being an error
+   * @param dropsUnknown true to drop members that a Struct's schema lacks, false to refuse them
    */
   public PayloadReader(InexactNumbers inexactNumbers, boolean dropsUnknown) {
     this(inexactNumbers, dropsUnknown, false);
@@ -87,8 +86,8 @@ public final class PayloadReader {
   /**
    * Creates a reader.
    *
-   * @param maxAbsentFields the most fields that the Structs of one body may fill with null or a
-   *     default; a text, list or map default counts as one field per character
+   * @param maxAbsentFields the most schema fields that one body may omit; a field with a text, list
+   *     or map default counts once per character of that default
    */
   public PayloadReader(
       InexactNumbers inexactNumbers, boolean dropsUnknown, boolean needsUtf8, int maxAbsentFields) {
@@ -280,7 +279,7 @@ public final class PayloadReader {
   /**
    * Reads a JSON object as a Struct, and records the members that it drops.
    *
-   * @param closed whether the object is refused if it has members and the schema names none of them
+   * @param closed whether to refuse a non-empty object if none of its members is in the schema
    */
   public Struct struct(
       byte[] json,

@@ -104,8 +104,8 @@ public final class PlainView {
   }
 
   /**
-   * Looks up a Struct's member. If several fields hold it, the last wins; an entry of the {@link
-   * JsonHints#ADDITIONAL} map only replaces null.
+   * Looks up a Struct's member. If several fields match, the last wins. The {@link
+   * JsonHints#ADDITIONAL} map is used only if no earlier field had a value.
    */
   private static @Nullable PlainView field(Struct struct, String name) {
     Schema schema = struct.schema();

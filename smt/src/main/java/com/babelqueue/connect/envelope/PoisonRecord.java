@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dead letter that a BabelQueue SDK creates for a body that is not an envelope (POI-4). A JSON
+ * A dead letter in the BabelQueue SDKs' format, for a body that is not an envelope (POI-4). A JSON
  * object normally gets a {@code dead_letter} block, and any other body is wrapped in the member
  * {@code raw}. Immutable.
  */

@@ -10,9 +10,10 @@ import org.apache.kafka.connect.header.Header;
  * This project's later transforms leave such a record unchanged, so that the dead letter keeps the
  * refused content (POI-2).
  *
- * <p>This Java class itself is the mark, because a producer could forge a marker header and so
- * bypass every check. The mark is lost on serialization, so a record read from a dead-letter topic
- * is not marked. Connect keeps the class, even when other transforms copy the record.
+ * <p>The mark is the Java class of the record's headers, because a producer could forge a marker
+ * header and bypass every check. The mark is lost on serialization, so a record read from a
+ * dead-letter topic is not marked. Connect keeps the class, even when other transforms copy the
+ * record.
  */
 public final class PutAsideHeaders extends ConnectHeaders {
   /**

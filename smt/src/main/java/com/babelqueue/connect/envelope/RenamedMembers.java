@@ -44,8 +44,8 @@ final class RenamedMembers {
   }
 
   /**
-   * Returns the JSON of the members whose names match the field best: one value, or two if equally
-   * ranked members have different values.
+   * Returns the JSON value of the field's best-ranked member. A second value in the list signals a
+   * conflict between equally ranked members.
    */
   List<String> best(Field field) {
     List<String> values = new ArrayList<>();

@@ -47,8 +47,8 @@ final class StructReader {
   private long absentFields;
 
   /**
-   * The Avro aliases and unions. Null without an Avro schema, and while reading a default, which
-   * Avro matches by field names only.
+   * The Avro aliases and unions. Null without an Avro schema, and while reading a default, since
+   * Avro ignores aliases there.
    */
   private @Nullable AvroMembers names;
 
@@ -81,7 +81,7 @@ final class StructReader {
   /**
    * Reads the object that the reader has just opened.
    *
-   * @param closed whether it is refused if all its members are unknown
+   * @param closed whether to refuse a non-empty object whose members are all unknown
    */
   Struct struct(JsonReader reader, Schema schema, Pointer at, boolean closed) throws BrokenJson {
     Struct struct = new Struct(schema);
@@ -197,8 +197,8 @@ final class StructReader {
   }
 
   /**
-   * Returns what an absent field counts towards the limit: the length of a text, list or map
-   * default, since a converter writes it each time, and otherwise 1.
+   * Returns an omitted field's cost towards {@link #maxAbsentFields}: 1, or the length of a text,
+   * list or map default, which a converter writes in full.
    */
   private static int weight(@Nullable Object fallback) {
     return fallback instanceof String || fallback instanceof List || fallback instanceof Map
@@ -312,8 +312,8 @@ final class StructReader {
   }
 
   /**
-   * Reads a value as the first branch that accepts it. At most one branch is for objects and one
-   * for lists, so only scalars are read twice.
+   * Reads a value as the first branch that accepts it. Only scalars are tried against several
+   * branches, since at most one branch accepts objects, and one accepts lists.
    */
   private Struct firstBranch(JsonReader reader, Schema schema, Pointer at)
       throws BrokenJson, Misfit {

@@ -17,10 +17,10 @@ import org.slf4j.spi.LocationAwareLogger;
 
 /**
  * The logger factory for the brokers' client libraries; the plugin jars' build substitutes it for
- * slf4j's {@code LoggerFactory}. Clients log each connection attempt several times, some as errors,
- * while the task reports the failure once. So the clients' output is demoted to DEBUG, except for
- * warnings of discarded messages, which only the client can report. Text is escaped as by {@link
- * EscapingLogger}. Thread-safe.
+ * slf4j's {@code LoggerFactory}. Clients log each failed connection attempt repeatedly, even as
+ * errors, although the task reports the failure itself. So the clients' output is demoted to DEBUG,
+ * except for warnings of discarded messages, which only the client can report. Text is escaped as
+ * by {@link EscapingLogger}. Thread-safe.
  */
 public final class ClientLogger implements InvocationHandler {
   /**

@@ -17,10 +17,7 @@ final class EscapedThrowable extends RuntimeException {
     super(text, cause);
   }
 
-  /**
-   * Returns the throwable itself if it needs no escaping, and otherwise an escaped copy. Null stays
-   * null.
-   */
+  /** Returns an escaped copy, or the argument itself if it is null or needs no escaping. */
   static @Nullable Throwable of(@Nullable Throwable original) {
     return isPrintable(original, seen()) ? original : copy(original, seen());
   }

@@ -21,8 +21,8 @@ final class AvroAliases implements AvroMembers {
   private record Union(List<Schema> branches, Map<String, Schema> byWrapper) {}
 
   /**
-   * The unions, keyed by schema identity. Equality would confuse a single-branch union with its
-   * branch.
+   * The unions, keyed by schema identity. A single-branch union's schema equals its branch's, so
+   * {@code equals} would confuse them.
    */
   private final IdentityHashMap<Schema, Union> unions = new IdentityHashMap<>();
 
@@ -56,8 +56,8 @@ final class AvroAliases implements AvroMembers {
   }
 
   /**
-   * Matches the member's name against aliases, then its sanitized name against field names, and
-   * last against aliases.
+   * Finds a member's field. Tries its exact name as an alias, then its sanitized name as a field
+   * name, then as an alias.
    */
   @Override
   public @Nullable Match match(Schema record, String member) {

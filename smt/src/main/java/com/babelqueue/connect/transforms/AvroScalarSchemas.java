@@ -18,8 +18,8 @@ import org.apache.kafka.connect.data.Timestamp;
 final class AvroScalarSchemas {
 
   /**
-   * The maximum precision (as in PostgreSQL) and fixed size of a decimal. Every number is padded to
-   * the full scale and size, so more would waste memory.
+   * The limit of a decimal's precision (as in PostgreSQL), and of a fixed decimal's size in bytes.
+   * It limits memory, since every value is padded to the declared scale and size.
    */
   private static final int MAX_DIGITS = 1_000;
 

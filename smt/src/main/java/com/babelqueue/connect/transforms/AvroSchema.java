@@ -92,7 +92,6 @@ final class AvroSchema {
     return aliases;
   }
 
-  /** The error for a field that cannot be used. */
   static IllegalArgumentException refusal(String path, String fault) {
     return new IllegalArgumentException(
         (path.isEmpty() ? "has a record that " : "has the field " + path + ", which ") + fault);

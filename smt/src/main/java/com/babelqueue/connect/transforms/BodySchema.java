@@ -244,8 +244,8 @@ final class BodySchema {
     }
 
     /**
-     * Converts scalars and lists to Java values. An object stays a JsonNode, since its position in
-     * the file determines how its references resolve.
+     * Converts scalars and lists to Java values. An object stays a JsonNode, since {@link
+     * SchemaReferences} finds the scope of a {@code $ref} by node identity.
      */
     private static Object plain(JsonNode value) {
       return switch (value.getNodeType()) {

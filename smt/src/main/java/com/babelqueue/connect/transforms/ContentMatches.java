@@ -131,8 +131,8 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
     if (PutAsideHeaders.areOf(record)) {
       return false;
     }
-    // A tombstone has no body to test. Filter must keep it, since it may delete an earlier record
-    // that passed.
+    // A tombstone has no body to test. Filter must keep the tombstone, which may delete an earlier
+    // record that Filter kept.
     if (record.value() == null
         && variables.values().stream().anyMatch(ContentVariable::readsBody)) {
       return false;

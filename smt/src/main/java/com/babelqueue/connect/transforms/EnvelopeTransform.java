@@ -92,7 +92,6 @@ abstract class EnvelopeTransform<R extends ConnectRecord<R>> extends RecordTrans
     return record;
   }
 
-  /** Copies a record with a new value, timestamp and headers. */
   static <R extends ConnectRecord<R>> R copy(
       R record, Object value, Long timestamp, Headers headers) {
     return record.newRecord(

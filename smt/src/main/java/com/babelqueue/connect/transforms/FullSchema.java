@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * Derives the Connect schema of {@code schema.types=full} from a JSON Schema: with logical types,
  * maps, defaults and unions.
  *
- * <p>Relaxing a JSON Schema should give a backward-compatible Avro schema. So an Avro record's name
- * depends only on its path in the body, unless two names collide. All object alternatives of a
- * value share one Avro record, so a new alternative only adds optional fields. Errors are {@link
- * IllegalArgumentException}s whose message needs a prefix such as "The file". Used once, by one
- * thread.
+ * <p>Making a JSON Schema more permissive should keep its Avro schema backward-compatible. So an
+ * Avro record's name depends only on its path in the body, unless two names collide. All objects in
+ * one {@code oneOf} or {@code anyOf} share one Avro record, so a new alternative only adds optional
+ * fields. Errors are {@link IllegalArgumentException}s whose message needs a prefix such as "The
+ * file". Used once, by one thread.
  */
 final class FullSchema {
 
@@ -278,8 +278,8 @@ final class FullSchema {
     if (value == null) {
       fallback = null;
     }
-    // The Connect schema holds the default only for a non-nullable field that is not a record:
-    // converters replace null with the default, and Avro has no default for an optional record.
+    // Nullable fields and records get a hint instead of a Connect default: converters would replace
+    // null with the default, and Avro has no default for an optional record.
     boolean held = fallback != null && !nullable && holdsDefault(type, fallback);
     if (!required || nullable || (fallback != null && !held)) {
       type.optional();

@@ -15,8 +15,8 @@ final class IgnoredKeywords {
   static final String SENSITIVE = "x-gdpr-sensitive";
 
   /**
-   * The keywords that are ignored without a warning. They constrain no value, except through a
-   * keyword such as {@code $ref} that causes its own warning.
+   * The keywords that are ignored without a warning. They constrain no value by themselves; {@code
+   * definitions} needs a {@code $ref}, which is warned about.
    */
   private static final Set<String> SILENT =
       Set.of(

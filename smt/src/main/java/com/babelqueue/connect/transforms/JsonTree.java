@@ -52,7 +52,6 @@ final class JsonTree {
     }
   }
 
-  /** Reads a whole array, see {@link #read(byte[], int, int)}. */
   static JsonNode read(byte[] json) throws IOException {
     return read(json, 0, json.length);
   }

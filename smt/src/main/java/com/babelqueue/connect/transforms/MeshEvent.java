@@ -81,8 +81,8 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
   }
 
   /**
-   * Whether a record is already in this transform's output form. A record that a sink could not
-   * deliver returns from a retry topic already transformed.
+   * Whether a record is already in this transform's output form, as when a sink reads it back from
+   * a retry topic.
    */
   private boolean hasTargetForm(R record) {
     try {

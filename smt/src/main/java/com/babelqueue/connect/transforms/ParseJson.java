@@ -131,8 +131,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
                   + " and the topic's max.message.bytes, or the converted record fails the task.");
 
   /**
-   * The limit of absent fields. The default is 2^20, since Avro writes a byte for each, and more
-   * would exceed Kafka's default record size limit.
+   * The limit of omitted fields. Avro writes a byte for each, so more than the default 2^20 would
+   * exceed Kafka's default record size limit.
    */
   static final Setting<Integer> MAX_ABSENT_FIELDS =
       Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A value marked {@code x-gdpr-sensitive} may be text whatever its type, since it is encrypted
  * in transit (PSC-7).
  *
- * <p>networknt's validator checks payloads only with {@code keywords=draft-07}, because version
- * 2.0.8 departs from the contract. It treats {@code [1]} and {@code [1.0]} as different in a {@code
- * const} (PSC-6), and checks {@code type} before {@code const} and {@code enum} (PSC-2). It
- * considers {@code 1e999999999} less than 1, and writes that number out in full to compare it with
- * an {@code enum}, which would stop a worker. Schema files themselves are always validated with
- * that library; see {@link DraftSevenSchema#ofSchemas}.
+ * <p>This class exists because networknt's validator, which {@code keywords=draft-07} uses, departs
+ * from the contract in version 2.0.8. That library treats {@code [1]} and {@code [1.0]} as
+ * different in a {@code const} (PSC-6), and checks {@code type} before {@code const} and {@code
+ * enum} (PSC-2). It considers {@code 1e999999999} less than 1, and writes that number out in full
+ * to compare it with an {@code enum}, which would stop a worker. Schema files themselves are always
+ * validated with that library; see {@link DraftSevenSchema#ofSchemas}.
  */
 final class PayloadSchema {
   private enum Type {

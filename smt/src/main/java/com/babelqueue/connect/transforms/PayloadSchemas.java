@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * @param warnings one for each file that has no {@code $id} and whose name is not a URN
  */
 record PayloadSchemas(Map<String, byte[]> byUrn, List<String> warnings) {
-  /** The setting that names the directory. */
   static final String DIRECTORY = "schemas.directory";
 
   private static final String SUFFIX = ".json";
@@ -94,10 +93,7 @@ record PayloadSchemas(Map<String, byte[]> byUrn, List<String> warnings) {
     }
   }
 
-  /**
-   * Whether a file is a schema, and not a hidden file that macOS or an editor left, such as
-   * ._order.json.
-   */
+  /** Whether a file ends in .json and is not a macOS or editor leftover, such as ._order.json. */
   private static boolean isSchema(Path file) {
     String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
     return name.endsWith(SUFFIX) && !name.startsWith("._") && !name.startsWith(".#");
@@ -123,7 +119,7 @@ record PayloadSchemas(Map<String, byte[]> byUrn, List<String> warnings) {
     }
   }
 
-  /** Whether an {@code $id} is the schema's URL or path, as is usual, and not a message's URN. */
+  /** Whether an {@code $id} is a URL or path rather than a message's URN. */
   private static boolean isAddress(String id) {
     return !id.startsWith("urn:")
         && (id.indexOf('/') >= 0 || id.startsWith("#") || id.endsWith(SUFFIX));

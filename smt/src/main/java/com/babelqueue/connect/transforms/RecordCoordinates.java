@@ -40,7 +40,7 @@ final class RecordCoordinates {
 
   /**
    * Returns a copy with the source offset that the record was created with. A SourceRecord subclass
-   * may report another offset when Connect stores it.
+   * may override {@code sourceOffset()} to report a different offset later.
    */
   private static SourceRecord asBuilt(SourceRecord record) {
     return record.newRecord(

@@ -9,8 +9,8 @@ import org.apache.kafka.connect.data.SchemaAndValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a record that a setting takes a value from: {@code header:name}, {@code field:path},
- * {@code key}, {@code key:path}, or a keyword such as {@code coordinates}. Immutable.
+ * A selector for part of a record, as written in a setting: {@code header:name}, {@code
+ * field:path}, {@code key}, {@code key:path}, or a keyword such as {@code coordinates}. Immutable.
  *
  * @param kind the text before the colon
  * @param name the text after the colon; empty if there is none

@@ -93,8 +93,8 @@ final class RecordView {
   }
 
   /**
-   * Follows a path into the field that has a member's sanitized name. This fallback is needed
-   * because only {@code schema.types=full} stores a field's original member name.
+   * Follows a path by its sanitized first name, such as order_id for order-id. This fallback is
+   * needed because only {@code schema.types=full} stores original member names.
    *
    * @param reader reads the rest of the path in that field
    * @return null unless the value is a Struct with such a field

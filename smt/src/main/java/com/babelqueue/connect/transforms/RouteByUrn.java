@@ -184,8 +184,8 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
   }
 
   /**
-   * Dead-letters a source's record. A sink's record raises an error instead, since Connect's
-   * dead-letter queue exists only for sinks.
+   * Dead-letters a source's record. For a sink's record it throws instead, so that Connect's own
+   * dead-letter queue, which only sinks have, applies.
    */
   private R refused(R record, String reason, String fault) {
     if (record instanceof SinkRecord) {

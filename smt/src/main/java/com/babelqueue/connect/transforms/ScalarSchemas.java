@@ -42,7 +42,7 @@ final class ScalarSchemas {
    * Returns the Connect types of the scalar alternatives, as branches of one Avro union. A union
    * may have each underlying type only once.
    *
-   * @return a new mutable list; null if no union can distinguish the choices
+   * @return a new mutable list; null if both strings and numbers would become strings
    */
   static @Nullable List<SchemaBuilder> of(List<ObjectNode> choices, boolean numbersAsText) {
     Set<Kind> kinds = EnumSet.noneOf(Kind.class);

@@ -37,7 +37,8 @@ final class SchemaChoices {
   }
 
   /**
-   * Returns the file's schema with each reference inlined. A recursive reference allows any value.
+   * Returns the file's schema with each reference inlined, except recursive ones, which are
+   * ignored.
    */
   JsonNode root() {
     return inlined(references.root());

@@ -68,7 +68,6 @@ final class SchemaReferences {
     index(root, file, false, true);
   }
 
-  /** Returns the file's root schema. */
   JsonNode root() {
     return file.schema();
   }
@@ -161,7 +160,7 @@ final class SchemaReferences {
               + " as JSON text");
     }
     if (parts[0].isEmpty() && fragment.isEmpty() && !scope.bundled()) {
-      // The reference is inside its own target, so it is recursive like a reference to the file.
+      // A bare # is always recursive here. Returning the root makes enter() treat it as such.
       return root();
     }
     // Also tries the enclosing scopes: many files use root-relative pointers in subschemas that
@@ -179,8 +178,8 @@ final class SchemaReferences {
   }
 
   /**
-   * Finds the resource at an address, also trying the enclosing scopes. With relative ids, a
-   * bundler writes addresses relative to the top of the file.
+   * Finds the resource at an address. Also tries the enclosing scopes, since schema bundlers write
+   * addresses relative to the file's root.
    */
   private @Nullable Resource resourceAt(String address, Resource scope) {
     Resource resource = resources.get(resolve(scope.address(), address));

@@ -73,8 +73,8 @@ public final class SchemaVersionGate<R extends ConnectRecord<R>> extends RecordT
   }
 
   /**
-   * Warns once if a version arrives as a number. A header converter may have parsed it, which hides
-   * the text that the gate must check (CON-1).
+   * Warns once if a version arrives as a number. A header converter may have parsed the header,
+   * losing the exact text that the gate must check (CON-1).
    */
   private void reportRetyping(List<Object> versions) {
     if (!retypingReported && versions.stream().anyMatch(Number.class::isInstance)) {
