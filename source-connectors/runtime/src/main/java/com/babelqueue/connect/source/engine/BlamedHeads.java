@@ -29,7 +29,7 @@ final class BlamedHeads {
    */
   private final Set<String> exhaustedTopics = new HashSet<>();
 
-  /** The total number of messages judged to be bad records. */
+  /** The number of bad records in all runs. */
   private int total;
 
   void add(InFlightMessage head) {

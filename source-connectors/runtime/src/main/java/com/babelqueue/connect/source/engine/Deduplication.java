@@ -58,7 +58,7 @@ final class Deduplication {
    */
   private final Map<String, List<InFlightMessage>> waitingGroups = new HashMap<>();
 
-  /** Whether ids of written records have yet to be saved in the idempotency store. */
+  /** Whether ids of written records have yet to be stored. */
   private boolean unremembered;
 
   /** The ticker value at which pending ids are stored, even if no settlement has triggered that. */
@@ -219,8 +219,8 @@ final class Deduplication {
   }
 
   /**
-   * Forgets the messages of a lost connection. Messages whose records Connect has polled stay in
-   * flight, and their redeliveries wait for those records.
+   * Forgets the messages of a lost connection. If Connect has already polled a message's record,
+   * the redelivery waits for that record's outcome.
    */
   void dropClosed() {
     List<InFlightMessage> unseen = handoff.takeBack(message -> !message.isOpen());

@@ -20,8 +20,8 @@ final class DeliveryBudget {
   }
 
   /**
-   * Whether an ordered group's first message may be retried. The message is not requeued, so its
-   * retries count as deliveries.
+   * Whether the message may be retried. Retries without a requeue, as of an ordered group's first
+   * message, count as deliveries.
    */
   static boolean allowsRetry(Delivery delivery, int retries) {
     return !delivery.isNearDeliveryLimit(retries);
@@ -36,8 +36,9 @@ final class DeliveryBudget {
   }
 
   /**
-   * Whether a message without a record may be requeued. An incomplete body can never be written to
-   * Kafka, so its message may use up all deliveries, unless the broker would then drop the message.
+   * Whether a message that could not be mapped to a record may be requeued. An incomplete body can
+   * never be written to Kafka, so its message may use up all deliveries, unless the broker would
+   * then drop the message.
    */
   static boolean allowsRequeueOfUnwritable(Delivery delivery) {
     return delivery.isWhole()
@@ -46,9 +47,9 @@ final class DeliveryBudget {
   }
 
   /**
-   * Whether a refused message may wait for Kafka. Always true if the broker dead-letters at its
-   * delivery limit; otherwise a restart during a short outage would make the task dead-letter all
-   * messages in flight.
+   * Whether a message whose record was refused may wait for a retry. False near the delivery limit,
+   * unless the broker itself dead-letters at that limit. Without this exception, a restart during a
+   * short outage would dead-letter all messages in flight.
    */
   static boolean allowsWait(Delivery delivery) {
     return delivery.isKeptAtLimit() || !delivery.isNearDeliveryLimit();

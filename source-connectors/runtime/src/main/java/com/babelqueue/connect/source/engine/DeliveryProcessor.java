@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryProcessor {
   /**
    * How long an oversized message is held, and how long a record's refusal may be treated as an
-   * outage. Meanwhile a restart with a higher size limit can deliver the message. It stays below
-   * the half hour after which some brokers close a connection with an unacknowledged message.
+   * outage. Meanwhile a restart with a higher size limit can deliver the message. This time is
+   * below the half hour after which some brokers close a connection with an unacknowledged message.
    */
   static final Duration HOLD = Duration.ofMinutes(10);
 
@@ -171,7 +171,6 @@ final class DeliveryProcessor {
         });
   }
 
-  /** Passes messages on to deduplication or to Connect, and empties the list. */
   private void write(List<InFlightMessage> mapped) {
     if (deduplication.isOn()) {
       deduplication.offer(mapped);
@@ -373,7 +372,7 @@ final class DeliveryProcessor {
    * (CONNECT-5).
    */
   private void dropped(InFlightMessage message) {
-    // FAILED and POISON are handled elsewhere: RecordWatch fails the task if a later offset could
+    // The fate is never FAILED or POISON here: RecordWatch fails the task if a later offset could
     // mark the message as written, and blamed() applies poison.policy.
     Fate fate = Fate.of(message.isRefused() ? Cause.LETTER_REFUSED : Cause.FILTERED, drops, false);
     if (fate == Fate.ACKNOWLEDGED) {
@@ -415,7 +414,8 @@ final class DeliveryProcessor {
               + message.topic()
               + " failed");
     } else if (!DeliveryBudget.allowsRetry(message.delivery(), message.retries)) {
-      // A transform may drop the dead letter too, so each attempt waits longer.
+      // Dead-letter the message after a growing backoff, since a transform may drop the dead letter
+      // too.
       metrics.droppedForNow(held.backOff(message, Reason.DELIVERY_LIMIT));
     } else {
       Duration delay = retryLater(message);
@@ -461,7 +461,6 @@ final class DeliveryProcessor {
     }
   }
 
-  /** Holds the message for a backoff, and returns the delay. */
   private Duration retryLater(InFlightMessage message) {
     return held.backOff(
         message, isOrdered(message) ? Reason.FIRST_OF_GROUP : Reason.BEFORE_REQUEUE);
@@ -584,7 +583,8 @@ final class DeliveryProcessor {
 
   /**
    * Whether an ordered group's first message has an incomplete body and no attempts left. Such a
-   * message is never requeued, so only a rejection makes the broker dead-letter it.
+   * message is normally retried without a requeue, so the broker dead-letters it only if it is
+   * rejected.
    */
   private boolean hasUsedUpGroupAttempts(InFlightMessage message) {
     Delivery delivery = message.delivery();

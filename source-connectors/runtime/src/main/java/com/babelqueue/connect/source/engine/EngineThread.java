@@ -42,7 +42,9 @@ public final class EngineThread implements Runnable {
   private final SourceEngine engine;
   private final Receiver receiver;
 
-  /** The topic checks; null if the connector has no Kafka client. Owned by the engine's thread. */
+  /**
+   * Looks up Kafka topics; null if the connector has no Kafka client. Owned by the engine's thread.
+   */
   private final @Nullable TopicStates topics;
 
   /** The threads that settle messages, for receivers that settle in parallel with the engine. */
@@ -134,7 +136,7 @@ public final class EngineThread implements Runnable {
   /**
    * Wakes the engine for another step. Any thread; never blocks.
    *
-   * @param urgent whether to end a waiting receive too
+   * @param urgent whether to also end a blocked receive call
    */
   public void wake(boolean urgent) {
     LockSupport.unpark(thread);

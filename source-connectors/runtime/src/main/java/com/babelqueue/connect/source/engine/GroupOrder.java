@@ -25,12 +25,12 @@ import java.util.function.LongSupplier;
  */
 final class GroupOrder {
   /**
-   * The time within which a paused group's messages in transit arrive. Waiting this long keeps them
-   * from overtaking requeued messages.
+   * How long messages that the broker has already sent may still arrive after their group is
+   * paused. Waiting this long keeps them from overtaking requeued messages.
    */
   static final Duration TRANSIT = Duration.ofSeconds(1);
 
-  /** The interval of the capacity check, which scans all messages in flight. */
+  /** The interval of the capacity check, which may scan all messages in flight. */
   private static final Duration CHECK = Duration.ofMillis(250);
 
   private final Receiver receiver;
@@ -50,8 +50,8 @@ final class GroupOrder {
   /**
    * Creates the group tracker.
    *
-   * @param oneAtATime whether followers wait until Kafka has the preceding message, since Connect
-   *     may yet drop its record, and it would then be held
+   * @param oneAtATime whether followers wait until Kafka has the preceding message, which is held
+   *     if Connect drops its record
    */
   GroupOrder(
       Receiver receiver,

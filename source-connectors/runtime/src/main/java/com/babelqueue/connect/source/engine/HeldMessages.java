@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * requeued message would be redelivered thousands of times a second.
  *
  * <p>Together they may take half of the in-flight limits. Beyond that the task is <em>crowded</em>:
- * each is held for a shorter time, so that other messages are never blocked for long. Owned by the
- * engine's thread.
+ * holds are shortened, so that other messages are never blocked for long. Owned by the engine's
+ * thread.
  */
 final class HeldMessages {
   /** The delay before a message's first requeue; it doubles with each further one. */
@@ -47,7 +47,7 @@ final class HeldMessages {
   /** The ticker value at which the earliest hold ends; meaningless while nothing is held. */
   private long due;
 
-  /** Like {@link #due}, while other messages need the capacity. */
+  /** Replaces {@link #due} while the task is crowded. */
   private long dueIfCrowded;
 
   private boolean crowded;
@@ -76,7 +76,7 @@ final class HeldMessages {
     updateDue(hold, held.size() == 1);
   }
 
-  /** Holds a message, twice as long at each of its redeliveries, and returns the delay. */
+  /** Holds a message for a delay that doubles with each of its backoffs, and returns the delay. */
   Duration backOff(InFlightMessage message, Reason reason) {
     int times = backoffCounts.merge(Identity.of(message.delivery()), 1, Integer::sum);
     Duration delay = FIRST_DELAY.multipliedBy(1L << Math.min(times - 1, MAX_DOUBLINGS));

@@ -5,7 +5,8 @@ package com.babelqueue.connect.source.engine;
  * ends.
  *
  * @param until the ticker value at which the hold ends
- * @param untilIfCrowded the end while other messages need the capacity
+ * @param untilIfCrowded the end that applies while held messages use over half of an in-flight
+ *     limit
  */
 record Hold(Reason reason, long until, long untilIfCrowded) {
   /** The reasons for a hold, each with its text for {@code status}. */

@@ -23,7 +23,7 @@ final class InFlightMessage extends WatchedMessage {
   enum State {
     /**
      * The message is new, or waits for the idempotency store or for another delivery's record.
-     * Connect has no record of it.
+     * Connect has not been given its record.
      */
     RECEIVED,
     /**
@@ -75,7 +75,6 @@ final class InFlightMessage extends WatchedMessage {
    */
   private volatile long takenAs;
 
-  /** Whether the message was mapped to a dead letter. */
   boolean deadLetter;
 
   /**
@@ -99,7 +98,6 @@ final class InFlightMessage extends WatchedMessage {
   /** The ticker value of the message's next lock renewal. */
   long renewAt;
 
-  /** Whether the last renewal of the message's lock failed. */
   boolean renewalFailed;
 
   /** Whether the message's lock has expired, so that the broker redelivers it. */
@@ -134,7 +132,7 @@ final class InFlightMessage extends WatchedMessage {
     moveTo(State.HELD);
   }
 
-  /** Notes that the hold has ended, or that the settlement must be repeated. */
+  /** Notes that the hold has ended, or that the message's settlement did not take effect. */
   void resumed() {
     moveTo(State.RECEIVED);
   }
@@ -207,7 +205,7 @@ final class InFlightMessage extends WatchedMessage {
     }
   }
 
-  /** Removes and returns the records, which go to Connect now. */
+  /** Removes and returns the records for the handoff. */
   List<SourceRecord> write() {
     List<SourceRecord> all = records;
     records = List.of();

@@ -87,7 +87,6 @@ final class Isolation {
     }
   }
 
-  /** Counts a lost connection, and starts isolation after too many. */
   void lost(BrokerException cause) {
     losses++;
     emptyLosses = metrics.firstDeliveries() == firstDeliveries ? emptyLosses + 1 : 0;

@@ -108,8 +108,8 @@ final class LockRenewal {
   }
 
   /**
-   * Applies a renewal's result. One failure is tolerated; after two in a row the lock has expired
-   * for good.
+   * Applies a renewal's result. One failure is tolerated; after two in a row the lock counts as
+   * lost.
    */
   private static void renewed(InFlightMessage message, boolean failed, long now, long lock) {
     if (!failed) {

@@ -31,7 +31,6 @@ final class ProducerWatch {
   /** A wait for an acknowledgement that is longer than this counts as a stall, not as slowness. */
   private static final Duration STALL = Duration.ofSeconds(10);
 
-  /** How often the producer's speed is sampled. */
   private static final Duration SAMPLE = Duration.ofSeconds(5);
 
   private static final String BATCH_SIZE = ProducerSettings.BATCH_SIZE;
@@ -56,10 +55,7 @@ final class ProducerWatch {
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
-  /**
-   * The ticker value since which Connect has had polled records and reported none as written or
-   * dropped.
-   */
+  /** The ticker value at which Connect last reported a record, or had no record to report. */
   private long since;
 
   private boolean silent;
@@ -150,7 +146,6 @@ final class ProducerWatch {
     return ProducerMetrics.requestNanos(task);
   }
 
-  /** Whether Connect has reported every record. */
   boolean isDrained() {
     return handoff.unreported() == 0;
   }
@@ -250,8 +245,8 @@ final class ProducerWatch {
 
   /**
    * Whether the producer limited the task in this period. Producer metrics distinguish a slow
-   * producer from a slow transform or converter. Without the metrics, true if Connect held the task
-   * back for 90% of the period.
+   * producer from a slow transform or converter. Without the metrics, true if unreported records
+   * kept the task from receiving for 90% of the period.
    */
   private boolean isLimited(long period) {
     double roundTrip = requestNanos();
@@ -261,7 +256,7 @@ final class ProducerWatch {
     ProducerMetrics.Totals before = totals;
     totals = ProducerMetrics.totals(task);
     boolean keepsSending = (totals.requests() - before.requests()) * roundTrip >= period / 2.0;
-    // A batch waits for one round trip at most, unless full batches are queued before it.
+    // Batches wait longer than one round trip only if full batches pile up in the producer.
     return (keepsSending && ProducerMetrics.queueNanos(task) > 2 * roundTrip)
         || totals.bufferWaitNanos() - before.bufferWaitNanos() >= period / 2.0;
   }

@@ -50,7 +50,8 @@ public final class QueueDepths implements AutoCloseable {
   /**
    * Starts the thread, unless the interval is zero.
    *
-   * @param reading gives the task's settings with its present queues; null without any
+   * @param reading supplies the task's settings with its current queues, or null if it has no
+   *     queues
    */
   public QueueDepths(
       Duration interval,
@@ -94,7 +95,7 @@ public final class QueueDepths implements AutoCloseable {
     }
   }
 
-  /** Updates the metrics; false if the broker refused. */
+  /** Updates the metrics; false after a failure that is not retriable. */
   boolean measure() {
     boolean allowed = true;
     try {

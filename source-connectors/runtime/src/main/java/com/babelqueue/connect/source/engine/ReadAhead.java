@@ -17,8 +17,8 @@ final class ReadAhead {
   private static final long PERIOD = Duration.ofMillis(200).toNanos();
 
   /**
-   * The in-flight message age at which the read-ahead grows, so that a held message does not block
-   * other messages.
+   * The read-ahead grows once a message has been in flight this long, so that a held message does
+   * not block others.
    */
   private static final long OVERDUE = Duration.ofSeconds(1).toNanos();
 

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Receives as much as the limits allow, and suspends the receiver when the task wants no messages.
- * The metrics show the reason (SOURCE-3). Owned by the engine's thread.
+ * The metrics show why the task is not receiving (SOURCE-3). Owned by the engine's thread.
  */
 final class ReceiveThrottle {
 
@@ -79,8 +79,8 @@ final class ReceiveThrottle {
   }
 
   /**
-   * Receives if there is capacity. Otherwise takes only late deliveries, whose locks have to be
-   * renewed.
+   * Receives if there is capacity. Otherwise takes only the deliveries that arrived anyway, since
+   * their locks must be renewed.
    *
    * @param wait how long to wait for messages
    * @return whether there was capacity
@@ -112,7 +112,7 @@ final class ReceiveThrottle {
 
   private void replaceIfAQueueIsSilent(long now) throws BrokerException {
     for (String queue : silent.overdue(now, () -> receiver.unreadable().keySet())) {
-      // Skip a queue that has a message in flight, which may explain why it delivers no more.
+      // Skip a queue with a message in flight, since the broker may be waiting for its settlement.
       if (receiver.hasCredit(queue)
           && inFlight.select(message -> message.delivery().queue().equals(queue)).isEmpty()
           && receiver.mayBeStalled()) {

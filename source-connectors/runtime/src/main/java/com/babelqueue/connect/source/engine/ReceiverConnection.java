@@ -144,7 +144,9 @@ final class ReceiverConnection {
   }
 
   /**
-   * Closes the receiver after a failure, and begins the backoff if the failure may be temporary.
+   * Handles a failed connection, and begins the backoff if the failure may be temporary. Closes the
+   * receiver, unless a single queue failed, {@link #search} is set and {@link
+   * Receiver#prepareReconnect} returns true.
    *
    * @return the failure, classified as an outage or as a misconfiguration that fails the task
    */
@@ -167,8 +169,8 @@ final class ReceiverConnection {
   }
 
   /**
-   * Schedules an immediate {@link #open}. Closes the receiver first, unless it needs the old
-   * connection until the new one is open; see {@link Receiver#prepareReconnect}.
+   * Schedules an immediate {@link #open}. Closes the receiver, unless the old and new connections
+   * must overlap; see {@link Receiver#prepareReconnect}.
    */
   void closeToReconnect(boolean overlaps) {
     reconnector.closed();

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes records from the engine's thread to Connect's threads, and Connect's reports (written or
- * dropped) back. Records go out through {@link #add} and {@link #take}, followed by the engine's
- * failure if there is one. Connect's reports come back through {@link #report} and {@link
- * #drainReports}.
+ * dropped) back. Records go out through {@link #add} and {@link #take}, which throws the engine's
+ * failure, if any, after the last record. Connect's reports come back through {@link #report} and
+ * {@link #drainReports}.
  *
  * <p>It is unbounded: {@link ReceiveThrottle} receives only within the in-flight limits, and only
  * while Connect polls. The absence of polls is a task's only sign of a pause (CONNECT-8).
@@ -43,7 +43,7 @@ public final class RecordHandoff {
   /**
    * The shorter {@link #POLL_LEASE} after a transaction, when Connect polls again at once unless
    * paused. Used if redeliveries are recognized by content, since a message prefetched during a
-   * pause could later be mistaken for one.
+   * pause could later be mistaken for a redelivery.
    */
   static final Duration SHORT_LEASE = Duration.ofMillis(100);
 
@@ -79,10 +79,7 @@ public final class RecordHandoff {
    */
   private final Set<InFlightMessage> unreported = new LinkedHashSet<>();
 
-  /**
-   * How many records of ended transactions ({@link #finished}) the engine has processed; owned by
-   * its thread.
-   */
+  /** The last value of {@link #finished} that the engine has processed; engine's thread only. */
   private long drained;
 
   // Whether a poll is running. This and the next five fields are written by the task's thread.
@@ -102,8 +99,8 @@ public final class RecordHandoff {
   private long inEndedTransactions;
 
   /**
-   * How many polled records belong to ended transactions. Updated only at the next poll, which
-   * shows that the task is not stopping.
+   * The engine's view of {@link #inEndedTransactions}. It is updated at the next poll, since only
+   * another poll proves that the task is not stopping.
    */
   private volatile long finished;
 
@@ -124,7 +121,6 @@ public final class RecordHandoff {
   private final Queue<BridgeSourceRecord> dropped = new ConcurrentLinkedQueue<>();
   private final AtomicInteger reports = new AtomicInteger();
 
-  /** How many records Connect has reported since the start. */
   private final AtomicLong reportedTotal = new AtomicLong();
 
   /** Whether the last record was taken in a batch of its own; owned by the task's thread. */
@@ -413,8 +409,8 @@ public final class RecordHandoff {
   }
 
   /**
-   * Sets how many record reports wake the engine. Reports made before this call do not, so check
-   * {@link #hasReports} before waiting. Engine's thread.
+   * Sets how many record reports wake the engine. Earlier reports cause no wake-up, so check {@link
+   * #hasReports} before waiting. Engine's thread.
    */
   void wakeAt(int count) {
     wakeAt = count;

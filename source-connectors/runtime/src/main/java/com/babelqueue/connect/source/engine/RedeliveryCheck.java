@@ -45,8 +45,9 @@ final class RedeliveryCheck {
   }
 
   /**
-   * Checks whether a delivery is already in Kafka, and passes it on if not. A waiting delivery is
-   * checked first; this delivery may in turn wait for the next.
+   * Checks whether a delivery is already in Kafka, and passes it on if not. If the queue's previous
+   * delivery is waiting for this one, it is checked first. This delivery may in turn wait for the
+   * next.
    */
   void offer(InFlightMessage message, Consumer<InFlightMessage> now) {
     String queue = message.delivery().queue();

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that one broker call settles. Owned by the engine's thread, and by the calling
- * thread while the call is in flight.
+ * The messages that one broker call settles. Owned by the engine's thread, and during the call by
+ * the thread that makes it.
  */
 final class SettlementBatch {
   enum Kind {
@@ -90,12 +90,10 @@ final class SettlementBatch {
     return messages;
   }
 
-  /** Claims the batch; only the first caller gets true. */
   boolean claim() {
     return claimed.compareAndSet(false, true);
   }
 
-  /** Calls the broker and stores the result. */
   void settle(Receiver receiver) {
     try {
       unsettled = call(receiver);

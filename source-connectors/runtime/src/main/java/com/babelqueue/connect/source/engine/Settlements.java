@@ -42,8 +42,7 @@ final class Settlements {
   static final Duration LINGER = Duration.ofMillis(20);
 
   /**
-   * If no further message can join them, up to this many partial batches are sent without
-   * lingering.
+   * The most partial batches that are sent without lingering when no further message can join them.
    */
   private static final int MAX_EARLY_BATCHES = 4;
 
@@ -201,7 +200,6 @@ final class Settlements {
     return nanos;
   }
 
-  /** Whether a call should begin now. */
   boolean isDue() {
     return mayCall() && (isNothingToWaitFor() || nanosToDue() == 0);
   }
@@ -334,8 +332,8 @@ final class Settlements {
   }
 
   /**
-   * Abandons a call without a response. A call that never started is repeated on the next
-   * connection, since its messages might otherwise never be redelivered.
+   * Abandons a call without a response. A call that never started is made on the next connection,
+   * since its messages might otherwise never be redelivered.
    */
   private void giveUp(SettlementBatch batch, FutureTask<?> call) {
     if (batch.claim()) {
@@ -343,7 +341,7 @@ final class Settlements {
         inFlight.reopen(message);
         add(batch.kind(), batch.part(), Duration.ZERO, message);
       }
-      // Later settlements begin a new batch, so that the repeated batch stays the size of one call.
+      // Later settlements begin a new batch, so that this postponed batch does not grow.
       growing.remove(batch.key());
     } else {
       call.cancel(true);

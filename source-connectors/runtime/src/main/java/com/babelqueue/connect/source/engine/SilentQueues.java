@@ -56,7 +56,7 @@ final class SilentQueues {
     silences.values().forEach(silence -> silence.nanos = 0);
   }
 
-  /** Resets the idle timers of these deliveries' queues, and returns the deliveries. */
+  /** Resets the idle timers of these deliveries' queues. */
   List<Delivery> received(List<Delivery> deliveries) {
     if (!silences.isEmpty()) {
       deliveries.forEach(delivery -> silences.remove(delivery.queue()));

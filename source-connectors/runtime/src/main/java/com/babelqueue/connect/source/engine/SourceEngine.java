@@ -73,7 +73,7 @@ public final class SourceEngine {
    */
   private @Nullable BrokerException postponed;
 
-  /** The ticker value at which that failure was {@link #postponed}. */
+  /** The ticker value at which {@link #postponed} was set. */
   private long postponedAt;
 
   SourceEngine(

@@ -119,8 +119,8 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   private volatile String silentTopic = "";
 
   /**
-   * The topic whose records Kafka has long left unacknowledged; empty if none. Written by the
-   * engine's thread.
+   * The topic whose records Kafka has left unacknowledged for {@link TaskStalls#KAFKA_GRACE_PERIOD}
+   * or longer; empty if none. Written by the engine's thread.
    */
   volatile String awaitedTopic = "";
 
@@ -140,17 +140,13 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   private volatile @Nullable Drops drops;
 
   /**
-   * A series of dropped records whose messages are retried, in ticker values.
+   * The times, as ticker values, of a series of dropped records whose messages are retried.
    *
    * @param due when the last of these messages is retried
    */
   private record Drops(long first, long last, long due) {}
 
-  /**
-   * Creates the metrics.
-   *
-   * @param ticker a monotonic clock in nanoseconds
-   */
+  /** Creates the metrics; {@code ticker} is a monotonic clock in nanoseconds. */
   public SourceMetrics(LongSupplier ticker) {
     super(ticker);
   }
@@ -300,7 +296,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     return depths.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Notes how many queues are measured, and whether their depths include deferred messages. */
   void measuring(int queues, boolean includesDeferred) {
     this.queues = queues;
     this.includesDeferred = includesDeferred;

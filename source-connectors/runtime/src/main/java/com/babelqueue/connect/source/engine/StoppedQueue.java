@@ -28,8 +28,8 @@ final class StoppedQueue {
   private static final long SEARCH = Duration.ofSeconds(2).toNanos();
 
   /**
-   * The idle time that ends a run of bad records. It exceeds the wait for a FIFO group's next
-   * messages.
+   * The idle time that ends a run of bad records. A broker delivers a FIFO group's next messages
+   * sooner.
    */
   private static final long RUN_GAP = Duration.ofSeconds(5).toNanos();
 
@@ -178,7 +178,6 @@ final class StoppedQueue {
     }
   }
 
-  /** Nanoseconds until {@link #advance} is due. */
   long nanosToDue(long now) {
     return currentPhase() == Phase.BACKOFF ? roundAt - now : 0;
   }
@@ -193,8 +192,8 @@ final class StoppedQueue {
 
   /** Sends messages in batches again, up to the first message that needs a batch of its own. */
   private void resume(DeliveryProcessor processor, InFlightMessage first) {
-    // Send singly during a run of bad records. A batch would write the probe message again, and its
-    // refusal would reset the count of bad records.
+    // Send singly during a run of bad records. A batch would write the probe message again, and a
+    // refused batch would reset the count of bad records.
     if (first.alone || isSentInOrder(first) || blamed.isInRun()) {
       phase = Phase.NEW_HEAD;
       return;
@@ -217,8 +216,8 @@ final class StoppedQueue {
   }
 
   /**
-   * Whether Kafka has accepted another record of the topic since refusing this message. That saves
-   * a probe, which might be a duplicate.
+   * Whether Kafka has accepted another record of the topic since refusing this message. If so, no
+   * probe is sent, which avoids a possible duplicate.
    */
   private boolean wasOvertaken(InFlightMessage first) {
     InFlightMessage next = messages.higher(first);
@@ -291,8 +290,8 @@ final class StoppedQueue {
                         && message.sharesTopicWith(first))
             .findFirst();
     phase = untried.isPresent() ? Phase.PROBE_SENT : Phase.LAST_PROBE_SENT;
-    // Without an untried message, pick the newest of the least refused: it is likeliest to follow
-    // the run of bad records.
+    // Without an untried message, pick the newest with the fewest refusals, which most likely lies
+    // beyond the run of bad records.
     untried
         .or(
             () ->

@@ -57,8 +57,8 @@ final class StoppedQueues {
 
   /**
    * Whether a refusal must stop this message's queue for all topics. The order of a FIFO group or
-   * session holds across topics. A producer's batch is redelivered as a whole, so one stopped
-   * message would bring back other topics' old values after newer ones.
+   * session holds across topics. A producer's batch is redelivered as a whole, so redelivering one
+   * held-back message would repeat old records in other topics after newer ones.
    */
   private static boolean spansTopics(Delivery delivery) {
     return delivery.orderedGroup() != null || !delivery.batch().isEmpty();
@@ -167,8 +167,8 @@ final class StoppedQueues {
   }
 
   /**
-   * Nanoseconds until this queue's next step. No step is due while Connect is not polling, since a
-   * stopping task also gets records reported as refused (CONNECT-2).
+   * Nanoseconds until this queue's next step. No step is due while Connect is not polling, since
+   * Connect also reports records as refused while the task stops (CONNECT-2).
    */
   private long nanosToDue(StoppedQueue queue) {
     boolean ready =

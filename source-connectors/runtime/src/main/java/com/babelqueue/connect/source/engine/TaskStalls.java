@@ -42,8 +42,8 @@ public final class TaskStalls {
    */
   public static Optional<Config> asValidation(Map<String, String> settings) {
     String connector = settings.get(CheckKey.TASKS.key());
-    // A command line that asks for the depth reads stalls from the task reports instead, which
-    // have stall codes.
+    // Command-line releases that request DEPTH read stalls, with their codes, from the task reports
+    // instead.
     if (connector == null || CheckKey.DEPTH.isAskedIn(settings)) {
       return Optional.empty();
     }

@@ -29,16 +29,16 @@ public final class Transactions {
   private static final Duration LULL = Duration.ofMillis(15);
 
   /**
-   * How long sampling waits for another message, which leaves time for the prefetch window to grow;
-   * see {@link DeliveryTracking#needsSample}.
+   * How long a poll that checks for identical messages waits for another message, so that the
+   * prefetch window can grow; see {@link DeliveryTracking#needsSample}.
    */
   private static final Duration SAMPLE_LULL = Duration.ofMillis(250);
 
   private static final Duration SAMPLE_WAIT = SAMPLE_LULL.multipliedBy(3);
 
   /**
-   * The shortest interval between offset corrections while records wait, since each correction
-   * delays those records.
+   * The shortest interval between offset {@link #corrections} while records wait, since each
+   * correction delays those records.
    */
   private static final Duration BETWEEN_CORRECTIONS = Duration.ofMillis(250);
 
@@ -111,10 +111,7 @@ public final class Transactions {
     return linger.remaining();
   }
 
-  /**
-   * Remembers a committed record as the template for the aborted records that only store corrected
-   * offsets.
-   */
+  /** Remembers a committed record as the template for offset corrections. */
   public void committed(SourceRecord record) {
     if (record instanceof BridgeSourceRecord own) {
       committed = own;
@@ -122,8 +119,8 @@ public final class Transactions {
   }
 
   /**
-   * Returns the records, to be aborted, that carry corrected offsets, since Connect stores an
-   * offset only for a record that it sends. With transforms or keys these records copy the latest
+   * Returns records that only carry corrected source offsets, and are then aborted. Connect stores
+   * an offset only for a record that it sends. With transforms or keys they copy the last committed
    * record, since a transform might drop an empty record and a compacted topic would refuse it.
    */
   private List<SourceRecord> corrections() {
