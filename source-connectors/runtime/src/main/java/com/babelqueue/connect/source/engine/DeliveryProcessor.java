@@ -379,7 +379,7 @@ final class DeliveryProcessor {
       if (message.drop == Drop.UNKNOWN) {
         warnings.warn(
             "unknown drop",
-            "Task {} acknowledges {}, whose record a transform filtered or failed on. Enable the worker's JMX reporter, so that failures are recognized and their messages kept",
+            "Task {} acknowledges {}, whose record was dropped: a transform either filtered it or failed. Enable the worker's JMX reporter, so that failures are recognized and their messages kept",
             name,
             message);
       }
@@ -504,7 +504,7 @@ final class DeliveryProcessor {
       message.mapped(List.of(produced.record()), produced.idempotencyKey());
       tracking.record(message, produced.idempotencyKey());
       mapped.add(message);
-      countDeadLetter(message, produced.poison(), "goes to topic ");
+      countDeadLetter(message, produced.poison(), "is dead-lettered and goes to topic ");
     } else if (result instanceof RecordMappingResult.InParts inParts) {
       message.mapped(inParts.records(), "");
       tracking.record(message, "");
@@ -575,7 +575,7 @@ final class DeliveryProcessor {
       warn(
           message,
           poison,
-          "cannot be written to Kafka and stays unacknowledged, since its broker allows only "
+          "cannot be written to Kafka and stays unacknowledged instead of being requeued, since the broker allows only "
               + delivery.deliveryLimit()
               + " deliveries");
     }
