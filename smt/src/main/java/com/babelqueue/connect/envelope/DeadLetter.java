@@ -45,10 +45,11 @@ public record DeadLetter(
   public DeadLetter {
     Objects.requireNonNull(reason, "reason");
     if (AsciiWhitespace.isBlank(originalQueue)) {
-      throw new IllegalArgumentException("originalQueue must not be blank");
+      throw new IllegalArgumentException("internal error: originalQueue must not be blank");
     }
     if (attempts < 0) {
-      throw new IllegalArgumentException("attempts must not be negative: " + attempts);
+      throw new IllegalArgumentException(
+          "internal error: attempts must not be negative: " + attempts);
     }
   }
 

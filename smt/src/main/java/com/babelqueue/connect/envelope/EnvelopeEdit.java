@@ -39,7 +39,7 @@ public final class EnvelopeEdit {
    */
   public EnvelopeEdit attempts(int value) {
     if (value < 0) {
-      throw new IllegalArgumentException("attempts must not be negative: " + value);
+      throw new IllegalArgumentException("internal error: attempts must not be negative: " + value);
     }
     attempts = value;
     return this;

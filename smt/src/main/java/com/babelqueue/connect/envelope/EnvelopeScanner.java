@@ -38,7 +38,8 @@ public final class EnvelopeScanner {
 
   private EnvelopeScanner(int maxDepth, boolean emptyListAsData, boolean lenient) {
     if (maxDepth < 2) {
-      throw new IllegalArgumentException("maxDepth must be at least 2: " + maxDepth);
+      throw new IllegalArgumentException(
+          "internal error: maxDepth must be at least 2: " + maxDepth);
     }
     this.maxDepth = maxDepth;
     this.emptyListAsData = emptyListAsData;

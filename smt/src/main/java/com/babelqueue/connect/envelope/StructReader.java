@@ -129,7 +129,7 @@ final class StructReader {
           needsKnownMember
               ? "has only members that the schema does not name: "
                   + paths
-                  + "; spell the schema's properties as the body does, also in letter case, or remove the schema's additionalProperties: false"
+                  + "; make the schema's property names match the body's, including letter case, or remove the schema's additionalProperties: false"
               : "has members that the schema does not name: "
                   + paths
                   + "; add them to the schema, or set unknown.members=drop");

@@ -51,7 +51,7 @@ public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends Envelo
   private static final Setting<ConnectHeaders> CONNECT_HEADERS =
       Setting.oneOf("connect.headers", ConnectHeaders.REMOVE)
           .medium(
-              "Whether to remove or keep the __connect.errors. headers after writing the envelope's dead_letter block. The block omits partition, offset, connector, task and stack trace. A record that keeps the headers counts another attempt if it is transformed again.");
+              "Whether to remove or keep the __connect.errors. headers after writing the envelope's dead_letter block. remove loses the partition, offset, connector, task and stack trace. With keep, transforming the record again counts another attempt.");
 
   public static final ConfigDef CONFIG_DEF = Setting.define(baseConfig(), CONNECT_HEADERS);
 

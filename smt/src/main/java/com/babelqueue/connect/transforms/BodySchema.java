@@ -31,7 +31,7 @@ final class BodySchema {
 
   static final String NO_PROPERTIES =
       "describes no object with properties; add properties, or remove unknown.members and all schema.* settings to get a map."
-          + " In an OpenAPI document, add \"$ref\": \"#/components/schemas/NAME\" at the top. From a registry's response, save the schema alone";
+          + " In an OpenAPI document, add \"$ref\": \"#/components/schemas/NAME\" at the root. If this is a schema registry's response, use only its schema field";
 
   static final String FEWER_FIELDS =
       "give the largest properties the schema {}, which keeps their values as JSON text";
@@ -57,7 +57,9 @@ final class BodySchema {
               || (json.get("additionalProperties") instanceof JsonNode values && !values.isEmpty());
       throw new IllegalArgumentException(
           NO_PROPERTIES
-              + (needsFull ? ". For alternatives or a map at the top, set schema.types=full" : ""));
+              + (needsFull
+                  ? ". For oneOf, anyOf or a map at the root, set schema.types=full"
+                  : ""));
     }
     asWritten = derived;
     closed = StructSchemas.isClosed(json);

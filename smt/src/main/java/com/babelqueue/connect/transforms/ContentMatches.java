@@ -71,7 +71,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
   private static final Setting<Boolean> INVERT =
       Setting.flag("invert", false)
           .high(
-              "Makes the predicate true for the records that do not match, so that Filter keeps only matching records. Unlike a transform's negate, invert leaves the predicate false for dead letters.");
+              "Makes the predicate true for the records that do not match, so that Filter keeps only matching records. Unlike with negate, Filter still keeps dead letters.");
 
   private static final Setting<Outcome> MISSING =
       Setting.oneOf("missing", Outcome.NO_MATCH)

@@ -73,7 +73,7 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<String> DIRECTORY =
       Setting.text(PayloadSchemas.DIRECTORY, null, new PayloadSchemas.Validator())
           .high(
-              "The directory of payload schemas for format=struct, as for ValidatePayload. Typed properties become fields, optional if they are nullable or not required. Untyped properties become JSON text, and properties marked x-gdpr-sensitive become text, since they are encrypted.");
+              "The directory of payload schemas for format=struct, as for ValidatePayload. Each property becomes a field, which is optional if nullable or not required. Untyped properties become JSON text, and encrypted ones (x-gdpr-sensitive) become strings.");
 
   private static final Setting<NoSchema> NO_SCHEMA =
       Setting.oneOf("no.schema", NoSchema.FAIL)
@@ -90,7 +90,7 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<InexactNumbers> INEXACT_NUMBERS =
       Setting.oneOf("inexact.numbers", InexactNumbers.FAIL)
           .medium(
-              "What happens to a number that neither a 64-bit integer nor a double holds exactly: fail raises an error; text keeps its digits, and makes all number fields of a Struct text; round gives the nearest double, but an integer field still fails. format=text and bytes keep every digit.");
+              "What happens to a number that neither a 64-bit integer nor a double holds exactly: fail raises an error; text keeps it as a string, and makes all of a Struct's number fields strings; round uses the nearest double, except in an integer field, which fails. Applies only to format=map and struct.");
 
   public static final ConfigDef CONFIG_DEF =
       Setting.define(

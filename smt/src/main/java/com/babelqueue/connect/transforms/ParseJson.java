@@ -94,13 +94,13 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private static final Setting<Unions> SCHEMA_UNIONS =
       Setting.oneOf("schema.unions", Unions.CONFLUENT)
           .low(
-              "Which Avro converter will serialize the unions from schema.types=full or an Avro schema: confluent (also for Apicurio) or glue.");
+              "The Avro converter in use: confluent (also for Apicurio) or glue. Matters only for unions, from schema.types=full or an Avro schema.");
 
   private static final Setting<String> SCHEMA_NAME =
       Setting.optionalText("schema.name")
           .medium(
               "The Struct's name, such as com.example.Order, which also names the Avro record or"
-                  + " Protobuf message. Defaults to the schema's title, or else the file name, or Message if the setting schema.json is used."
+                  + " Protobuf message. Defaults to the schema's title, then the file name. With neither, the name is Message."
                   + " Ignored for an Avro schema.");
 
   private static final Setting<FieldNames> FIELD_NAMES =
@@ -118,10 +118,9 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       Setting.oneOf("inexact.numbers", InexactNumbers.FAIL)
           .medium(
               "What happens to a number that neither a 64-bit integer nor a double holds exactly:"
-                  + " fail refuses the record, text gives its digits (in a Struct all number fields except decimals are"
-                  + " then strings), round gives the nearest double. With schema.types=full,"
-                  + " round also rounds decimals to their scale and cuts timestamps to milliseconds, and"
-                  + " text leaves timestamps as strings.");
+                  + " fail refuses the record, round uses the nearest double, and text keeps it as a string."
+                  + " With a JSON Schema, text makes every non-decimal number and timestamp field a string."
+                  + " round also rounds decimals to their scale and truncates timestamps to their precision.");
 
   private static final Setting<Integer> MAX_INFLATED_BYTES =
       Setting.integer("max.inflated.bytes", 1_000_000, ConfigDef.Range.between(1, 1 << 30))
@@ -137,7 +136,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   static final Setting<Integer> MAX_ABSENT_FIELDS =
       Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))
           .low(
-              "The most schema fields, including nested fields, that a body may omit without being refused. This limits memory, since omitted fields are still stored.");
+              "The most schema fields, including nested ones, that a body may omit before it is refused. This limits memory use, since omitted fields are still stored."
+                  + " A field with a text, list or map default counts once per character of that default.");
 
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(

@@ -48,15 +48,13 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
               "URN patterns and the topics of their messages, each written pattern=topic; the first"
                   + " that matches wins. In a pattern * stands for any text. A topic may hold"
                   + " ${topic} (the record's topic), ${urn}, ${urn.context} and ${urn.name} (the parts of"
-                  + " urn:babel:context:name) and ${meta.queue}; a route is skipped if one of its variables has no value. Every variable except ${topic} is controlled by the message's producer, and needs topics.allowed.");
+                  + " urn:babel:context:name) and ${meta.queue}; a route is skipped if one of its variables has no value. Variables other than ${topic} come from the message, so they require topics.allowed.");
 
   private static final Setting<List<String>> ALLOWED =
       Setting.list("topics" + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
           .high(
-              "The topics that dynamic routing may reach: names, or patterns such as orders.*. Required if routes or default.topic use a variable from the message. A source stalls"
-                  + " if Kafka cannot create a topic because an existing name differs only in . and _. This"
-                  + " project's sources check this during validation if they have"
-                  + " kafka.bootstrap.servers.");
+              "The topics that dynamic routing may reach: names, or patterns such as orders.*. Required if routes or default.topic use a variable from the message. A source stalls if a new topic's name collides with an existing one (a.b and a_b)."
+                  + " With kafka.bootstrap.servers set, this project's sources check for collisions during validation.");
 
   private static final Setting<List<String>> DENIED =
       Setting.list("topics.denied", AllowedNames.STATE_TOPICS)
@@ -69,7 +67,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
               TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC,
               new TopicTemplate.Validator(UrnRoute.OWN_VARIABLES))
           .medium(
-              "The topic for a source's records whose routed topic name is incomplete, invalid or not allowed, with the reason in bq-error-reason. It may use ${topic}. In a sink, such a record is handled according to Connect's errors.* settings.");
+              "In a source, the topic for records whose target topic is incomplete, invalid or not allowed. It may use ${topic}. The header bq-error-reason says why. In a sink, such a record is handled according to Connect's errors.* settings.");
 
   private static final Setting<NoMatch> NO_MATCH =
       Setting.oneOf("no.match", NoMatch.PASS)

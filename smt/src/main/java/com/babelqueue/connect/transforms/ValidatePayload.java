@@ -46,7 +46,7 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
   private static final Setting<Keywords> KEYWORDS =
       Setting.oneOf("keywords", Keywords.CONTRACT)
           .medium(
-              "Which schema keywords are enforced. contract enforces what every BabelQueue consumer checks: const, enum, a single type, required, properties, additionalProperties=false, items, minLength and minimum. It ignores and logs other keywords, and those without their type, such as minLength without type string. draft-07 is the whole standard except format, with $ref only within the file.");
+              "Which schema keywords are enforced. contract enforces what every BabelQueue consumer checks: const, enum, a single type, required, properties, additionalProperties=false, items, minLength and minimum. Other keywords are logged and ignored, as is a keyword without its matching type (minLength needs type string). draft-07 enforces all keywords except format; $ref must stay within the file.");
 
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(Setting.define(new ConfigDef(), DIRECTORY, KEYWORDS));

@@ -58,7 +58,7 @@ final class WrapSettings {
           .high(
               "Where meta.id is taken from."
                   + SOURCES
-                  + " The keyword coordinates, which is also the fallback, derives a stable UUID from topic, partition and offset. For a source record the UUID comes from the source partition and offset, key and value, and is random without a source offset.");
+                  + " The keyword coordinates (also the fallback) derives a stable UUID from topic, partition and offset. In a source it uses the source partition and offset, key and value; without a source offset the UUID is random.");
 
   private static final Setting<String> ID_SPACE =
       Setting.text("id.space", "")
@@ -82,7 +82,7 @@ final class WrapSettings {
   private static final Setting<String> WRAP_FIELD =
       Setting.text("wrap.field", null, new ConfigDef.NonEmptyString())
           .medium(
-              "The field of the envelope's data that holds content other than a JSON object. Text and JSON lists are kept; other bytes become Base64. If unset, such content is an error.");
+              "If the content is not a JSON object, the field of the envelope's data that wraps it. Bytes become Base64 unless they are a JSON list. If unset, such content is an error.");
 
   private static final Setting<String> QUEUE =
       Setting.text("queue", "${topic}", new NameTemplate.Validator(VARIABLES))
@@ -98,8 +98,7 @@ final class WrapSettings {
   private static final Setting<Envelopes> ENVELOPES =
       Setting.oneOf("envelopes", Envelopes.PASS)
           .low(
-              "What happens to a record whose value is already an acceptable envelope: pass leaves it unchanged, wrap nests it in a new envelope. With pass, if the field that"
-                  + " data.from names holds an envelope, that envelope becomes the record's value.");
+              "What happens to a record whose value is already an acceptable envelope: pass leaves it unchanged, wrap nests it in a new envelope. With pass, an envelope found through data.from becomes the record's value.");
 
   private static final Setting<Output> OUTPUT =
       Setting.oneOf("output", Output.AUTO)
