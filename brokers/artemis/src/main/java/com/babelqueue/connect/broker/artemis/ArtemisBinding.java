@@ -19,7 +19,7 @@ public final class ArtemisBinding {
   /** The broker's name in settings and metadata headers. */
   public static final String BROKER = "artemis";
 
-  /** The property with {@code meta.schema_version}, which the version gate checks (ART-6). */
+  /** The property with {@code meta.schema_version}, for the schema version check (ART-6). */
   public static final String VERSION_PROPERTY = "bq_schema_version";
 
   /** Property with {@code meta.lang}; left out when blank (ART-2). */
@@ -34,7 +34,6 @@ public final class ArtemisBinding {
   /** The property that marks a message as a BabelQueue envelope. */
   public static final String APPLICATION_PROPERTY = "bq_app_id";
 
-  /** The value of {@link #APPLICATION_PROPERTY}. */
   public static final String APPLICATION = "babelqueue";
 
   /** The property with the requested delivery delay in ms; informational only (DLY-3). */

@@ -217,7 +217,7 @@ public final class ArtemisBody {
     return size;
   }
 
-  /** The size of the body before any conversion, as passed to {@link BodyLimit#keeps}. */
+  /** The body's size in bytes before any conversion, as passed to {@link BodyLimit#keeps}. */
   public int receivedSize() {
     return received == null ? 0 : received.length;
   }

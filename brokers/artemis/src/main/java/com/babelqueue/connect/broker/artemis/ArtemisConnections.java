@@ -13,8 +13,8 @@ import org.apache.qpid.jms.util.IdGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections under a name that the broker's console shows, and closes them with a timeout.
- * Used by one thread at a time.
+ * Opens and closes broker connections. The broker's console shows their name, and closing has a
+ * timeout. Used by one thread at a time.
  */
 public final class ArtemisConnections {
   private static final EscapingLogger LOG = EscapingLogger.of(ArtemisConnections.class);
@@ -64,7 +64,7 @@ public final class ArtemisConnections {
    * @param options applies the source's or the sink's client options, after the shared settings
    * @param listener is called on the client's threads when the connection is lost
    * @return a connection whose threads are daemons
-   * @throws BrokerException an outage, or the setting that the broker refuses
+   * @throws BrokerException for an outage or a refused setting
    */
   public JmsConnection open(Consumer<JmsConnectionFactory> options, ConnectionLoss listener)
       throws BrokerException {
@@ -119,7 +119,7 @@ public final class ArtemisConnections {
    * Throws if the broker is ActiveMQ Classic; for features that only Artemis has.
    *
    * @param setting the key that requires the feature
-   * @param lack the missing feature, as a phrase to follow "ActiveMQ Classic"
+   * @param lack the rest of an error message that begins "ActiveMQ Classic"
    * @throws BrokerException naming the setting
    */
   public static void needArtemis(JmsConnection connection, String setting, String lack)

@@ -33,7 +33,7 @@ public final class ArtemisFailures {
   private static final List<String> ENDINGS =
       List.of("amqp:connection:", "amqp:session:", "amqp:link:", "amqp:resource-deleted");
 
-  /** The error code for a deleted queue, which has no specific AMQP condition. */
+  /** The error code for a deleted queue; no AMQP error condition identifies this case. */
   private static final String NO_ADDRESS = "AMQ119002";
 
   /** The error code for properties that exceed the journal's buffer. */

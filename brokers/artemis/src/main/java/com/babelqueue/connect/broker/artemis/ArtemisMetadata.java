@@ -29,14 +29,12 @@ public final class ArtemisMetadata {
   /** The header with the message group, the broker's ordering key. */
   public static final String GROUP_ID = PREFIX + "group.id";
 
-  /** The header with the message's creation time. */
   public static final String TIMESTAMP = PREFIX + "timestamp";
 
   public static final String REDELIVERED = PREFIX + "redelivered";
 
   private ArtemisMetadata() {}
 
-  /** Lists a received message's metadata. */
   public static List<NativeHeader> of(Message message) {
     MessageSections sections = MessageSections.of(message);
     List<NativeHeader> metadata = new ArrayList<>();

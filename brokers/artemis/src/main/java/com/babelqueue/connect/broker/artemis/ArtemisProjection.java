@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An envelope is sent as an AMQP string. The URN is the JMS type and, for clients of other
  * languages, also an annotation (ART-8); {@code trace_id} is the correlation id, {@code created_at}
  * the creation time, and the other fields are text properties (ART-1, ART-2). {@code meta.id} is
- * not projected, since the client assigns message ids. A body without an envelope is sent without
- * projection (PRJ-3), as bytes if it is not text. A message in raw format gets only its own
- * properties. For one thread.
+ * not copied, since the client assigns message ids. A body that is not an envelope gets none of
+ * these fields (PRJ-3), and is sent as bytes if it is not text. A message in raw format gets only
+ * its own properties. For one thread.
  */
 public final class ArtemisProjection {
 
@@ -185,7 +185,7 @@ public final class ArtemisProjection {
   /**
    * The parts of a message other than its body.
    *
-   * @param envelope the envelope to project; null for a raw body
+   * @param envelope null if the body is not an envelope
    * @param attempts the envelope's attempt count
    * @param head the properties, and the headers that are not envelope fields
    * @param typed whether {@code message.format} is raw or auto

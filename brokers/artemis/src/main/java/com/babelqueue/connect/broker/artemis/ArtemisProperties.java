@@ -48,7 +48,7 @@ public final class ArtemisProperties {
 
   private static final int HIGHEST_PRIORITY = 9;
 
-  /** The longest TTL. AMQP's field is an unsigned int, and the client omits its highest value. */
+  /** The longest TTL. AMQP's field is an unsigned int, and the client omits a TTL of 0xffffffff. */
   private static final long MAX_TTL_MS = 0xfffffffeL;
 
   /** The properties and header types that an Artemis message can carry. */
@@ -147,9 +147,7 @@ public final class ArtemisProperties {
     return fields.write(new MessageHead(head.properties(), headers));
   }
 
-  /**
-   * Converts a decimal header to a number. Earlier releases wrote decimals to Kafka as raw bits.
-   */
+  /** Converts a decimal header to a number, even if an earlier release stored it as raw bits. */
   private static NativeHeader asNumber(NativeHeader header) {
     return header.value() instanceof LabeledValue labeled && AmqpValues.isDecimal(labeled)
         ? new NativeHeader(header.name(), VALUES.typed(VALUES.amqp(labeled)))
@@ -209,7 +207,8 @@ public final class ArtemisProperties {
   }
 
   /**
-   * Returns the ms between two times; null if one is missing or the result is not a positive long.
+   * Returns the ms between two times; null if either is missing, or the difference overflows or is
+   * not positive.
    */
   private static @Nullable Long millisBetween(@Nullable Instant from, @Nullable Instant to) {
     if (from == null || to == null || !from.isBefore(to)) {

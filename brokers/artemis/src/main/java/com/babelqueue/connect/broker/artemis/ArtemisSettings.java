@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class ArtemisSettings {
   static final String PREFIX = "artemis.";
 
-  /** The prefix under which the client's own options pass through. */
+  /** The prefix of settings that are passed to Qpid JMS. */
   public static final String CLIENT_PREFIX = ClientOptions.PREFIX;
 
   /** The configuration reference's entry for {@link #CLIENT_PREFIX}. */
@@ -118,12 +118,10 @@ public final class ArtemisSettings {
     }
   }
 
-  /** The setting that supplies the password. */
   String passwordKey() {
     return PASSWORD.of(config) == null && uri.credentials() != null ? URI.key() : PASSWORD.key();
   }
 
-  /** The setting that supplies the user name. */
   String usernameKey() {
     return USERNAME.of(config) == null && uri.credentials() != null ? URI.key() : USERNAME.key();
   }

@@ -57,7 +57,9 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
     }
   }
 
-  /** Notes that the survey covers only one of several hosts, since each node has its own queues. */
+  /**
+   * If several hosts are configured, reports that only the connected node's queues were surveyed.
+   */
   public static void noteOtherNodes(ArtemisSettings settings, QueueSurvey survey) {
     if (settings.addresses().size() > 1) {
       survey.unseen(

@@ -144,7 +144,6 @@ final class ArtemisUri {
     return nodes.stream().map(node -> node.address(tls)).toList();
   }
 
-  /** Whether any address has a TLS scheme. */
   boolean tls() {
     return nodes.stream().anyMatch(Node::tls);
   }

@@ -13,9 +13,8 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * The client options that pass through under {@value #PREFIX}, by their URI names. Options are
- * refused if the delivery guarantees depend on them, or if they would put a secret into a visible
- * setting.
+ * The settings under {@value #PREFIX}, which become Qpid JMS URI options. Options are refused if
+ * the delivery guarantees depend on them, or if they would put a secret into a visible setting.
  */
 final class ClientOptions {
   static final String PREFIX = "artemis.client.";
@@ -64,7 +63,6 @@ final class ClientOptions {
     return Optional.empty();
   }
 
-  /** Reports the refused options. */
   static void check(AbstractConfig config, BiConsumer<String, String> problems) {
     for (String name : new TreeSet<>(config.originalsWithPrefix(PREFIX).keySet())) {
       refusal(name).ifPresent(why -> problems.accept(PREFIX + name, PREFIX + name + " " + why));

@@ -34,7 +34,7 @@ public final class ManagementClient implements AutoCloseable {
   /** A page size large enough for all of a broker's queues. */
   private static final int PAGE = 1_000_000;
 
-  /** The filter that matches everything. Before 2.38, Artemis cannot parse an empty one. */
+  /** The filter that matches everything. Before 2.38, Artemis cannot parse an empty filter. */
   private static final String ALL = "{\"field\":\"\",\"operation\":\"\",\"value\":\"\"}";
 
   private static final long RESPONSE_MILLIS = 5_000;
@@ -68,7 +68,7 @@ public final class ManagementClient implements AutoCloseable {
   /**
    * Opens a session and checks that the broker responds to this user.
    *
-   * @throws JMSException to be classified by {@link #isRefusal}
+   * @throws JMSException a refusal or an outage; see {@link #isRefusal}
    */
   public static ManagementClient open(JmsConnection connection) throws JMSException {
     Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);

@@ -155,7 +155,7 @@ public final class ManagementLookup implements AutoCloseable {
     return false;
   }
 
-  /** Whether the broker auto-creates this address, or adds a routing type to it. */
+  /** Whether the broker may auto-create this address or a missing routing type on it. */
   public boolean createsAddress(String address) throws JMSException {
     return settings(address).path("autoCreateAddresses").asBoolean(true);
   }
@@ -176,8 +176,9 @@ public final class ManagementLookup implements AutoCloseable {
   }
 
   /**
-   * Parses a name with {@code queue://}, {@code topic://} or an acceptor's prefix. The prefix is
-   * kept if the full name exists on the broker, since other AMQP clients may use that name.
+   * Parses a name with {@code queue://}, {@code topic://} or an acceptor's prefix. If a
+   * destination's name on the broker literally includes the prefix, the prefix is kept, since other
+   * AMQP clients may use that destination.
    */
   public DestinationName resolve(String written) throws JMSException {
     DestinationName whole = new DestinationName(null, written);
@@ -188,8 +189,8 @@ public final class ManagementLookup implements AutoCloseable {
         knowsPrefixes() && hasAcceptorPrefix(written)
             ? DestinationName.parse(written, prefixes())
             : DestinationName.parse(written);
-    // Keep the prefix only if that address was declared explicitly. An auto-created address without
-    // queues is left over from a mistyped name.
+    // Keep the prefix only if the prefixed address was declared explicitly. An auto-created address
+    // without queues is left over from a mistyped name.
     boolean declared =
         parsed.type() != null && !address(whole.address()).path("autoCreated").asBoolean(true);
     return declared ? whole : parsed;

@@ -112,7 +112,8 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
   }
 
   /**
-   * Encodes a typed value. If the value is null or invalid in AMQP, the record's bytes are sent.
+   * Encodes a map, list or single value; falls back to {@code body} if {@code typed} is null or
+   * invalid in AMQP.
    */
   private static OutboundBody value(BodyKind kind, @Nullable Object typed, byte[] body) {
     if (typed == null || !AmqpValues.isWellFormed(typed)) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * envelope fields, and reads Pulsar's own metadata of a message. Stateless.
  */
 public final class PulsarBinding {
-  /** The property with the envelope's schema version, which the version gate checks (PUL-5). */
+  /** The property with the envelope's schema version, for the schema version check (PUL-5). */
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
   /**
@@ -49,8 +49,8 @@ public final class PulsarBinding {
   static final String ENCRYPTION = "pulsar.content.encoding";
 
   /**
-   * The header that describes the compression, batching and chunking of an undecoded entry in a
-   * dead letter.
+   * The dead-letter header that describes how an undecoded entry was compressed, batched and
+   * chunked.
    */
   public static final String LAYOUT = "pulsar.entry";
 

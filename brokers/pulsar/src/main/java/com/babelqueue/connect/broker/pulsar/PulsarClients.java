@@ -130,8 +130,8 @@ public final class PulsarClients {
   }
 
   /**
-   * Checks the connection for a topic pattern by looking up a dummy topic in its namespace. It does
-   * not list topics.
+   * Checks the connection by looking up a dummy topic in the pattern's namespace, without listing
+   * topics.
    *
    * @throws BrokerException if the cluster is unreachable or authentication fails
    */

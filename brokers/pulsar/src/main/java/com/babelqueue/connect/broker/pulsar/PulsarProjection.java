@@ -44,10 +44,10 @@ public final class PulsarProjection {
   /**
    * Returns the properties of a message, including those for envelope fields.
    *
-   * @param envelope null for a body that is sent without projection (PRJ-3)
+   * @param envelope null if the body is not an envelope (PRJ-3)
    * @param attempts the attempt count, the same as in the body
-   * @param headers the other headers. Names reserved for envelope fields (HDR-3) and Pulsar's
-   *     internal properties are omitted. So are {@code byte[]} values, since a property is text
+   * @param headers the other headers. Names reserved for envelope fields (HDR-3), Pulsar's internal
+   *     properties and non-text values are omitted
    * @param delay the delivery delay; null for none
    */
   public static Map<String, String> properties(

@@ -196,7 +196,7 @@ public final class PulsarSettings {
       PortCheck.check(PROXY_URL, ServiceUrl.addresses(proxy));
     } else if (!PassThrough.CLIENT.of(config).containsKey("proxyServiceUrl")) {
       Collections.rotate(addresses, -PortCheck.firstOpen(SERVICE_URL.key(), addresses));
-      // With TLS, tryTls checks the protocol later, since a handshake error is more specific.
+      // With TLS, tryTls checks the protocol after the handshake, whose errors are more specific.
       if (!tls.isOn()) {
         tryProtocol(addresses, url.matches("(?i)http.*") ? WireProtocol.HTTP : WireProtocol.PULSAR);
       }
@@ -215,9 +215,9 @@ public final class PulsarSettings {
 
   /**
    * Tests the TLS handshake with the first host. On a failed handshake the client only says
-   * "Connection already closed", and retries for ever. This check is stricter: the certificate must
-   * match the host as written in the URL, whereas the client accepts the reverse DNS name of an IP
-   * address.
+   * "Connection already closed", and retries for ever. This check is stricter than the client: the
+   * certificate must match the host as written in the URL, whereas the client accepts the reverse
+   * DNS name of an IP address.
    *
    * @throws BrokerException naming the setting at fault; transient failures are left to the client
    */
@@ -252,10 +252,9 @@ public final class PulsarSettings {
             .connectionTimeout(CONNECTION_TIMEOUT_MS, TimeUnit.MILLISECONDS)
             .ioThreads(1)
             .listenerThreads(1)
-            // Client statistics are off, since they are only logged and the connector has its own
-            // metrics. The connector also limits the bytes in flight, so a client memory limit
-            // could only make
-            // sends fail.
+            // No client statistics: they are only logged, and the connector has its own metrics. No
+            // client memory limit: it could only make sends fail, since the connector limits the
+            // bytes in flight.
             .loadConf(Map.of("statsIntervalSeconds", 0, "memoryLimitBytes", 0))
             .loadConf(PassThrough.CLIENT.of(config))
             .serviceUrl(SERVICE_URL.of(config).strip());

@@ -15,8 +15,8 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Validates and parses a service URL. It needs a scheme that the client knows and one or more
- * hosts. It must not name a user, since Pulsar's URLs have none and this setting is not masked.
+ * Validates and parses a service URL. The URL needs a known scheme and at least one host. It must
+ * not name a user, since Pulsar's URLs have none and this setting is not masked.
  */
 final class ServiceUrl {
   private static final Set<String> TLS_SCHEMES = Set.of("pulsar+ssl", "https");

@@ -56,7 +56,6 @@ final class AmqpUri {
     return parsed;
   }
 
-  /** Whether the URI's scheme is amqps. */
   boolean tls() {
     return uri.getScheme().equalsIgnoreCase(TLS_SCHEME);
   }

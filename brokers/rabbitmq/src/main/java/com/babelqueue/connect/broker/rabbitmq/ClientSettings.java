@@ -13,9 +13,9 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The client settings that pass through under {@value #PREFIX}. Only listed settings, which have no
- * connector equivalent, are allowed, so that a typo is noticed and no password ends up in a visible
- * setting.
+ * The settings under {@value #PREFIX}, which are passed to RabbitMQ's client. An allow-list admits
+ * only those without a connector equivalent; it also catches typos and keeps passwords out of
+ * unmasked settings.
  */
 final class ClientSettings {
   static final String PREFIX = "rabbitmq.client.";
@@ -31,7 +31,6 @@ final class ClientSettings {
 
   private ClientSettings() {}
 
-  /** Loads the pass-through settings into a factory. */
   static void applyTo(ConnectionFactory factory, AbstractConfig config) {
     passed(config).forEach((key, value) -> load(factory, key, value));
     Map<String, String> properties = new TreeMap<>();

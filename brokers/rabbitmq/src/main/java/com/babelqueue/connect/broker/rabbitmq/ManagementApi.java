@@ -53,7 +53,7 @@ public final class ManagementApi {
    * @param part a substring of the queue names; may be empty
    * @return each queue's {@code name}, {@code exclusive}, {@code arguments} and, since RabbitMQ
    *     4.2.5, {@link #POLICY}
-   * @throws BrokerException an outage, or the setting at fault
+   * @throws BrokerException for an outage or a wrong setting
    */
   public List<JsonNode> queues(String part) throws BrokerException {
     List<JsonNode> queues = new ArrayList<>();
@@ -121,7 +121,7 @@ public final class ManagementApi {
   /**
    * Lists the queues bound to an exchange.
    *
-   * @throws BrokerException an outage, or the setting at fault
+   * @throws BrokerException for an outage or a wrong setting
    */
   public List<String> queuesOf(String exchange) throws BrokerException {
     List<String> queues = new ArrayList<>();

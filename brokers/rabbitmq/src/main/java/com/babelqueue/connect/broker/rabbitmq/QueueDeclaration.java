@@ -108,7 +108,6 @@ public final class QueueDeclaration {
     return mode == Mode.ACTIVE;
   }
 
-  /** Whether queues are declared with an argument of this name. */
   public boolean hasArgument(String name) {
     return arguments.containsKey(name);
   }
@@ -122,7 +121,6 @@ public final class QueueDeclaration {
     return declares() && type == QueueType.QUORUM;
   }
 
-  /** Warns of a queue type that the broker does not support. */
   public void warnOfUnsupportedType(RabbitMqSettings broker) {
     if (declares() && type == QueueType.STREAM) {
       broker.warnOfUnsupportedStreams(TYPE.key());
@@ -308,7 +306,6 @@ public final class QueueDeclaration {
     }
   }
 
-  /** How queues are declared at the start. */
   enum Mode {
     PASSIVE,
     ACTIVE,

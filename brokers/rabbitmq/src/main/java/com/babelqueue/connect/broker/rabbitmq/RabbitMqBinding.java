@@ -13,7 +13,7 @@ public final class RabbitMqBinding {
   public static final String BROKER = "rabbitmq";
 
   /**
-   * The header with {@code meta.schema_version}, an integer, which the version gate checks
+   * The header with {@code meta.schema_version}, an integer, for the schema version check
    * (GATE-10).
    */
   public static final String VERSION_HEADER = "x-schema-version";
@@ -29,8 +29,8 @@ public final class RabbitMqBinding {
   /**
    * Returns the binding.
    *
-   * @param gated whether the schema version header is checked; the contract leaves it off for
-   *     RabbitMQ (GATE-10)
+   * @param gated whether the schema version header is checked; by the contract, RabbitMQ's default
+   *     is no check (GATE-10)
    */
   public static BrokerBinding of(boolean gated) {
     return new BrokerBinding(

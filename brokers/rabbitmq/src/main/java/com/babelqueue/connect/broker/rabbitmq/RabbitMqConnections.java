@@ -75,7 +75,7 @@ public final class RabbitMqConnections {
    * Connects and authenticates.
    *
    * @return a connection whose threads are daemons
-   * @throws BrokerException an outage, or the setting that the broker refuses
+   * @throws BrokerException for an outage or a refused setting
    */
   public Connection open() throws BrokerException {
     return open(socket -> {});
@@ -86,7 +86,7 @@ public final class RabbitMqConnections {
    *
    * @param sockets gets every socket before it is used; the last is the connection's
    * @return a connection whose threads are daemons
-   * @throws BrokerException an outage, or the setting that the broker refuses
+   * @throws BrokerException for an outage or a refused setting
    */
   public Connection open(SocketConfigurator sockets) throws BrokerException {
     return open(settings.factory(), sockets);
@@ -125,8 +125,8 @@ public final class RabbitMqConnections {
   /**
    * Runs a check on a short-lived connection, as validation does.
    *
-   * @throws BrokerException the check's failure, or the setting at fault; an unreachable server is
-   *     reported as an error in its address setting
+   * @throws BrokerException if the check fails or a setting is wrong; an unreachable server counts
+   *     as a wrong address setting
    */
   public void look(Look look) throws BrokerException {
     String blamedKey = RabbitMqSettings.OAUTH2.endpoint.key();

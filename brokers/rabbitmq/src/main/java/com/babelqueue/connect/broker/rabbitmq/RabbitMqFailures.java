@@ -158,8 +158,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Adds a hint about undeliverable AMQP 1.0 messages to an internal error of the broker. A
-   * delivery may end the connection at any moment, so any call can fail with that error.
+   * If the broker reported an internal error, adds a hint that an undeliverable AMQP 1.0 message
+   * may be the cause. Such a message closes the connection, so any call can fail this way.
    */
   public static BrokerException withDeliveryHint(BrokerException judged) {
     if (!judged.isRetriable() || Refusal.orNone(judged).code() != AMQP.INTERNAL_ERROR) {
@@ -174,8 +174,9 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Classifies a failure to consume from a queue that is known to be a stream. The arguments are
-   * valid, so a failed precondition means that the connection's node has no running replica.
+   * Classifies a failure to consume from a queue that is known to be a stream. The consumer's
+   * arguments are known to be valid, so a failed precondition means that the connection's node has
+   * no running replica.
    *
    * @param streamSetting the key that names the stream
    */
@@ -288,8 +289,8 @@ public final class RabbitMqFailures {
    *
    * @param destinationSetting the key that says where messages go
    * @param fixed whether all messages have one destination. If so, a missing destination is a
-   *     misconfiguration. A missing dynamic destination was just deleted, and counts as an outage
-   *     until it is checked again
+   *     misconfiguration. With dynamic routing it is an outage: the destination was deleted after
+   *     its check, and will be checked again
    */
   public BrokerException publishing(String destinationSetting, boolean fixed, Throwable failure) {
     Refusal refusal = Refusal.orNone(failure);
@@ -333,8 +334,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Classifies a failure of an open channel, always as an outage. A new channel is not affected by
-   * what closed the old one, such as deliveries unsettled for too long (consumer_timeout).
+   * Classifies a failure of an open channel, always as an outage. A new channel recovers from
+   * causes such as deliveries left unsettled beyond consumer_timeout.
    *
    * @param doing what was attempted
    */
@@ -401,7 +402,6 @@ public final class RabbitMqFailures {
           .flatMap(Refusal::of);
     }
 
-    /** Finds the refusal only if it has this code. */
     static Optional<Refusal> in(Throwable failure, int code) {
       return in(failure).filter(refusal -> refusal.code == code);
     }

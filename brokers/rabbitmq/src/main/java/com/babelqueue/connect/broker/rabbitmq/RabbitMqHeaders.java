@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Stateless; for any thread.
  */
 public final class RabbitMqHeaders {
-  /** The bits of an AMQP decimal's unscaled value, without the sign. Its scale is one octet. */
+  /** The bits of an AMQP decimal's unscaled value, without the sign. */
   private static final int MAX_DECIMAL_BITS = 31;
 
   private static final int MAX_DECIMAL_SCALE = 255;

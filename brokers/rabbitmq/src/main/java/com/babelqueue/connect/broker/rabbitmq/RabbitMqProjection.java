@@ -70,12 +70,12 @@ public final class RabbitMqProjection {
   /**
    * Builds a message's basic properties.
    *
-   * @param envelope null for a body that is sent raw, which gets only a content type and
-   *     persistence (PRJ-3)
+   * @param envelope null if the body is not an envelope; the message then gets only headers, a
+   *     content type and persistence (PRJ-3)
    * @param attempts the attempt count, the same as in the body (RMQ-4)
    * @param headers the other headers. Names reserved for envelope fields are always left out
-   *     (RMQ-5, HDR-3), since the client's header table is unordered and a duplicate could not be
-   *     overridden
+   *     (RMQ-5, HDR-3), since the client's header table is unordered and cannot give the envelope's
+   *     value precedence
    * @throws UnfitMessageException if the URN or a header's name is too long
    */
   public static AMQP.BasicProperties of(

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RabbitMqSettings {
 
-  /** The prefix under which the client's own settings pass through. */
+  /** The prefix of settings that are passed to RabbitMQ's client. */
   public static final String CLIENT_PREFIX = ClientSettings.PREFIX;
 
   /** The configuration reference's entry for {@link #CLIENT_PREFIX}. */
@@ -208,14 +208,12 @@ public final class RabbitMqSettings {
         : inUse(PASSWORD.key(), PASSWORD.of(config) != null);
   }
 
-  /** The setting that supplies the user name. */
   String usernameKey() {
     return login() == Login.OAUTH2
         ? OAUTH2.clientId.key()
         : inUse(USERNAME.key(), USERNAME.of(config) != null);
   }
 
-  /** The setting that supplies the virtual host. */
   String virtualHostKey() {
     return inUse(VIRTUAL_HOST.key(), VIRTUAL_HOST.of(config) != null);
   }
@@ -291,7 +289,7 @@ public final class RabbitMqSettings {
     factory.setAutomaticRecoveryEnabled(false);
     factory.setTopologyRecoveryEnabled(false);
     // The client's default size limit would end the connection at every redelivery of a larger
-    // message. The runtime decides what is too large.
+    // message. The source runtime enforces the connector's own limit.
     factory.setMaxInboundMessageBodySize(LARGEST_MESSAGE_BYTES + 1);
     return factory;
   }
@@ -303,7 +301,6 @@ public final class RabbitMqSettings {
         : OAuth2Login.basic(factory.getUsername(), factory.getPassword());
   }
 
-  /** The authentication method. */
   private enum Login {
     PASSWORD,
     CERTIFICATE,

@@ -72,8 +72,7 @@ public record HashSlots(List<Range> ranges, List<HostAndPort> members) {
   }
 
   /**
-   * Returns the node that serves a key; null means the queried node, which did not know its
-   * address.
+   * Returns the node that serves a key; null means the queried node, if it reported no address.
    *
    * @throws JedisClusterException if no node serves the key now
    */

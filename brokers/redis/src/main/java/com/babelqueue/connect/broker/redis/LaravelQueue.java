@@ -98,7 +98,7 @@ public final class LaravelQueue {
    * Returns the command that adds jobs.
    *
    * @param jobs for each job, the delay in ms and then the JSON, whose {@code attempts} must be a
-   *     number or a worker loses the job
+   *     number, or else a Laravel worker loses the job
    */
   public static CommandArguments push(String queue, List<byte[]> jobs) {
     return UncopiedArgument.addAll(script(PUSH, queue), jobs);

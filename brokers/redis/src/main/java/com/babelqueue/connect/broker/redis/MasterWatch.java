@@ -52,10 +52,7 @@ public final class MasterWatch implements AutoCloseable {
     master = found;
   }
 
-  /**
-   * The watched master's address; null if closed or not watching, in which case the caller asks the
-   * sentinels.
-   */
+  /** The watched master's address; null if closed or not watching. */
   @Nullable HostAndPort address() {
     Master watched = master;
     return closed || watched == null ? null : watched.address();

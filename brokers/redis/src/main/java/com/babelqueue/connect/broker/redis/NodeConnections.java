@@ -12,7 +12,7 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * The connections for writing arbitrary keys: one per node, opened for its first key. A cluster's
+ * Holds one connection per Redis node, opened when a key on that node is first used. A cluster's
  * slots are read once; when nodes report a change, the caller reconnects with a new instance. Used
  * by one thread.
  */
@@ -42,7 +42,7 @@ public final class NodeConnections implements AutoCloseable {
   /**
    * The connection to the node that holds a key.
    *
-   * @throws BrokerException an outage, or the setting that is wrong
+   * @throws BrokerException for an outage or a wrong setting
    */
   public Connection holding(String key) throws BrokerException {
     if (watch == null) {
@@ -57,7 +57,7 @@ public final class NodeConnections implements AutoCloseable {
     return open;
   }
 
-  /** Closes a connection from {@link #holding}, which reconnects when the node is next needed. */
+  /** Closes a connection; {@link #holding} opens a new one when the node is next needed. */
   public void discard(Connection connection) {
     nodes.values().remove(connection);
     RedisConnections.closeQuietly(connection);
@@ -67,7 +67,7 @@ public final class NodeConnections implements AutoCloseable {
    * Returns a connection to the target of an ASK redirect, after sending ASKING. ASKING applies to
    * the next command only.
    *
-   * @throws BrokerException an outage, or the setting that is wrong
+   * @throws BrokerException for an outage or a wrong setting
    * @throws JedisException if the node does not respond
    */
   public Connection asking(HostAndPort node) throws BrokerException {

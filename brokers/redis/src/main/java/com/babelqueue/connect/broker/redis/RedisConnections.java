@@ -51,7 +51,7 @@ public final class RedisConnections {
 
   private final Sentinels sentinels;
 
-  /** The latest watch; null before the first. */
+  /** The latest result of {@link #watch()}, or null. */
   private volatile @Nullable MasterWatch watch;
 
   /** The nodes that the cluster last reported, which are tried if all seeds are down. */
@@ -64,7 +64,7 @@ public final class RedisConnections {
   private volatile int timeoutFactor = 1;
 
   /**
-   * @param name the connections' name at the server unless the settings give one
+   * @param name the connections' default name in CLIENT LIST
    */
   public RedisConnections(RedisSettings settings, String name) {
     this.settings = settings;
@@ -76,7 +76,7 @@ public final class RedisConnections {
   /**
    * Starts watching for a Sentinel failover. Call it before connecting to the master.
    *
-   * @throws BrokerException an outage, also during a failover, or the setting that is wrong
+   * @throws BrokerException for an outage, a failover in progress, or a wrong setting
    */
   public MasterWatch watch() throws BrokerException {
     MasterWatch begun = new MasterWatch(sentinels, System::nanoTime);
@@ -118,7 +118,7 @@ public final class RedisConnections {
    * Groups keys by the node that holds them, so that one connection serves a whole group.
    *
    * @param keys at least one
-   * @throws BrokerException an outage, or the setting that is wrong
+   * @throws BrokerException for an outage or a wrong setting
    */
   public Collection<List<String>> byNode(List<String> keys) throws BrokerException {
     if (reachesAllKeys()) {
@@ -139,7 +139,7 @@ public final class RedisConnections {
    *
    * @param key selects the node; ignored unless the server is a cluster
    * @param blocking the extra time that blocking commands may take to respond
-   * @throws BrokerException an outage, or the setting that is wrong
+   * @throws BrokerException for an outage or a wrong setting
    */
   public BoundedConnection open(String key, Duration blocking) throws BrokerException {
     JedisClientConfig client =
@@ -174,7 +174,7 @@ public final class RedisConnections {
   /**
    * Connects to a node that another cluster node has named, and authenticates.
    *
-   * @throws BrokerException an outage, or the setting that is wrong
+   * @throws BrokerException for an outage or a wrong setting
    */
   Connection openNode(HostAndPort node) throws BrokerException {
     try {
@@ -189,7 +189,7 @@ public final class RedisConnections {
    * Lists the queues whose names match; an interrupt ends the scan early.
    *
    * @param glob a SCAN pattern
-   * @throws BrokerException an outage, or the setting that is wrong
+   * @throws BrokerException for an outage or a wrong setting
    */
   public Set<String> queues(String glob) throws BrokerException {
     return queues(glob, settings.queueType(), Long.MAX_VALUE);
@@ -299,7 +299,6 @@ public final class RedisConnections {
     }
   }
 
-  /** Closes a connection. Never throws. */
   public static void closeQuietly(Connection connection) {
     try {
       connection.close();

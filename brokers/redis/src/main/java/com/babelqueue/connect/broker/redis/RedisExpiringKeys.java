@@ -47,7 +47,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   /**
    * Creates the key set without connecting.
    *
-   * @param name the connections' name at the server unless the settings give one
+   * @param name the connections' default name in CLIENT LIST
    * @param keySetting the setting that keys come from, for messages
    */
   public RedisExpiringKeys(RedisSettings settings, String name, String keySetting) {
@@ -59,7 +59,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   /**
    * Returns those of the keys that exist.
    *
-   * @throws BrokerException an outage, or the setting that is wrong; there is no partial result
+   * @throws BrokerException for an outage or a wrong setting; there is no partial result
    */
   public Set<String> present(Collection<String> keys) throws BrokerException {
     List<String> asked = distinct(keys);
@@ -77,8 +77,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
    * Creates or refreshes keys, which expire after {@code life}.
    *
    * @param life at least 1 ms
-   * @throws BrokerException an outage, or the setting that is wrong; some keys may have been
-   *     written
+   * @throws BrokerException for an outage or a wrong setting; some keys may have been written
    */
   public void put(Collection<String> keys, Duration life) throws BrokerException {
     run(
@@ -90,7 +89,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   /**
    * Deletes a key.
    *
-   * @throws BrokerException an outage, or the setting that is wrong
+   * @throws BrokerException for an outage or a wrong setting
    */
   public void remove(String key) throws BrokerException {
     run("removing", List.of(key), removed -> command(Command.DEL, removed));

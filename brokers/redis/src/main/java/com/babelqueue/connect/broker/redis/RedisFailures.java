@@ -30,8 +30,8 @@ public final class RedisFailures {
       Pattern.compile("user executing the script can't|ACL failure in script");
 
   /**
-   * Matches what precedes the code of an error raised in a script: the protocol's minus sign and,
-   * on Redis 6.2, the script position.
+   * Matches the prefix of a script's error, up to the error code: a minus sign and, on Redis 6.2,
+   * the script position.
    */
   private static final Pattern SCRIPT_PREFIX =
       Pattern.compile(

@@ -43,8 +43,8 @@ public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable Stri
   static final String SENTINEL = "__bq_frame";
 
   /**
-   * The member that replaces {@code body} for a body that is not UTF-8. A reader that does not know
-   * this member sees no frame, and so cannot mistake the Base64 for the body.
+   * The JSON member that replaces {@code body} for a body that is not UTF-8. A reader that does not
+   * know this member sees no frame, and so cannot mistake the Base64 for the body.
    */
   static final String BINARY_BODY = "body_base64";
 
@@ -91,8 +91,8 @@ public record RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable Stri
   }
 
   /**
-   * Whether the element contains the marker. Copying to a string pays off, since the JDK's string
-   * search is vectorized.
+   * Whether the element contains {@link #MARK}. Copying to a string pays off, since the JDK's
+   * string search is vectorized.
    */
   private static boolean mayBeFrame(byte[] element) {
     return new String(element, ISO_8859_1).contains(MARK);

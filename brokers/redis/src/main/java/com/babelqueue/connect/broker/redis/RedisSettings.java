@@ -159,19 +159,16 @@ public final class RedisSettings {
     return uri == null ? keys.hostAndPorts.key() : keys.uri.key();
   }
 
-  /** The setting that supplies the user name. */
   String usernameKey() {
     return inUse(keys.username, keys.username.of(config) != null);
   }
 
-  /** The setting that supplies the password. */
   String passwordKey() {
     return tokens.areInUse()
         ? tokens.key()
         : inUse(keys.password, keys.password.of(config) != null);
   }
 
-  /** The setting that supplies the database number. */
   String databaseKey() {
     return inUse(keys.database, keys.database.of(config) != Keys.URI_DECIDES);
   }
@@ -224,7 +221,7 @@ public final class RedisSettings {
     return uri == null || uri.database() == null ? 0 : uri.database();
   }
 
-  /** Whether the settings specify the connections' name, even an empty one. */
+  /** Whether the client name is set, even if empty. */
   boolean hasClientName() {
     return keys.clientName.of(config) != null;
   }

@@ -37,8 +37,8 @@ public final class RedisSurvey {
   private static final int MAX_MEMBERS = 10;
 
   /**
-   * Matches the name of the placeholder consumer that a source creates only to store a stream's
-   * identifying tag.
+   * Matches the dummy consumer whose name stores a random tag, by which a source detects a
+   * recreated stream.
    */
   private static final Pattern TAG = Pattern.compile(".+-\\d+@[0-9a-f]+", Pattern.DOTALL);
 

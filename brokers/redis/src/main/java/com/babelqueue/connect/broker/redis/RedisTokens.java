@@ -38,8 +38,7 @@ final class RedisTokens {
   private final LongSupplier ticker;
 
   /**
-   * The latest token. Guarded by this, as is {@code refreshAt}, the ticker value of the next
-   * refresh.
+   * The latest token, due for refresh at ticker value {@code refreshAt}. Both are guarded by this.
    */
   private String latest = "";
 
@@ -74,7 +73,7 @@ final class RedisTokens {
   /**
    * Obtains a token for a new connection.
    *
-   * @throws BrokerException an outage, or the setting that the provider refuses
+   * @throws BrokerException for an outage or a refused setting
    */
   synchronized String fresh() throws BrokerException {
     try {

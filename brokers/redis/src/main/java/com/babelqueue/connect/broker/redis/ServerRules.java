@@ -19,8 +19,8 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * The limits of managed Redis services, and read-only probes for them. A probe that the user may
- * not run finds nothing; {@link #keepsApart} throws {@link JedisException} if its connection is
- * lost. Stateless.
+ * not run reports no problem; {@link #keepsApart} throws {@link JedisException} if its connection
+ * is lost. Stateless.
  */
 public final class ServerRules {
   /** The most arguments that ElastiCache Serverless accepts in a request. */

@@ -27,8 +27,7 @@ public record StreamEntry(String id, List<byte[]> fields) {
   /**
    * Reads an entry from a reply.
    *
-   * @param reply the id and the list of fields; a script that skipped the fields gives their size
-   *     instead
+   * @param reply the id, then the list of fields, or their size in bytes if they were not loaded
    */
   public static StreamEntry of(Object reply) {
     List<?> entry = (List<?>) reply;

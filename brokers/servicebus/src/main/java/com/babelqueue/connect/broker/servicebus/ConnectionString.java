@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * quote the string, since it holds an access key.
  */
 final class ConnectionString {
-  /** Service Bus's AMQP port. */
   static final int PORT = 5671;
 
   private static final int EMULATOR_PORT = 5672;

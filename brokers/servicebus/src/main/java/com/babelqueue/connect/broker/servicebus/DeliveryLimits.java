@@ -12,8 +12,8 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * Caches each entity's maximum delivery count, after which Service Bus dead-letters a message. The
- * entity's first message starts a background lookup, which needs the Manage permission. Until then,
- * or without that permission, Service Bus's default is assumed. Thread-safe.
+ * entity's first message starts a background lookup, which needs the Manage permission. Until the
+ * lookup succeeds, Service Bus's default is assumed. Thread-safe.
  */
 public final class DeliveryLimits {
   private static final int DEFAULT = 10;

@@ -25,8 +25,8 @@ public final class EntityCounts {
 
   /**
    * Whether the current response has no usable message counts. A throttled namespace omits the
-   * counts, and the SDK then reports 0. A topic's response is unusable too, since the SDK fails if
-   * a queue request returns a topic. Written by the HTTP client's thread.
+   * counts, and the SDK then reports 0. Also true if the entity is a topic, since the SDK fails
+   * when a queue request returns one. Written by the HTTP client's thread.
    */
   private volatile boolean uncounted;
 

@@ -80,7 +80,7 @@ final class EntraLogin {
 
   /**
    * The {@link RotatableConfig#credentialsVersion} and the certificate file's modification time
-   * from when {@link #credential} was built.
+   * when {@link #credential} was built.
    */
   private List<Long> builtFrom = List.of();
 

@@ -24,7 +24,7 @@ import javax.net.ssl.SSLSocket;
  * tunnel or handshake until it times out, and then reports only the timeout. Immutable.
  *
  * @param setting the key that holds the namespace's address
- * @param verifies whether the SDK verifies the certificate, which it does not for an emulator
+ * @param verifies whether the SDK verifies the certificate; false for an emulator
  */
 record HandshakeCheck(
     String setting, InetSocketAddress namespace, boolean verifies, HttpProxy proxy) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * fields carry the envelope's fields (ASB-1 to ASB-5). Stateless.
  */
 public final class ServiceBusBinding {
-  /** The application property with the envelope's schema version, which the version gate checks. */
+  /** The application property with the envelope's schema version, for the schema version check. */
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
   /**
@@ -47,8 +47,7 @@ public final class ServiceBusBinding {
   /**
    * Returns the bytes of a message's body. A data section is returned unchanged; {@link
    * WholeBodies} has already joined several sections into one. An AMQP value or sequence becomes
-   * UTF-8 text unless it is binary. This preserves the content, although a map or list is not an
-   * envelope.
+   * UTF-8 text unless it is binary. A map or list becomes JSON.
    */
   public static byte[] body(ServiceBusReceivedMessage message) {
     AmqpMessageBody body = message.getRawAmqpMessage().getBody();

@@ -53,8 +53,8 @@ public final class ServiceBusClients {
   public static final Duration SESSION_WAIT_MARGIN = Duration.ofMinutes(1);
 
   /**
-   * The link timeout, as a multiple of the operation timeout. The response that opens a link may be
-   * queued behind other links' messages.
+   * The timeout for opening a link, as a multiple of the operation timeout. The response that opens
+   * a link may be queued behind other links' messages.
    */
   private static final int LINK_TIMEOUT_FACTOR = 4;
 

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Classifies the Service Bus SDK's exceptions as transient or as a misconfiguration, and names the
- * setting to change. It decides by the AMQP condition and the link that failed. If a condition has
- * several causes, callers probe first; an error's wording is the last resort. Immutable.
+ * setting to change. It decides by the AMQP condition and the link that failed. If a condition is
+ * ambiguous, callers rule out causes with a probe; matching the error text is the last resort.
+ * Immutable.
  */
 public final class ServiceBusFailures {
   /** The failure reasons that affect only individual messages. */
@@ -47,8 +48,8 @@ public final class ServiceBusFailures {
   private static final String SESSION_ID = "SessionId";
 
   /**
-   * The word that appears beside the session id in the error for a batch whose messages belong to
-   * different partitions.
+   * The word that distinguishes the error for a batch with mixed partitions, which also contains
+   * {@link #SESSION_ID}.
    */
   private static final String MESSAGE_ID = "MessageId";
 
@@ -118,9 +119,8 @@ public final class ServiceBusFailures {
           : BrokerException.outage(message, failure);
     }
     if (isNotAllowed(failure)) {
-      // Either the receiver and the entity disagree about sessions, or the entity forwards its
-      // messages and cannot be
-      // read.
+      // Either the sessions setting does not match the entity, or the entity auto-forwards its
+      // messages and cannot be read.
       boolean ofSessions = reason(failure).toLowerCase(Locale.ROOT).contains("session");
       return BrokerException.unusable(
           ofSessions ? sessionsSetting : entitySetting, message, failure);
@@ -149,9 +149,9 @@ public final class ServiceBusFailures {
   }
 
   /**
-   * Whether Microsoft Entra or the management API responded with a refusal. The SDK also reports an
-   * authentication error if either service, or the machine's managed identity endpoint, does not
-   * respond.
+   * Whether Microsoft Entra or the management API responded with a refusal. The exception's type is
+   * not enough: the SDK uses the same type when these services or the managed identity endpoint do
+   * not respond.
    */
   private static boolean isRefusedLogin(@Nullable Throwable failure) {
     int status = status(failure);

@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * Builds Service Bus messages from envelopes, as {@link ServiceBusBinding} specifies (PRJ-5), and
  * from raw-format messages ({@link ServiceBusProperties}).
  *
- * <p>Numbers are AMQP numbers (ASB-1). The version is an {@code int}, the usual integer of the Java
- * and .NET SDKs, and readers must accept any width (GATE-5). The creation time and the delay need a
- * {@code long}. Blank and zero values are omitted (PRJ-2), and attempts are never projected. Other
- * headers cannot override envelope fields, and binary ones become strings, in Base64 if they are
- * not text (HDR-3, ASB-5).
+ * <p>Numbers are AMQP numbers (ASB-1). The schema version is an {@code int}, the usual integer of
+ * the Java and .NET SDKs, and readers must accept any width (GATE-5). The creation time and the
+ * delay need a {@code long}. Blank and zero values are omitted (PRJ-2), and {@code attempts} is
+ * never copied. Other headers cannot override envelope fields, and binary ones become strings, in
+ * Base64 if they are not text (HDR-3, ASB-5).
  *
  * @param message the message to send, or null if Service Bus can never accept it
  * @param unfit why Service Bus can never accept the message, or null if it can
@@ -109,8 +109,8 @@ public record ServiceBusProjection(
       }
     }
     if (!binary.isEmpty()) {
-      // With message.format=babelqueue, the sink runtime has not yet converted binary headers for
-      // this broker.
+      // Convert binary headers to text here, since with message.format=babelqueue the sink runtime
+      // does not.
       ServiceBusProperties.FIELDS
           .write(new MessageHead(MessageProperties.NONE, binary))
           .headers()
@@ -235,7 +235,7 @@ public record ServiceBusProjection(
   /**
    * The parts of a message other than its body.
    *
-   * @param envelope the envelope to project; null for a raw body (PRJ-3)
+   * @param envelope null if the body is not an envelope (PRJ-3)
    * @param headers the headers that are not envelope fields, sorted
    * @param properties the message's properties, which override the envelope's values and are
    *     overridden by sessionId, partitionKey, to and replyTo

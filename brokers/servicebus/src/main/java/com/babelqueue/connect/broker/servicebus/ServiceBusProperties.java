@@ -49,8 +49,9 @@ public final class ServiceBusProperties {
   private static final Pattern SYMBOL = Pattern.compile("[ -~]{1,255}");
 
   /**
-   * The body kinds that are sent as an AMQP value or sequence. A data section, the SDKs' default,
-   * has no kind. A null body is sent as an empty body, since the Java SDK cannot receive null.
+   * The body kinds that are sent as an AMQP value or sequence. Other bodies are sent as a data
+   * section, the SDKs' default. A null body is sent as an empty body, since the Java SDK cannot
+   * receive null.
    */
   private static final Set<BodyKind> KINDS =
       Set.of(BodyKind.TEXT, BodyKind.MAP, BodyKind.LIST, BodyKind.SEQUENCE, BodyKind.VALUE);

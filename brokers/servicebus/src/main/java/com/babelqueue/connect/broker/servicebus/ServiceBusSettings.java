@@ -155,7 +155,6 @@ public final class ServiceBusSettings {
     return Optional.ofNullable(connectionString).flatMap(ConnectionString::entityPath);
   }
 
-  /** Returns the key of the setting that holds the broker's address. */
   public String addressKey() {
     return connectionString == null && namespace().isPresent()
         ? NAMESPACE.key()
@@ -177,7 +176,7 @@ public final class ServiceBusSettings {
    * Checks that the namespace and any proxy are reachable, since the SDK would log a dozen lines
    * for each failed attempt.
    *
-   * @throws BrokerException an outage, or a refused certificate or proxy password
+   * @throws BrokerException for an outage, or a refused certificate or proxy password
    */
   public void tryAddress() throws BrokerException {
     Optional<InetSocketAddress> proxy = proxy().address();
@@ -270,7 +269,6 @@ public final class ServiceBusSettings {
         : AmqpTransportType.AMQP;
   }
 
-  /** The transports that can carry AMQP. */
   enum Transport {
     AMQP,
     WEBSOCKETS

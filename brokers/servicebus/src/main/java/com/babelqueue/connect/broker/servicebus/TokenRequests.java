@@ -18,7 +18,7 @@ import reactor.core.publisher.Sinks;
 /**
  * The HTTP client through which one Azure credential requests tokens. It reaches Microsoft Entra
  * through the connector's proxy, and the machine's identity endpoint directly, since no proxy can
- * reach that endpoint. It also records the two refusals whose status Azure's libraries drop: the
+ * reach that endpoint. It also records two HTTP errors whose status Azure's libraries discard: the
  * proxy's 407 and the identity endpoint's 400. Thread-safe.
  */
 final class TokenRequests implements HttpClient {
@@ -38,10 +38,7 @@ final class TokenRequests implements HttpClient {
    */
   private volatile @Nullable Throwable unreachable;
 
-  /**
-   * Emits the failures of requests to the Microsoft Entra host, without which no token can be
-   * issued.
-   */
+  /** Emits the failure of each request to the authority host that got no response. */
   private final Sinks.Many<Throwable> unanswered = Sinks.many().multicast().directBestEffort();
 
   /** The latest token, or null before the first one. Written by the credential's threads. */
@@ -98,8 +95,8 @@ final class TokenRequests implements HttpClient {
 
   /**
    * Fails at the second token request that gets no response, unless a valid token is held. The
-   * SDK's retries outlast the operation timeout, which would hide the cause. While a valid token is
-   * held, all retries run, since a failed renewal closes the links.
+   * SDK's retries outlast the operation timeout, which would hide the cause. A renewal of a still
+   * valid token keeps all its retries, since its failure would close the links.
    */
   private Mono<AccessToken> earlyFailure() {
     AccessToken token = latest;

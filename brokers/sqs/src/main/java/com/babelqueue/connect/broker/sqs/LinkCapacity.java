@@ -5,8 +5,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits the bytes in flight across concurrent SQS calls. The limit is what the network has
- * recently carried in half the call timeout. Calls share the bandwidth, so more calls would only
- * slow each other until all time out together. On a fast network the limit doubles with each round
+ * recently carried in half the call timeout. Calls share the bandwidth, so beyond that limit they
+ * would slow each other until all time out. On a fast network the limit doubles with each round
  * trip, and soon has no effect. Thread-safe.
  */
 public final class LinkCapacity {
@@ -74,7 +74,7 @@ public final class LinkCapacity {
       synchronized (LinkCapacity.this) {
         decay();
         inFlight -= expected;
-        // Spread the bytes evenly over the call's duration, so that the earlier part has decayed.
+        // Add the bytes as if spread evenly over the call, so that earlier bytes weigh less.
         double periods = Math.max(1, updatedAt - startNanos) / periodNanos;
         carried += bytes * -Math.expm1(-periods) / periods;
       }

@@ -54,8 +54,8 @@ public final class PackedAttribute {
    *
    * @param body the body's bytes
    * @param headers the attributes and the packed headers, with their data types, sorted by name
-   * @param fault why it could not be unpacked, in which case body and attributes are unchanged;
-   *     otherwise null
+   * @param fault why the message could not be unpacked, in which case body and attributes are
+   *     unchanged; otherwise null
    */
   public record Contents(SdkBytes body, List<NativeHeader> headers, @Nullable String fault) {}
 
@@ -69,7 +69,7 @@ public final class PackedAttribute {
    *
    * @param headers the headers to pack, with text or values that {@link AttributeValues#holds}
    *     accepts
-   * @param encoded the body if it went through {@link #encode}, otherwise null
+   * @param encoded the original body if it is sent through {@link #encode}, otherwise null
    */
   static MessageAttributeValue of(List<NativeHeader> headers, byte @Nullable [] encoded) {
     Map<String, Object> values = new LinkedHashMap<>();

@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName;
  * to SQS-5). Stateless.
  */
 public final class SqsBinding {
-  /** The attribute with the envelope's schema version, which the version gate checks. */
+  /** The attribute with the envelope's schema version, for the schema version check. */
   public static final String SCHEMA_VERSION = "bq-schema-version";
 
   /**

@@ -62,7 +62,7 @@ public final class SqsClients implements AutoCloseable {
   /** The retention assumed for a server that reports none: four days. */
   private static final String DEFAULT_RETENTION_SECONDS = "345600";
 
-  /** The signing region for SQS-compatible servers, which accept any region. */
+  /** The fallback signing region for SQS-compatible servers, which accept any region. */
   private static final String REGION_OF_OTHER_SERVERS = "us-east-1";
 
   /** Matches a redrive policy's {@code maxReceiveCount}, which may be a number or a string. */
@@ -93,7 +93,10 @@ public final class SqsClients implements AutoCloseable {
   private final SqsClient sqs;
   private final DirectClient direct;
 
-  /** The URL prefix of each account's queues, which saves a lookup for each further queue. */
+  /**
+   * The URL prefix of each account's queues, so that only an account's first queue needs
+   * GetQueueUrl.
+   */
   private final Map<String, String> urlPrefixes = new ConcurrentHashMap<>();
 
   private SqsClients(

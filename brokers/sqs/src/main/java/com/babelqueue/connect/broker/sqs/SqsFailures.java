@@ -21,9 +21,9 @@ import software.amazon.awssdk.services.sts.model.StsException;
 /**
  * Classifies SQS and STS failures as outages or as misconfigurations of a named setting.
  *
- * <p>Connection failures other than TLS faults, throttling and 5xx responses are outages. Most
- * other responses blame a setting, since a retry would be refused too. An unknown host is an
- * outage, because a DNS failure looks the same; its message names the keys that hold the address.
+ * <p>Throttling, 5xx responses and connection failures (except TLS faults) are outages. Most other
+ * responses blame a setting, since a retry would be refused too. An unknown host is an outage,
+ * because a DNS failure looks the same; its message names the keys that hold the address.
  *
  * <p>AWS echoes the signed headers, including the session token, when it refuses a signature. So
  * neither the text nor the exception of such a response is passed on. Thread-safe.
@@ -129,8 +129,8 @@ public final class SqsFailures {
   }
 
   /**
-   * Whether the error code of a call or batch entry concerns the queue's throttling or KMS key,
-   * even if SQS calls it the sender's fault.
+   * Whether the error code of a call or batch entry means throttling or a KMS key problem. Neither
+   * is the message's fault, even if SQS sets SenderFault.
    */
   public static boolean isOfQueue(String code) {
     return isThrottling(code) || code.toLowerCase(Locale.ROOT).startsWith("kms");
@@ -151,7 +151,6 @@ public final class SqsFailures {
     return matchingCode(failure, SqsFailures::isThrottling);
   }
 
-  /** Whether SQS says that the queue does not exist. */
   public static boolean isMissingQueue(SdkException failure) {
     return matchingCode(failure, MISSING_QUEUE::contains) != null;
   }

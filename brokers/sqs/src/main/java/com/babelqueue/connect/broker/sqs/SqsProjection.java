@@ -23,8 +23,7 @@ import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
  *
  * @param attributes by name, in that order, as {@link AttributeValues} writes them
  * @param dropped the headers that are not sent, which never include envelope fields
- * @param illegal the envelope field's attribute whose text has a character that SQS refuses; null
- *     if there is none
+ * @param illegal the name of an envelope attribute with a character that SQS refuses; null for none
  */
 public record SqsProjection(
     Map<String, MessageAttributeValue> attributes,
@@ -44,7 +43,7 @@ public record SqsProjection(
   /**
    * Builds a message's attributes.
    *
-   * @param envelope null for a body that is sent without projection (PRJ-3)
+   * @param envelope null if the body is not an envelope (PRJ-3)
    * @param headers the headers to send, sorted by name
    */
   public static SqsProjection of(@Nullable Envelope envelope, List<NativeHeader> headers) {
@@ -54,7 +53,8 @@ public record SqsProjection(
   /**
    * Builds a message's attributes, and puts what SQS cannot carry into the {@link PackedAttribute}.
    *
-   * @param encoded the body if it went through {@link PackedAttribute#encode}, otherwise null
+   * @param encoded the original body if it is sent through {@link PackedAttribute#encode},
+   *     otherwise null
    */
   public static SqsProjection packed(
       @Nullable Envelope envelope, List<NativeHeader> headers, byte @Nullable [] encoded) {
@@ -67,8 +67,8 @@ public record SqsProjection(
   }
 
   /**
-   * Builds a raw-format message's attributes. Its own headers take precedence over the {@link
-   * CarrierHeaders} for its properties.
+   * Builds a raw-format message's attributes. Within the limit of ten, its own headers take
+   * precedence over the {@link CarrierHeaders}, which carry its properties.
    */
   public static SqsProjection ofRaw(List<NativeHeader> headers) {
     return ofRaw(headers, MAX_ATTRIBUTES);

@@ -27,7 +27,7 @@ public final class SqsSettings {
   /** The default session name, under which CloudTrail records the role's calls. */
   private static final String DEFAULT_SESSION_NAME = "babelqueue-kafka-connect";
 
-  /** The value of {@code sqs.max.connections} that allows a connection for each calling thread. */
+  /** The value of {@code sqs.max.connections} that means no limit. */
   private static final int UNLIMITED_CONNECTIONS = 0;
 
   static final Setting<String> REGION =
@@ -109,10 +109,7 @@ public final class SqsSettings {
   /** SQS's longest wait in a long poll. */
   private static final Duration MAX_POLL_WAIT = Duration.ofSeconds(20);
 
-  /**
-   * The floor for {@link #calls}: a low connection limit never reduces the concurrent calls below
-   * this.
-   */
+  /** The lowest cap that {@link #calls} applies, however low the connection limit is. */
   private static final int MIN_CALLS = 16;
 
   private final AbstractConfig config;
@@ -244,8 +241,8 @@ public final class SqsSettings {
    * Caps a configured number of concurrent calls, such as sends, by the available connections.
    *
    * @param wanted the configured number of calls
-   * @param connections the connections available for these calls; {@link #checkConnections} reports
-   *     a number that is too low
+   * @param connections the connections available for these calls; see also {@link
+   *     #checkConnections}
    */
   public static int calls(int wanted, int connections) {
     return Math.min(wanted, Math.max(MIN_CALLS, connections));

@@ -2,8 +2,8 @@ package com.babelqueue.connect.broker.artemis.internal;
 
 /**
  * Decides, by size, whether the Qpid JMS client keeps a received message's body in memory. A
- * source's prefetch policy implements it, since that policy is the only object of the source that
- * reaches the client's decoder.
+ * source's prefetch policy implements this interface, since the source can pass no other object to
+ * the client's decoder.
  */
 @FunctionalInterface
 public interface BodyLimit {

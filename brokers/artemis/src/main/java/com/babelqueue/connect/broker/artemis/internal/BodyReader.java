@@ -16,8 +16,8 @@ import org.apache.qpid.proton.codec.FastPathDescribedTypeConstructor;
  *
  * <p>The body becomes one binary value for {@link InboundMessage}: a one-byte type tag, followed by
  * the content. The content is UTF-8 text, the concatenated data sections, or any other value in
- * AMQP's encoding. The result is not a data section, since the client decodes those as text under
- * many content types and fails on invalid text. Values are not decoded, so nesting depth is
+ * AMQP's encoding. The result is an AMQP value, since the client decodes data sections as text
+ * under many content types and fails on invalid text. Values are not decoded, so nesting depth is
  * unlimited.
  *
  * <p>Used only by the decoder's thread.
@@ -102,7 +102,8 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
   }
 
   /**
-   * Returns the length of a value's type and size prefix; zero unless it is binary, string or null.
+   * Returns how many bytes encode a value's type and size; zero unless the value is binary, string
+   * or null.
    */
   private static int prefix(Binary value) {
     return switch (code(value)) {

@@ -21,8 +21,8 @@ public abstract class ConsumerWindows implements JmsPrefetchPolicy {
   private final Map<String, JmsConsumerInfo> consumers = new ConcurrentHashMap<>();
 
   /**
-   * Sets an address's prefetch, which must be above zero. It applies to the next consumer, and to
-   * the running consumer unless that one has a prefetch of zero.
+   * Sets an address's prefetch, which must be above zero. It applies to later consumers, and to a
+   * running consumer whose prefetch is not zero.
    */
   public final void set(String address, int window) {
     windows.put(address, window);

@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.artemis.internal;
 import org.apache.qpid.jms.provider.amqp.message.AmqpMessageSupport;
 import org.apache.qpid.proton.amqp.Symbol;
 
-/** The annotations and content types by which a JMS consumer chooses a message's class. */
+/** The annotation values and content types by which a JMS consumer chooses a message's class. */
 public final class JmsTypes {
   public static final byte MESSAGE = AmqpMessageSupport.JMS_MESSAGE;
   public static final byte OBJECT_MESSAGE = AmqpMessageSupport.JMS_OBJECT_MESSAGE;

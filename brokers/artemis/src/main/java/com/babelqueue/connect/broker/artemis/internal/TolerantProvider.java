@@ -47,7 +47,7 @@ final class TolerantProvider extends AmqpProvider {
    */
   private volatile @Nullable ConsumerWindows windows;
 
-  /** Whether the thread's decoder is set up; owned by that thread. */
+  /** Whether the client thread's decoder is set up; owned by that thread. */
   private boolean prepared;
 
   /** The body limit; null for none. Written before connecting, read by the client's thread. */

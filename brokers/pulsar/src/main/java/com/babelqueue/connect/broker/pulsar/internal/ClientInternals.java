@@ -25,8 +25,8 @@ public final class ClientInternals {
   private final Method setQueueSize;
 
   /**
-   * Looks up the private members. This happens before a client connects, so that an unsupported
-   * version fails at once and not at some later message.
+   * Looks up the private members before any connection, so that an unsupported client version fails
+   * at startup.
    */
   ClientInternals() {
     try {

@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resizes the client's receiver queue for one subscription. The queue size determines how many flow
- * permits the broker gets. The client itself resizes the queue only for its own auto-scaling, which
- * has no limit across topics, so this class uses the internals of the client version in the plugin
- * jar.
+ * permits the broker gets. This class uses internals of the bundled client, since the only public
+ * alternative, auto-scaling, has no limit across topics.
  *
  * <p>Guarded by the receiver's lock.
  */
@@ -32,7 +31,9 @@ public final class ClientQueue {
    */
   private long lastDisconnect = -1;
 
-  /** Creates a queue that is sized by {@link ReceiverQueues#within}. */
+  /**
+   * Sizes the queues to prefetch about {@code share} messages; see {@link ReceiverQueues#within}.
+   */
   public ClientQueue(int share, int partitions) {
     this.sizes = ReceiverQueues.within(share, partitions);
     this.share = share;
@@ -53,7 +54,7 @@ public final class ClientQueue {
     return sizes.reserve();
   }
 
-  /** Returns {@link #reserve} minus the client's minimum capacity, in messages. */
+  /** Returns how many more messages the queues can hold than at their minimum size. */
   public int extra() {
     return sizes.reserve() - ReceiverQueues.least(partitions);
   }

@@ -7,8 +7,8 @@ import org.apache.pulsar.client.impl.crypto.MessageCryptoBc;
 import org.apache.pulsar.common.api.proto.MessageMetadata;
 
 /**
- * The client's decryption, extended to clear the encryption keys of a decrypted message. Otherwise
- * the client does not reveal whether a message was decrypted.
+ * The client's decryption, extended to remove the encryption keys from a decrypted message's
+ * metadata. Otherwise decrypted and still encrypted messages would look alike.
  */
 public final class Decryption extends MessageCryptoBc {
   public Decryption() {
@@ -21,8 +21,7 @@ public final class Decryption extends MessageCryptoBc {
       ByteBuffer payload,
       ByteBuffer decrypted,
       CryptoKeyReader keys) {
-    // A payload that does not match its metadata stays encrypted, since the client would discard
-    // it.
+    // Treat an undecodable payload as still encrypted; otherwise the client would discard it.
     boolean done =
         super.decrypt(metadata, payload, decrypted, keys)
             && EntryCheck.decodes(metadata.get(), decrypted);

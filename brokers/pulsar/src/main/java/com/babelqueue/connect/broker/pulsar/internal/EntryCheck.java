@@ -70,8 +70,8 @@ public final class EntryCheck {
   }
 
   /**
-   * Resets damaged metadata, which cannot be trusted. Only the message count is set, to account for
-   * the permits that the entry used.
+   * Resets damaged metadata, which cannot be trusted. Only the message count remains, so that the
+   * entry's flow permits can be returned.
    */
   private static Kind corrupt(MessageMetadata metadata, int messages) {
     metadata

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Marks a message that {@link GuardedConnection} made from a stored entry that the client must not
- * decode. The note, a message property, gives the reason and the entry's original metadata.
+ * decode. The note is a message property with the reason and the entry's original metadata.
  *
  * @param stored the entry's own metadata, without properties
  */
@@ -28,7 +28,7 @@ public record EntryNote(Kind kind, MessageMetadata stored) {
   public enum Kind {
     /** One chunk of a message. */
     CHUNK,
-    /** The entry would decompress to more than the source loads; its payload is omitted. */
+    /** The decompressed entry would exceed the source's size limit; its payload is omitted. */
     TOO_LARGE,
     /** The bytes are what the producer sent, but cannot be decompressed or split into messages. */
     UNDECODABLE,

@@ -38,8 +38,8 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
   private static final Duration DELETION_WAIT = Duration.ofSeconds(2);
 
   /**
-   * The size limit of {@link #latest}. That map would otherwise grow without limit, since closed
-   * producers are not reported and records may name any number of topics.
+   * The size limit of {@link #latest}, needed because closed producers are not removed from it and
+   * records may name any number of topics.
    */
   private static final int MAX_PARTITIONS = 10_000;
 
@@ -51,7 +51,6 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
     super(settings);
   }
 
-  /** Creates a client with a builder's settings. */
   public static ExistingTopicsClient of(ClientBuilder builder) throws PulsarClientException {
     return new ExistingTopicsClient(((ClientBuilderImpl) builder).getClientConfigurationData());
   }

@@ -39,7 +39,10 @@ public final class FailoverLookup implements LookupService {
     hosts = urls.stream().map(url -> lookupOf(client, url)).toList();
   }
 
-  /** Returns one host's lookup service. Over HTTP, the client reads the URL from its settings. */
+  /**
+   * Returns one host's lookup service. Temporarily changes the configured URL, since an HTTP lookup
+   * service reads its URL from there.
+   */
   private static LookupService lookupOf(PulsarClientImpl client, String url) {
     String all = client.getConfiguration().getServiceUrl();
     client.getConfiguration().setServiceUrl(url);
@@ -68,9 +71,8 @@ public final class FailoverLookup implements LookupService {
           response.exceptionallyCompose(
               failure -> {
                 Throwable cause = FutureUtil.unwrapCompletionException(failure);
-                // Do not fail over on a refusal: another host would refuse too, and an unreachable
-                // host's error would
-                // hide the reason.
+                // Do not fail over on a refusal: another host would refuse too, or be unreachable
+                // and hide the reason.
                 if (!PulsarClientException.isRetriableError(cause)
                     || cause instanceof PulsarClientException.AuthenticationException) {
                   return CompletableFuture.failedFuture(cause);

@@ -7,8 +7,8 @@ import org.apache.pulsar.client.impl.ConsumerImpl;
 
 /**
  * Lets paused consumers take turns sending flow permits to the broker. It is used when one message
- * from each consumer would not fit into memory. A consumer that receives nothing keeps its permit,
- * which no longer counts against the capacity after {@link #RESPONSE_TIME}.
+ * from each consumer would not fit into memory. A permit that yields no message within {@link
+ * #RESPONSE_TIME} stays with the broker, but no longer counts against the capacity.
  *
  * <p>Guarded by the receiver's lock.
  */

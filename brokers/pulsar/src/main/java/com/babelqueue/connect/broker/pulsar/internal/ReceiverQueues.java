@@ -10,8 +10,8 @@ package com.babelqueue.connect.broker.pulsar.internal;
  * cluster counts messages in any of these queues as delivered.
  *
  * @param size the client's receiver queue size, which applies to each queue but the common one
- * @param reserve the most messages in all queues together; a producer's batch, which arrives whole,
- *     may exceed it
+ * @param reserve the most messages in all queues together; a producer's batch arrives whole and may
+ *     exceed this number
  */
 public record ReceiverQueues(int size, int reserve) {
   /** The client's minimum size of the common queue. */

@@ -10,7 +10,7 @@ import org.apache.pulsar.common.schema.SchemaInfo;
 
 /**
  * Reads and registers topic schemas, with only a consumer's or producer's permissions. The client's
- * public API does so only while decoding or encoding messages. Stateless.
+ * public API accesses schemas only while decoding or encoding messages. Stateless.
  */
 public final class SchemaRegistry {
   private SchemaRegistry() {}

@@ -126,7 +126,7 @@ public final class SourceClient extends PulsarClientImpl {
                   first.getTopicNames().stream()
                       .map(topic -> probe(settings, schema, topic))
                       .toList();
-              // If there are no topics to probe, the listing itself failed.
+              // No topics to probe means that listing the pattern's topics failed.
               return probes.isEmpty()
                   ? CompletableFuture.failedFuture(failure)
                   : FutureUtil.waitForAll(probes)

@@ -47,13 +47,13 @@ public final class BinaryStrings {
   /** The field that holds the timestamp property as a number if it overflows a {@code Date}. */
   public static final String TIMESTAMP = "timestamp";
 
-  /** The header for a timestamp property that is too large for the broker-neutral timestamp. */
+  /** The record header that carries a timestamp property that overflows a {@code Date}. */
   public static final String TIMESTAMP_HEADER = "mq_raw_timestamp";
 
   /** The field for the whole encoded header table, present along with {@link #NAMED_HEADERS}. */
   private static final String TABLE = "table";
 
-  /** The field for the encoded headers that need {@link ExactTables}. */
+  /** The field with the wire bytes of just those headers that need {@link ExactTables}. */
   public static final String NAMED_HEADERS = "binary.headers";
 
   /** The basic properties in wire order, which is also the order of their flags. */

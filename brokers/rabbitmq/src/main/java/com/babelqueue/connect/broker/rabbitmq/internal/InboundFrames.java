@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Filters the frames between a connection's socket and the client, so that no single message ends
- * the connection or exhausts the heap. The broker would redeliver that message on the next
- * connection, and count a delivery for everything else in flight.
+ * the connection or exhausts the heap. The broker would redeliver such a message after each
+ * reconnect, and raise the delivery count of all messages in flight.
  *
  * <p>One for each connection; only the client's reading thread reads frames.
  */

@@ -23,9 +23,9 @@ import redis.clients.jedis.util.RedisOutputStream;
  * element's size in advance. A {@link SkippedValue} replaces each skipped value.
  *
  * <p>The connection also waits longer for responses to large requests. A write returns once its
- * bytes are buffered, so a request that timed out in transit could arrive and be duplicated by the
- * retry. Large requests also use a larger write buffer until they are flushed. Used by one thread
- * at a time.
+ * bytes are buffered, so the request could otherwise time out in transit, still arrive, and be
+ * duplicated by the retry. Large requests also use a larger write buffer until they are flushed.
+ * Used by one thread at a time.
  */
 public class BoundedConnection extends Connection {
   /** Values up to this many bytes, such as ids, are read regardless of the limit. */
@@ -38,7 +38,10 @@ public class BoundedConnection extends Connection {
 
   private static final int MAX_TRANSIT_SECONDS = 60;
 
-  /** The large buffer's size: the most that the JDK passes to the operating system in one call. */
+  /**
+   * The write buffer's size for large requests: the most that the JDK passes to the operating
+   * system in one call.
+   */
   private static final int WRITE_BUFFER = 128 * 1024;
 
   /** The source of the socket; null while the superclass's constructor authenticates. */
@@ -67,7 +70,7 @@ public class BoundedConnection extends Connection {
     this.sockets = sockets;
   }
 
-  /** Skips values larger than this from now on. */
+  /** Skips values larger than this many bytes from now on. */
   public final void limit(long bytes) {
     largest = Math.max(ALWAYS_READ, bytes);
   }

@@ -7,8 +7,8 @@ import java.lang.reflect.Constructor;
 import java.util.UUID;
 
 /**
- * Copies messages without their body, so that the copies can still be settled. The SDK settles only
- * its own message type, which has no public constructor. Stateless.
+ * Copies a message without its body; the copy can still be settled. The SDK settles only its own
+ * message type, which has no public constructor. Stateless.
  */
 public final class BodilessMessages {
   private static final PrivateField TOKEN =

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
 /**
- * Adds timeouts to the two requests for which the SDK waits for ever when it opens or reopens a
- * link: {@code put-token} and a receiver's {@code attach}. Stateless.
+ * Adds timeouts to the requests that open or reopen a link: {@code put-token} and a receiver's
+ * {@code attach}. The SDK would wait for ever. Stateless.
  */
 public final class LinkDeadlines {
   private static final PrivateField TOKENS =

@@ -44,8 +44,8 @@ public final class ManagementChannels {
       if (CACHE.isSet(stack)) {
         return build.get();
       }
-      // The first client is discarded: it creates the connection cache, and captures the cache's
-      // connection source before this class can wrap that source.
+      // Build a throwaway client to create the connection cache. Only clients built after observe()
+      // use the wrapped cache.
       C first = build.get();
       try {
         if (CACHE.isSet(stack)) {

@@ -76,9 +76,9 @@ public final class SdkInternals {
 
   /**
    * Extends the SDK's timeout for accepting a session well beyond the server-side timeout. By
-   * default the margin is one second, which must also cover earlier round trips, and the SDK cannot
-   * cancel its request. A session granted later stays locked with no receiver (azure-sdk-for-java
-   * pull request 42838).
+   * default the margin is one second, which the round trips before the request also use up. The SDK
+   * cannot cancel a timed-out request, so a session granted late stays locked with no receiver
+   * (azure-sdk-for-java pull request 42838).
    */
   public static void outwaitService(ServiceBusSessionReceiverAsyncClient client, Duration margin) {
     Object acquirer = ACQUIRER.get(client);

@@ -38,8 +38,8 @@ import reactor.core.scheduler.Schedulers;
  * first. An unreadable section, such as lists nested too deeply, makes the library close the link
  * or drop the message, which is then redelivered ahead of all others. A null body, on which the SDK
  * fails, has the same effect. None of this is configurable. So each thread's decoder gets new
- * section readers, which join the sections of one body, replace an unreadable body or application
- * properties with the raw bytes, and replace null with an empty section or {@link #NULL_BODY}.
+ * section readers. They join a body's sections, keep an unreadable body or application properties
+ * as raw bytes, and replace null with an empty section or {@link #NULL_BODY}.
  */
 public final class WholeBodies {
   /** The placeholder for a null body, which the SDK cannot represent. */

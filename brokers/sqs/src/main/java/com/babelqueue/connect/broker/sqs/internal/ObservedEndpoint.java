@@ -9,8 +9,8 @@ import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
 
 /**
- * Records the endpoint to which the SDK's client sends its requests. Direct calls use the same
- * endpoint, so FIPS, dual-stack, partitions and {@code AWS_ENDPOINT_URL} apply to direct calls too.
+ * Records the endpoint to which the SDK's client sends its requests. {@link DirectClient} uses the
+ * same endpoint, and so honours FIPS, dual-stack, AWS partitions and {@code AWS_ENDPOINT_URL}.
  * Thread-safe.
  */
 public final class ObservedEndpoint implements ExecutionInterceptor {
@@ -48,7 +48,7 @@ public final class ObservedEndpoint implements ExecutionInterceptor {
   }
 
   /**
-   * The target of direct calls.
+   * Where {@link DirectClient} sends its calls.
    *
    * @param post a request template with the URL and the common headers
    * @param region the region that requests are signed for

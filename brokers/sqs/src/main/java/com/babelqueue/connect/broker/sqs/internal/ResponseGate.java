@@ -14,7 +14,8 @@ import software.amazon.awssdk.http.SdkHttpResponse;
 
 /**
  * Delays reading an HTTP response's body until the source has capacity for it. SQS has no byte
- * limit for a receive, so the limit is enforced after the response's headers arrive (SOURCE-3).
+ * limit for a receive, so the source enforces its own after the response's headers arrive
+ * (SOURCE-3).
  */
 @FunctionalInterface
 public interface ResponseGate {

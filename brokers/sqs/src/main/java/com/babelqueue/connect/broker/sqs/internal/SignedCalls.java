@@ -138,8 +138,8 @@ final class SignedCalls {
   }
 
   /**
-   * Returns the signed request. A busy queue's receives are identical within a second, so the last
-   * signature is reused.
+   * Returns the signed request. An identical receive request within the same second reuses the last
+   * signature.
    */
   private HttpExecuteRequest signed(String action, byte[] body) {
     Unsigned call =
