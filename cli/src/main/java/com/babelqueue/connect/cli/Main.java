@@ -50,8 +50,8 @@ import picocli.CommandLine.ScopeType;
     })
 public final class Main {
   /**
-   * The environment variable that gives each option its default. --worker and --bootstrap-server
-   * are absent, since they resolve their own defaults.
+   * Maps an option to the environment variable that supplies its default. --worker and
+   * --bootstrap-server are absent, since they resolve their own defaults.
    */
   private static final Map<String, String> VARIABLES =
       Map.of(

@@ -1,6 +1,6 @@
 /**
  * The command line {@code babelqueue-connect}. Start with {@link com.babelqueue.connect.cli.Main},
- * which lists the commands; each subpackage covers one subject.
+ * which lists the commands.
  */
 @NullMarked
 package com.babelqueue.connect.cli;

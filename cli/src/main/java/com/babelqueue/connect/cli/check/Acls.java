@@ -95,8 +95,7 @@ final class Acls {
   }
 
   /**
-   * Returns the topics that the source writes for a queue. Variables that only a running task can
-   * resolve stay in the names.
+   * Returns the topics that the source writes for a queue, with runtime variables left unresolved.
    */
   private List<String> topicsOf(String queue) {
     SourceTopics source = new SourceTopics(connector.view());
@@ -232,7 +231,7 @@ final class Acls {
     String prefix = name.replaceFirst("(\\*|\\$\\{).*", "");
     String resource = kind.equals(GROUP) ? "group" : "topic";
     if (prefix.isEmpty() || PLACEHOLDER.matcher(name).find()) {
-      // Only a note, since a prefixed grant would cover all topics, or those of every environment.
+      // Adds only a note: the known prefix is empty, or may be shared by several environments.
       notes.add(
           "Also grant %s to %s on the %ss that match %s."
               .formatted(

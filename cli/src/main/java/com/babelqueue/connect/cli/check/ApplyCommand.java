@@ -113,8 +113,8 @@ public final class ApplyCommand implements Callable<Integer> {
   }
 
   /**
-   * Applies all changes before waiting, since a connector may become healthy only once another
-   * runs.
+   * Applies all changes before waiting, since one connector's health may depend on another
+   * connector.
    */
   private int apply(Inspection inspection, FileSet files) throws InterruptedException {
     Map<String, String> changes = new LinkedHashMap<>();

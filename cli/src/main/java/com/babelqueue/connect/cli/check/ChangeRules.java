@@ -121,8 +121,8 @@ final class ChangeRules {
   }
 
   /**
-   * Returns the queues that a setting names after the update. A third-party connector's key is
-   * first translated to ours.
+   * Returns the queues listed in a setting after the update. A third-party connector's key is first
+   * translated to ours.
    */
   private Stream<String> successors(String key) {
     if (before.isOurs()) {
@@ -156,8 +156,7 @@ final class ChangeRules {
                 queue.state != State.MISSING
                     && queue.state != State.CREATED
                     && !queue.name.matches("(?s).*(\\*|\\$\\{).*"))
-        // If the broker did not describe the queue, its name may be a topic pattern and not a
-        // queue.
+        // An entry that the broker did not describe may be Pulsar's topic pattern itself.
         .filter(queue -> queue.state != null || before.setting(PATTERN_KEY).isEmpty())
         .filter(queue -> queue.ours().filter(own -> own.state == State.CREATED).isEmpty())
         .flatMap(

@@ -30,7 +30,9 @@ final class CheckReport {
   private final Terminal terminal;
   private final Path file;
 
-  /** Whether this file was the only argument. Otherwise each finding names the file. */
+  /**
+   * Whether this file was the only argument. Otherwise printed findings begin with the file's name.
+   */
   private final boolean alone;
 
   /**
@@ -42,7 +44,7 @@ final class CheckReport {
   private final Map<String, Description> descriptions = new LinkedHashMap<>();
   private final Map<String, ProducerTip> tips = new LinkedHashMap<>();
 
-  /** The checks that were skipped, each with its reason. */
+  /** The skipped checks, each with its reason. */
   private final Set<String> unchecked = new LinkedHashSet<>();
 
   /** Notes that concern no particular setting. */
@@ -55,8 +57,7 @@ final class CheckReport {
   }
 
   /**
-   * Adds findings, except those that an earlier problem covers, since the worker's validation may
-   * report the same mistake again.
+   * Adds findings, except those that repeat an earlier problem, as the worker's validation may do.
    */
   void add(String connector, List<Finding> found) {
     Set<Finding> known = findings.computeIfAbsent(connector, name -> new LinkedHashSet<>());

@@ -31,7 +31,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
   /** The number of queues above which a summary replaces the list. */
   private static final int MAX_ROWS = 10;
 
-  /** The maximum number of subscriptions, consumers or queues that one list names. */
+  /** The maximum number of subscriptions, consumers or queues printed per list. */
   private static final int MAX_NAMED = 5;
 
   private static final String EMPTY_LIST = "empty or missing";
@@ -64,7 +64,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
         + routes().map(text -> "; " + text).orElse("");
   }
 
-  /** Returns the file's routing key and bindings, which no validation can verify. */
+  /** Returns the configured RabbitMQ routing key and bindings, which validation cannot verify. */
   private Optional<String> routes() {
     List<String> routes = new ArrayList<>();
     String key = connector.setting(ROUTING_KEY);

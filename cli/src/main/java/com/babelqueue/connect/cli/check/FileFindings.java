@@ -53,8 +53,8 @@ final class FileFindings {
   private final CheckReport report;
 
   /**
-   * The queues by connector name, for our broker connectors whose validation passed or described
-   * their queues.
+   * The queues of our broker connectors, by connector name; absent if validation failed without
+   * describing them.
    */
   private final Map<String, SurveyResult> surveys = new HashMap<>();
 
@@ -303,7 +303,7 @@ final class FileFindings {
     return finding.setting().replaceFirst("^((transforms|predicates)\\.[^.]+)\\..*", "$1");
   }
 
-  /** Asks the worker for the queues of a source, without reporting its findings. */
+  /** Asks the worker for a source's queues, ignoring validation errors and warnings. */
   static SurveyResult survey(Worker worker, ConnectorState source) throws InterruptedException {
     Map<String, String> config = source.configAsking(CheckKey.WARNINGS, CheckKey.QUEUES);
     try {

@@ -26,7 +26,7 @@ final class PublicSettings {
           "(?i)header(?!s\\.(include|exclude|format|metadata|rename|types)$)"
               + "|(literal|static\\.value|account\\.?key|key\\.?file|pass|pwd)$");
 
-  /** Matches credentials or a query in an address, a key in PEM or JSON, or an HTTP header. */
+  /** Matches a URL with credentials or a query, a PEM or JSON key, or an authorization header. */
   private static final Pattern RISKY_VALUE =
       Pattern.compile(
           "(?is)\\S@|(//|jdbc:).*[?;#]|-----BEGIN|\\b(bearer|basic) "

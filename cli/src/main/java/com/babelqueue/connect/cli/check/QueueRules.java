@@ -52,8 +52,8 @@ final class QueueRules {
   }
 
   /**
-   * Warns that a source's queues already have consumers, unless those may be tasks of this Connect
-   * cluster.
+   * Warns if a source's queues already have consumers, unless those may be this Connect cluster's
+   * tasks.
    */
   List<Finding> otherConsumers() {
     List<String> counts =
@@ -120,8 +120,8 @@ final class QueueRules {
   }
 
   /**
-   * Warns if the source would create a subscription beside one that a source used earlier, as after
-   * a rename. Does not warn if another source still reads the old subscription into a different
+   * Warns if the source would create a new subscription although an earlier source used another, as
+   * after a rename. Exempts old subscriptions that another source still reads into a different
    * Kafka topic.
    */
   private Optional<Finding> newGroup(QueueFacts queue) {

@@ -32,8 +32,8 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
   }
 
   /**
-   * Whether the source receives what a sink sends to a destination, also through a Service Bus
-   * topic or an Artemis address.
+   * Whether the source receives a destination's messages, directly or through a Service Bus topic
+   * or Artemis address.
    */
   boolean receives(QueueAddress destination) {
     String parent =
@@ -63,7 +63,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
    * Returns the remedy for a source that shares its messages with another consumer, which may be
    * the same source under its old name.
    *
-   * @param stop the action that ends the sharing, without a full stop
+   * @param stop the remedy's first sentence, without its period
    */
   static String remedyForSharing(ConnectorState source, String stop) {
     return source.subscription().isEmpty()

@@ -80,7 +80,7 @@ final class Topology {
     neededQueues.stream().filter(queue -> !queue.source().isStopped()).forEach(queues::add);
     queues.forEach(queue -> topics.add(queue.topicFor(queue.address())));
     sinks.forEach(sink -> addHops(sink, topics));
-    // A wildcard source writes topics that no setting names, and topics.regex may match them.
+    // Second pass: topics.regex may match topics that a wildcard source derives from queue names.
     hops.forEach(hop -> topics.add(hop.to()));
     sinks.forEach(sink -> addHops(sink, topics));
   }
@@ -158,7 +158,7 @@ final class Topology {
   }
 
   /**
-   * Whether a source may be meant to replace an earlier source that used this subscription.
+   * Whether {@code source} may be the replacement of an earlier source that used this subscription.
    *
    * @param ofSource whether the broker shows that a source has used the subscription
    */

@@ -39,8 +39,8 @@ final class BacklogRules {
   private static final Duration HISTORY_AGE = Duration.ofHours(1);
 
   /**
-   * A backlog of this size can fill a queue, so it causes a warning at any age, unless our sources
-   * write the topics.
+   * The backlog size that causes a warning at any age, since it can fill a queue. Topics written by
+   * our sources are exempt.
    */
   private static final long LARGE_BACKLOG = 1_000;
 
@@ -227,7 +227,10 @@ final class BacklogRules {
                 + "."));
   }
 
-  /** Checks that the latest records would get a group or session; see {@link GroupRules#ofSink}. */
+  /**
+   * Checks that the latest records would get a message group or session id; see {@link
+   * GroupRules#ofSink}.
+   */
   List<Finding> ofMessageGroups(@Nullable String sessions, boolean fed)
       throws InterruptedException {
     GroupRules.Sample sample;

@@ -44,7 +44,9 @@ public final class ClusterTopicRules {
    */
   private final Optional<Boolean> brokersCreate;
 
-  /** The topics that the first record of a source will create; {@code *} stands for any text. */
+  /**
+   * The topics that are created when a source first writes to them; {@code *} stands for any text.
+   */
   private final Set<String> toBeCreated = new HashSet<>();
 
   /** The topics that our sources on the same workers write. */
@@ -53,7 +55,7 @@ public final class ClusterTopicRules {
   /** The topics that our sources fill from FIFO queues or sessions. */
   private final Set<String> fedWithGroups = new HashSet<>();
 
-  /** A Kafka lookup that yields only warnings and notes. */
+  /** An optional check that queries Kafka and yields only warnings and notes. */
   private interface Observation {
     List<Finding> findings() throws BrokerException, InterruptedException;
   }
@@ -101,7 +103,7 @@ public final class ClusterTopicRules {
         .forEach(topic -> toBeCreated.add(topic.replace(ANY, "*")));
   }
 
-  /** Reports configured topics that are missing or look misspelt, without contacting Kafka. */
+  /** Reports configured topics that are missing or look misspelt, from the snapshot alone. */
   public List<Finding> missing(ConnectorState connector)
       throws BrokerException, InterruptedException {
     Set<String> named = connector.namedTopics().keySet();
@@ -127,8 +129,8 @@ public final class ClusterTopicRules {
   }
 
   /**
-   * Reports missing topics, conflicts with the topics' settings, and what would happen to the
-   * topics' records.
+   * Reports missing topics, conflicts with topic settings, and warnings about record order and
+   * backlog.
    *
    * @param deployed the worker's connectors; null if they could not be listed
    */

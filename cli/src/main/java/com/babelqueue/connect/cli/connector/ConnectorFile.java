@@ -37,10 +37,7 @@ public final class ConnectorFile {
 
   private static final Pattern RESOURCE = Pattern.compile("(?m)^(apiVersion|kind): ");
 
-  /**
-   * Matches the keys that users write in place of JSON comments. Duplicates of such keys are
-   * allowed.
-   */
+  /** Matches JSON keys used as comments, such as {@code _comment}, which may be repeated. */
   private static final Pattern COMMENT =
       Pattern.compile("(?is)(\\P{Alpha}.*)?|.*comment.*|(note|description|doc|todo)s?\\d*");
 
@@ -62,7 +59,7 @@ public final class ConnectorFile {
   /**
    * One connector of a file.
    *
-   * @param initialState empty unless the file asks for one, such as PAUSED
+   * @param initialState the requested state, such as PAUSED; empty for none
    */
   public record Entry(Map<String, String> settings, Form form, String initialState) {
     public ConnectorState connector() {

@@ -112,7 +112,6 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return state().matches("PAUSED|STOPPED");
   }
 
-  /** Whether the connector has not failed, and is neither paused nor stopped. */
   public boolean isActive() {
     return !hasFailed() && !isPaused();
   }
@@ -183,8 +182,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   /**
-   * Whether the consumer group's lag is meaningful. It is not for a redrive connector, whose offset
-   * stays at the first dead letter that it skipped.
+   * Whether the consumer group's lag is meaningful. False for a redrive connector, whose offset
+   * stays at the first skipped dead letter.
    */
   public boolean hasLag() {
     return type().equals("sink") && !isRedrive();
@@ -223,7 +222,6 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return view.transforms().mayRoute();
   }
 
-  /** Returns the settings that hold the broker's address. */
   public Map<String, String> brokerAddress() {
     Map<String, String> address = new HashMap<>(config());
     address.keySet().retainAll(broker().addressKeys());
@@ -237,8 +235,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
 
   /**
    * Whether a healthy source may wait long for Connect to confirm a record. An exactly-once worker
-   * confirms records only when a transaction commits. A dropped record starts no transaction, so it
-   * waits for the transaction of a later record (CONNECT-15).
+   * confirms only at transaction commit. A filtered-out record starts no transaction, so its
+   * confirmation waits for a later record's transaction (CONNECT-15).
    */
   public boolean mayAwaitTransaction() {
     return commitsByInterval()

@@ -23,7 +23,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
  * Kafka's own definitions of a connector's settings, from the Kafka version that the command line
- * bundles. Only this class may use Kafka's internal APIs; bundling fixes their version. Stateless.
+ * bundles. Only this class may use Kafka's internal APIs; bundling pins their version. Stateless.
  */
 public final class KafkaDefinitions {
   public static final String PRODUCER = "producer.override.";

@@ -29,8 +29,8 @@ import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * Reads YAML as kubectl does: with aliases and merge keys, and with its rules for unquoted values,
- * by which {@code no} is false and {@code 010} is 8. An instance converts one document.
+ * Reads YAML as kubectl does: with aliases and merge keys, and with YAML 1.1's unquoted values,
+ * where {@code no} is false and {@code 010} is 8. An instance converts one document.
  */
 final class KubernetesYaml {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -81,7 +81,7 @@ final class KubernetesYaml {
           ? unquoted(scalar.getValue())
           : NODES.textNode(scalar.getValue());
     }
-    // An alias inside the node that it refers to becomes null.
+    // A recursive alias becomes null.
     converted.put(node, NODES.nullNode());
     JsonNode result =
         node instanceof MappingNode mapping ? object(mapping) : array((SequenceNode) node);

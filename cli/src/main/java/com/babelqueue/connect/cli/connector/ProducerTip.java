@@ -77,7 +77,7 @@ public record ProducerTip(Map<String, String> settings, String remark) {
   }
 
   /**
-   * Returns the advice of {@code check --json}; empty unless other settings would make the
+   * Returns the tuning advice for {@code check --json}; empty unless other settings would make the
    * connector faster.
    *
    * @param kafka null if the topics cannot be looked up

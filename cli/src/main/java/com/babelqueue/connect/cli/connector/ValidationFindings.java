@@ -39,7 +39,7 @@ public final class ValidationFindings {
       List<String> errors = CheckKey.isOne(key) ? List.of() : value.errorMessages();
       String doc = Objects.requireNonNullElse(docs.apply(key), "");
       for (String error : errors) {
-        // Our messages begin with their setting, which the finding already names.
+        // Strips the leading setting name, which the finding prints anyway.
         String message = error.replaceFirst("^" + Pattern.quote(key + ": "), "");
         // Skips the second error that arises when Connect validates null in place of an unparsable
         // value.
@@ -112,7 +112,7 @@ public final class ValidationFindings {
   }
 
   /**
-   * Suggests an existing queue for a misspelt name. When a source's validation rejects a queue, it
+   * Suggests an existing queue for a misspelt name. A source validation that rejects a queue
    * returns the broker's queues as recommended values.
    */
   private static Optional<String> similarQueue(ConfigValue refused, ConnectorState connector) {

@@ -23,7 +23,7 @@ public final class Secrets {
           "(?i)password|passwd|passphrase|secret|token|credential|authorization|cookie|jaas"
               + "|connection.string|(api|access|private|keystore).?key|auth.params|user.info|sas.key$");
 
-  /** Matches setting names that only describe a secret, such as its file or type. */
+  /** Matches settings that hold a secret's metadata, such as its file or type. */
   private static final Pattern ABOUT_SECRET =
       Pattern.compile("(?i)[._-](url|endpoint|file|location|provider|class|type|method|ms)$");
 
@@ -66,7 +66,7 @@ public final class Secrets {
     return NAME.matcher(name).find() && !ABOUT_SECRET.matcher(name).find();
   }
 
-  /** Whether a setting holds a header value to set or match. Such a value may be a token. */
+  /** Whether a setting holds a message header's value, which may be an access token. */
   public static boolean holdsHeaderValue(String key, Map<String, String> settings) {
     String content = settings.get(key.replaceFirst("values$", "content"));
     return key.equals("headers.set")
@@ -133,8 +133,8 @@ public final class Secrets {
   }
 
   /**
-   * Returns a regex that matches a secret, except inside a longer word. A secret that equals a
-   * {@link #NAMING} value matches only after "password", "secret" or "token".
+   * Returns a regex that matches a secret, except inside a longer word. A secret that equals a name
+   * (see {@link #NAMING}) matches only after "password", "secret" or "token".
    */
   private String occurrenceOf(String secret) {
     // Matches whole words only, since a short password occurs inside many words.

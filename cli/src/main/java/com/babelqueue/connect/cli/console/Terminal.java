@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes to standard output and standard error. All output except that of {@link #bytes} and {@link
  * #writer} has its control characters escaped. Methods that print sentences mask secrets, except
- * {@link #note(List)}. Colour, wrapping and the progress bar are for a terminal only. For one
- * thread.
+ * {@link #note(List)}. Colour, wrapping and progress lines are off when output is redirected. For
+ * one thread.
  */
 public final class Terminal {
   private static final int DEFAULT_COLUMNS = 80;
@@ -173,7 +173,6 @@ public final class Terminal {
     say(Style.PLAIN, indent, text);
   }
 
-  /** Prints styled prose, with each line indented. */
   public void say(Style style, String indent, String text) {
     TextWidth.wrap(safe(text), columns() - indent.length())
         .forEach(line -> print(indent + styled(style, line)));
@@ -227,7 +226,7 @@ public final class Terminal {
   }
 
   /**
-   * Makes {@link #json} add to a list instead of printing, for a command with several results. Null
+   * Makes {@link #json} append to a list instead of printing, so that results can be combined. Null
    * restores printing.
    */
   public void collectJson(@Nullable ArrayNode list) {
@@ -277,7 +276,6 @@ public final class Terminal {
     lines.forEach(line -> err.print(escaped(line) + '\n'));
   }
 
-  /** Prints an error line on standard error. */
   public void error(String text) {
     note(List.of("error: " + safe(text)));
   }

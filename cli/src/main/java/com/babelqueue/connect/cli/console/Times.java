@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses and formats times and durations for people. Stateless. */
+/** Parses and formats human-readable times and durations. Stateless. */
 public final class Times {
   private static final Pattern SPAN = Pattern.compile("(\\d{1,5})([smhd]?)");
 

@@ -4,7 +4,6 @@ import com.babelqueue.connect.cli.console.Context;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The {@code dlq} command group. */
 @Command(
     name = "dlq",
     description = "List, show and redrive dead letters.",

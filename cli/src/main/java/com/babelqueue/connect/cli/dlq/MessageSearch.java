@@ -30,7 +30,7 @@ final class MessageSearch {
   /** How many bodies could not be searched, since they are too large or lack parts. */
   private long unsearched;
 
-  /** Returns a message's ids, starting with the id that its producer most likely knows. */
+  /** Returns a message's ids, with producer-assigned ids before the broker's. */
   static Stream<String> idsOf(StoredDeadLetter letter) {
     return Stream.of(
             letter.envelope() == null ? null : letter.envelope().id(),

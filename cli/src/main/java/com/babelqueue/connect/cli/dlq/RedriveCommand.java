@@ -230,8 +230,8 @@ final class RedriveCommand extends TopicCommand {
                 + " that the redrive ledger lacks, so --after-connector has no effect.");
       }
     }
-    // Only a hint is printed: a group whose offsets the ledger lacks may be an earlier redrive, or
-    // just a sink that forwards dead letters.
+    // Other groups only get a hint: their offsets may come from an earlier redrive, or from a sink
+    // that forwards dead letters.
     try {
       for (String id : kafka.admin().groups()) {
         if (id.startsWith("connect-") && !ledger.offsetsWithoutLedger(id).isEmpty()) {

@@ -32,7 +32,7 @@ final class RedriveSummary {
     this.json = json;
   }
 
-  /** Whether a dead letter that the user asked for could not be redriven. */
+  /** Whether a selected dead letter could not be redriven. */
   boolean hasProblems() {
     return Stream.of(Skip.NO_SINK, Skip.NO_TARGET, Skip.INCOMPLETE, Skip.TOO_LARGE, Skip.TYPED)
         .anyMatch(report.skipped()::containsKey);

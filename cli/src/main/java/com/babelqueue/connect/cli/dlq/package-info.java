@@ -1,6 +1,6 @@
 /**
- * The commands for dead letters. Start with {@link com.babelqueue.connect.cli.dlq.DlqCommand}. The
- * redrive connector's code parses and redrives dead letters.
+ * The commands for dead letters. Start with {@link com.babelqueue.connect.cli.dlq.DlqCommand}.
+ * Parsing and redriving reuse the redrive connector's code.
  */
 @NullMarked
 package com.babelqueue.connect.cli.dlq;

@@ -31,7 +31,7 @@ final class Assumptions {
     List<String> lines = new ArrayList<>();
     BrokerFacts broker = source.broker();
     String queues = String.join(", ", source.queues());
-    // Reading a stream removes no messages, and each source has its own position by default.
+    // Streams need no warning about removed messages: by default each source has its own position.
     if (!broker.readsStreams(source)) {
       String subscription = broker.subscriptionOf(source);
       lines.add(

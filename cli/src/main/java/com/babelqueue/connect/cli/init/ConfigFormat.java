@@ -36,7 +36,8 @@ enum ConfigFormat {
   }
 
   /**
-   * @param state the initial state, such as PAUSED; empty for none. The properties format omits it
+   * @param state the initial state, such as PAUSED; empty for none; ignored by the properties
+   *     format
    */
   String write(String name, Map<String, String> config, String cluster, String state)
       throws IOException {

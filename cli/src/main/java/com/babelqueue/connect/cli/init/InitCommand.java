@@ -68,7 +68,7 @@ public final class InitCommand implements Callable<Integer> {
   /** The topic in the bundled examples, and the queue of the example sources. */
   private static final String EXAMPLE = "orders";
 
-  /** The name of the example sinks' queue. */
+  /** The example sinks' queue. */
   private static final String EXAMPLE_DESTINATION = "shipping";
 
   private static final Pattern REGION = Pattern.compile("[.:/]([a-z]{2,4}(?:-[a-z]+)+-\\d)[.:]");
@@ -433,8 +433,8 @@ public final class InitCommand implements Callable<Integer> {
     }
     config.putAll(settings);
     ConnectorSettings view = new ConnectorSettings(config);
-    // Using the message group as the key is harmless: a message without a group gets no key. A key
-    // converter must be set, or validation rejects kafka.key.
+    // Defaults the key to the message group, which is harmless: ungrouped messages get no key.
+    // Validation accepts kafka.key only with a key converter.
     boolean mayLackKey =
         direction == Direction.source
             && broker.hasOptionalGroups()
@@ -508,7 +508,7 @@ public final class InitCommand implements Callable<Integer> {
     return broker.qualifiesNames() ? first(queues).replaceFirst(".*/|^arn:.*:", "") : first(queues);
   }
 
-  /** Returns the setting for the given kind of address, such as a URI or host:port. */
+  /** Returns the setting that accepts this form of address, such as a URI or host:port. */
   private String addressKey(String given, String usual) {
     return switch (broker.prefix()) {
       case "sqs" -> "sqs.endpoint";
@@ -568,7 +568,8 @@ public final class InitCommand implements Callable<Integer> {
     boolean moves = spec.commandLine().getParseResult().hasMatchedOption("--cluster");
     String text = resource.with(migration.name(), config, moves ? cluster : null);
     if (migration.trial()) {
-      // Deleting the trial with kubectl delete -f would also delete the real topics and secrets.
+      // Omits the file's other resources, or kubectl delete -f would also delete production topics
+      // and secrets.
       return resource.connectorIn(text);
     }
     if (output != null || !terminal.isInteractive()) {

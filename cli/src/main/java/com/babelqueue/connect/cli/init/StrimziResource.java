@@ -73,7 +73,7 @@ final class StrimziResource {
     return find(document, "kind") instanceof ScalarNode kind && kind.getValue().equals(name);
   }
 
-  /** Whether the file also has a Secret, or a List, which can hold one. */
+  /** Whether the file has a Kubernetes Secret, or a List that might contain one. */
   boolean hasSecret() {
     return documents.stream()
         .anyMatch(document -> isKind(document, "Secret") || isKind(document, "List"));

@@ -62,8 +62,8 @@ public final class KafkaOptions {
             .orElseThrow();
     // Drops transactional.id, in case the file was written for an application's producer.
     client.remove("transactional.id");
-    // Shortens the consumer's pause before it looks up another topic, since status reads many
-    // topics. After failures the pause still grows to a second.
+    // Shortens the backoff between metadata requests, since the status command reads many topics.
+    // After failures the backoff still grows to a second.
     client.putIfAbsent("retry.backoff.ms", "10");
     return new KafkaSession(
         KafkaSettings.of(address, client),

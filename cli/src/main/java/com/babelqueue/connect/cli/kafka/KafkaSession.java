@@ -34,7 +34,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/** The Kafka clients of one command, each made when it is first needed. For one thread. */
+/** The Kafka clients of one command, each created on first use. For one thread. */
 public final class KafkaSession implements AutoCloseable {
   private static final String CLIENT_ID = "babelqueue-connect";
   private static final Duration POLL = Duration.ofMillis(100);
@@ -215,7 +215,6 @@ public final class KafkaSession implements AutoCloseable {
     joiner.finish();
   }
 
-  /** Converts a consumed record for the redrive and the joiner. */
   public static CarriedRecord carried(ConsumerRecord<byte[], byte[]> record) {
     return CarriedRecord.of(record.key(), record.value(), record.headers());
   }
@@ -226,8 +225,8 @@ public final class KafkaSession implements AutoCloseable {
   }
 
   private String explainKafka(BrokerException failure) {
-    // A librdkafka file is reported only after a failure, since the Java client may work without
-    // those keys.
+    // Reports librdkafka-only settings only after a failure, since the Java client may connect
+    // without them.
     if (!librdkafkaKeys.isEmpty() && failure.getMessage().contains(KafkaSettings.CLIENT_PREFIX)) {
       return "--command-config is written for librdkafka (%s), but Kafka's Java client reads it. Use sasl.mechanism, sasl.jaas.config and ssl.truststore.location."
           .formatted(String.join(", ", librdkafkaKeys));

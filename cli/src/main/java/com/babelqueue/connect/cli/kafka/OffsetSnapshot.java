@@ -38,7 +38,7 @@ public final class OffsetSnapshot {
    */
   private static final long MAX_READ = 20_000;
 
-  /** The most partitions to read for all groups together, since each takes a fetch. */
+  /** The most partitions that {@link #discountAborted} reads in total, since each costs a fetch. */
   private static final int MAX_PARTITIONS_READ = 100;
 
   private static final int SAMPLED_PARTITIONS = 6;
@@ -219,7 +219,7 @@ public final class OffsetSnapshot {
     return offsets(group, Set.of(topic)).findAny().isPresent();
   }
 
-  /** The first offset that a group has not read, in each partition that has records left for it. */
+  /** Returns a group's first unread offset in each partition that has unread records. */
   public Map<TopicPartition, Long> unread(String group, Set<String> topics) {
     return partitions(topics)
         .filter(partition -> lag(group, partition) > (offset(group, partition).isPresent() ? 1 : 0))
@@ -260,7 +260,7 @@ public final class OffsetSnapshot {
     return assigned.containsAll(partitions);
   }
 
-  /** Returns a group's members; empty also if this user may not see them. */
+  /** Returns a group's members; empty if access is denied. */
   public List<MemberDescription> members(String group) {
     return members.getOrDefault(group, List.of());
   }
@@ -281,7 +281,8 @@ public final class OffsetSnapshot {
   }
 
   /**
-   * Returns a partition whose open transaction already held back records in an earlier snapshot.
+   * Returns a partition where an open transaction still blocks records written before the earlier
+   * snapshot.
    */
   public Optional<TopicPartition> inTransactionSince(OffsetSnapshot earlier, Set<String> topics) {
     return partitions(topics)

@@ -22,7 +22,7 @@ public final class Tally {
     }
   }
 
-  /** Formats a position as {@code dlq show} takes it. */
+  /** Formats the PARTITION:OFFSET argument of {@code dlq show}. */
   public static String position(TopicPartition partition, long offset) {
     return partition.partition() + ":" + offset;
   }

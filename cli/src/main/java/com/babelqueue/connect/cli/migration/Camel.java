@@ -160,7 +160,7 @@ final class Camel implements Vendor {
               .formatted(region, old.take("queueownerawsaccountid"), queue);
     }
     String url = old.take("queueurl", queue);
-    // The Kamelet declares queueURL but ignores it.
+    // Camel's SQS Kamelet declares queueURL but ignores it.
     SqsConversion.queue(
         conversion, old.spelling("queueurl").startsWith("camel.kamelet.") ? queue : url);
     conversion.set("sqs.region", region);

@@ -24,15 +24,15 @@ final class CamelOptions {
   /**
    * Gives each option its normalized name as an alias.
    *
-   * @param path the option that a URL's path stands for
+   * @param path the option whose value is a Camel URL's path
    */
   static void read(Conversion conversion, String path) {
     OldSettings old = conversion.old;
     String side = conversion.source ? "camel.source." : "camel.sink.";
     String kamelet = kamelet(conversion);
     dropUnread(conversion, side, kamelet);
-    // Aliases each missing option to its full key, so that the error shows a key that works with
-    // --set.
+    // Aliases unset options to their full Camel keys, so that an error about a missing option
+    // suggests a valid --set.
     for (String option :
         List.of(
             path,

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Converts the settings that Confluent Cloud's managed connectors add to {@link Confluent}'s. */
+/**
+ * Converts Confluent Cloud's managed connectors, delegating shared settings to {@link Confluent}.
+ */
 final class ConfluentCloud implements Vendor {
   static final String GROUP_PREFIX = "connect-lcc-";
 

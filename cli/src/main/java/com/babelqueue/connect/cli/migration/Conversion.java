@@ -114,7 +114,7 @@ final class Conversion {
     set(newKey, old.take(oldKey));
   }
 
-  /** Copies matching old settings under the names that {@link ForeignSettings} gives them. */
+  /** Copies matching old settings, renamed according to {@link ForeignSettings}. */
   void carry(String regex) {
     for (String key : old.keys(regex)) {
       ForeignSettings.ours(key, source).ifPresent(name -> copy(key, name));
@@ -160,7 +160,7 @@ final class Conversion {
         choice(key, Boolean.toString(fallback), Boolean.toString(!fallback)));
   }
 
-  /** Asks the user to remove an old setting that has no equivalent, if it is set. */
+  /** If an old setting without an equivalent is set, asks the user to remove it. */
   void unsupported(String key, String why) {
     if (!old.take(key).isEmpty()) {
       ask(

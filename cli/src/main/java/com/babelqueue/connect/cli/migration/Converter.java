@@ -26,7 +26,7 @@ enum Converter {
   }
 
   /**
-   * Copies the worker's converters where the file names none. As in Connect, a converter's class
+   * Copies the worker's converters unless the file sets them. As in Connect, a converter's class
    * and options come together from either the file or the worker.
    */
   static void inherit(Conversion conversion, Map<String, String> worker) {
@@ -87,7 +87,7 @@ enum Converter {
 
   /**
    * Sets the converters that are still unset, since our connectors need key, value and header
-   * converters. Keys and values keep their bytes.
+   * converters. Key and value bytes pass through unchanged.
    */
   static void setRemaining(Conversion conversion) {
     if (!conversion.source && decodesTextNeedlessly(conversion)) {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param broker the prefix of the broker's settings, such as {@code sqs}
  * @param trial whether the new connector runs beside the old one, on its own queue
  * @param config complete only if there are no obstacles
- * @param obstacles what the user has to answer or accept first, each with its flag
+ * @param obstacles open questions and unaccepted differences, each naming the option that resolves
+ *     it
  * @param notes further changes in behaviour
  */
 public record Migration(
@@ -55,7 +56,7 @@ public record Migration(
       (offset|config|status).storage.+ offset.flush.+ heartbeat.interval.ms session.timeout.ms auto.offset.reset
       """;
 
-  /** Our settings that say where a sink sends. */
+  /** Matches the settings that determine our sink's destination. */
   private static final String DESTINATION =
       "sqs\\.(queue|endpoint|region)|servicebus\\.(entity|namespace|connection\\.string)"
           + "|rabbitmq\\.(queue|exchange|routing\\.key|addresses|uri|virtual\\.host)"
@@ -74,7 +75,7 @@ public record Migration(
       Map<String, String> worker,
       Set<Difference> accepted) {}
 
-  /** Converts a file's settings, which include {@code name} only if the file has one. */
+  /** Converts a file's settings, which may lack {@code name}. */
   public static Migration of(Map<String, String> file, Answers answers) {
     Redirection redirection = answers.redirection();
     Conversion conversion = convert(file, answers.settings(), answers.worker(), redirection);
@@ -221,7 +222,7 @@ public record Migration(
                         + " jcustenborder; see docs/migration.md. If this is a short name, add --set connector.class=FULL.NAME."));
   }
 
-  /** Whether a command-line flag changes the sink's destination from that in the file. */
+  /** Whether a command-line option changes the sink's destination. */
   private static boolean isRedirected(
       Conversion conversion, Map<String, String> file, Answers answers) {
     Map<String, String> flags = new HashMap<>(answers.settings());

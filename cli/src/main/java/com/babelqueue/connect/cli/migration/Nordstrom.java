@@ -61,7 +61,7 @@ final class Nordstrom implements Vendor {
     conversion.set("skip.empty.values", "true");
     if (SqsConversion.isFifo(conversion, "${key}")) {
       conversion.set("sqs.message.group.id", SinkRecords.keyAsText(conversion));
-      // A record without a key gets its topic as message group.
+      // For a record without a key, the topic name is the message group.
       conversion.set("message.group", "${topic}");
       conversion.note(
           "Deduplication ids have another form, so SQS does not recognize a record that both connectors send.");

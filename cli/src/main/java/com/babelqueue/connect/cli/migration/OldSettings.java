@@ -68,8 +68,8 @@ final class OldSettings {
   }
 
   /**
-   * Marks the settings that match whitespace-separated regexes as handled. For settings that do not
-   * affect messages.
+   * Marks settings that do not affect messages as handled. {@code patterns} holds
+   * whitespace-separated regexes.
    */
   void ignore(String patterns) {
     String regex = patterns.strip().replaceAll("\\s+", "|");
@@ -77,9 +77,7 @@ final class OldSettings {
     spellings.keySet().stream().filter(key -> key.matches(regex)).forEach(this::take);
   }
 
-  /**
-   * Marks a setting as handled if the regex, which describes harmless values, matches its value.
-   */
+  /** Marks a setting as handled if its value matches a regex of harmless values. */
   void ignoreIf(String key, String regex) {
     if (peek(key).matches("(?i)" + regex)) {
       take(key);
@@ -155,8 +153,8 @@ final class OldSettings {
   }
 
   /**
-   * Applies the {@code --set} flags that name no setting of the old connector, or that remove a
-   * setting of the new connector.
+   * Applies the unhandled {@code --set} flags to the new connector's settings. An empty value
+   * removes a setting.
    */
   void applyFlagsTo(Map<String, String> ours) {
     flags.forEach(

@@ -8,8 +8,7 @@ package com.babelqueue.connect.cli.migration;
  *     Struct's fields in ToStruct's syntax
  * @param schemaName a Struct's schema name; empty if unknown
  * @param published whether the vendor documents which fields are optional
- * @param gap how our Struct differs from the old Struct, whatever the converter; empty for no
- *     difference
+ * @param gap a note on how our Struct's fields differ from the old ones; empty for none
  */
 record Shape(Kind kind, String content, String schemaName, boolean published, String gap) {
   static final Shape TEXT = plain("string");
@@ -41,7 +40,10 @@ record Shape(Kind kind, String content, String schemaName, boolean published, St
     return kind == Kind.STRUCT;
   }
 
-  /** A field's type and origin, such as {@code string=body}; empty if there is no such field. */
+  /**
+   * Returns a field's type and origin, such as {@code string=body}; empty if there is no such
+   * field.
+   */
   String field(String name) {
     return OldSettings.split(content).stream()
         .filter(field -> isStruct() && field.startsWith(name + ":"))

@@ -6,7 +6,7 @@ import com.babelqueue.connect.broker.rules.Keys;
 final class SinkRecords {
   private SinkRecords() {}
 
-  /** Converts an old sink that sent only bytes. */
+  /** Sets the converters and isolation level to replace a sink that sent only bytes. */
   static void keepBytes(Conversion conversion) {
     Transforms transforms = conversion.transforms;
     if (conversion.get(Keys.TOPICS_REGEX).isEmpty()) {
@@ -38,7 +38,7 @@ final class SinkRecords {
     Converter.setRemaining(conversion);
   }
 
-  /** Converts an old sink that took any value and sent its {@code toString()}. */
+  /** Like {@link #keepBytes}, for an old sink that sent each value's {@code toString()}. */
   static void keepText(Conversion conversion) {
     Converter converter = Converter.ofValue(conversion);
     boolean untouched = conversion.transforms.firstOnValue().isEmpty();

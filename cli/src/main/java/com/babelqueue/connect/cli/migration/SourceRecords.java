@@ -41,7 +41,7 @@ final class SourceRecords {
                 : "To leave some headers out, add --set 'headers.exclude=mq_*' or other names."));
   }
 
-  /** Returns the simplest key that converts to the same bytes as the old key. */
+  /** Returns the simplest key shape that serializes like the old key. */
   private Shape key(Shape former) {
     Shape key = former;
     String first = transforms.firstOnKey();
@@ -85,7 +85,7 @@ final class SourceRecords {
     return key.isStruct() || schemaCounts ? key : Shape.plain(key.content());
   }
 
-  /** Returns the simplest value that converts to the same bytes as the old value. */
+  /** Returns the simplest value shape that serializes like the old value. */
   private Shape value(Shape former) {
     Converter converter = Converter.ofValue(conversion);
     String first = transforms.firstOnValue();
@@ -174,8 +174,8 @@ final class SourceRecords {
   }
 
   /**
-   * Returns the source's dead-letter topic; empty for the default, or if it depends on the queue,
-   * which a transform does not know.
+   * Returns the source's dead-letter topic; empty if unset, or if it contains ${queue}, which a
+   * transform cannot resolve.
    */
   private String deadLetterTopic() {
     String flag = conversion.old.flagValue(Keys.DEAD_LETTER_TOPIC);

@@ -22,7 +22,7 @@ final class SqsConversion {
     if (conversion.source) {
       conversion.set("sqs.unwrap.sns", "false");
     } else {
-      // sqs.pack encodes data that SQS would refuse, which the old sink's consumers cannot decode.
+      // Turns sqs.pack off, since the queue's existing consumers cannot decode packed messages.
       conversion.set("sqs.pack", "false");
     }
     conversion.note(

@@ -98,7 +98,7 @@ final class Transforms {
   }
 
   /**
-   * Inserts routers that rename topics by a map.
+   * Inserts a RegexRouter for each topic to rename.
    *
    * @param prefix marks topics not yet renamed, so that no topic is renamed twice
    * @param fallback for all other topics; empty for none
@@ -152,7 +152,7 @@ final class Transforms {
   }
 
   /**
-   * Asks the user to fix each transform that names a class, field or header that only the old
+   * Asks the user to fix each transform that uses a class, field or header that only the old
    * connector had.
    */
   void refuseThoseNaming(String regex) {

@@ -5,8 +5,8 @@ import com.babelqueue.connect.config.TopicTemplate;
 import java.util.List;
 
 /**
- * Isolates a trial connector, which runs beside the old connector for comparison, from the old
- * queues, dead letters and consumer group. Stateless.
+ * Isolates a trial connector from the old connector's queues, dead letters and consumer group. A
+ * trial runs in parallel, for comparison. Stateless.
  */
 final class Trial {
   private Trial() {}

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
-/** Converts one project's connectors. Stateless. */
+/** Converts one third party's connectors. Stateless. */
 interface Vendor {
   /** A regular expression for this vendor's values of {@code connector.class}. */
   String classes();

@@ -23,8 +23,8 @@ public final class ConnectRules {
   private ConnectRules() {}
 
   /**
-   * Returns the problems that a worker finds only at the connector's start, except those whose
-   * check needs a plugin.
+   * Returns problems that pass a worker's validation but prevent startup. Skips checks that need a
+   * plugin.
    */
   public static List<Finding> beyondValidation(ConnectorSettings posted) {
     StandIns standIns = new StandIns(posted);
@@ -85,8 +85,8 @@ public final class ConnectRules {
 
   private static List<Finding> atStart(
       PluginPath plugins, ConnectorSettings settings, boolean source, Set<String> madeUp) {
-    // Without Sink in its class name, an apparent sink gets only warnings: it may be a source with
-    // a topics setting, like MirrorMaker's.
+    // Only warns if the class name lacks "Sink": the connector may be a source with a topics
+    // setting, like MirrorMaker's.
     boolean certain = source || settings.text(Keys.CLASS).contains("Sink");
     List<Finding> found = new ArrayList<>();
     StartRules.of(settings, source, madeUp)

@@ -27,9 +27,9 @@ import org.apache.kafka.connect.source.SourceConnector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a connector's plugin and validates its settings without contacting a server. Another
- * project's connector is not run, since its validation may connect, unless it extends one of our
- * classes. For one thread.
+ * Loads a connector's plugin and validates its settings without contacting a server. A third-party
+ * connector is run only if it extends one of our classes, since its validation may open
+ * connections. For one thread.
  */
 public final class OfflineConnector {
   private final PluginPath plugins;
@@ -186,8 +186,8 @@ public final class OfflineConnector {
   }
 
   /**
-   * Returns the setting that causes a problem by naming an absolute path, such as a keystore's,
-   * that this machine lacks; else null.
+   * If a problem concerns an absolute path that this machine lacks, such as a keystore, returns the
+   * path's setting; else null.
    */
   private @Nullable String absentFileOf(Finding finding) {
     for (var setting : standIns.settings().asMap().entrySet()) {
@@ -230,7 +230,7 @@ public final class OfflineConnector {
     return List.copyOf(findings);
   }
 
-  /** Returns what was not checked, and why. */
+  /** Returns the skipped checks, with reasons. */
   public List<String> unchecked() {
     return unchecked;
   }

@@ -7,7 +7,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The {@code --plugin-path} option. */
 public final class PluginOptions {
   @Option(
       names = "--plugin-path",

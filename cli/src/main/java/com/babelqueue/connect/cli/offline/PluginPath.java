@@ -140,7 +140,7 @@ public final class PluginPath implements AutoCloseable {
     for (URL services :
         Collections.list(loader.getResources("META-INF/services/" + kind.getName()))) {
       URLConnection file = services.openConnection();
-      // A cached jar would stay open.
+      // Disables caching, which would keep the jar open.
       file.setUseCaches(false);
       try (InputStream in = file.getInputStream()) {
         for (String type :

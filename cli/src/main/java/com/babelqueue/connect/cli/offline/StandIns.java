@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 
 /**
  * Replaces config providers' placeholders with made-up values, so that no secret is needed. The
- * {@link #VALUES} are tried in turn until validation accepts one. If all fail, the whole value is
- * replaced with a plain word. If that word passes, the text around the placeholder is at fault. For
- * one thread.
+ * {@link #VALUES} are tried in turn until validation accepts one. If all fail, {@link #WORD}
+ * replaces the setting's whole value. If that passes, the text around the placeholder is at fault.
+ * For one thread.
  */
 final class StandIns {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+:[^}]*}");
@@ -115,7 +115,7 @@ final class StandIns {
   /** Whether a finding may be due to a made-up value. */
   boolean mayCause(Finding finding) {
     String setting = finding.setting();
-    // A transform that rejects its settings as a whole is reported on its type setting.
+    // A failure of a transform's configure() is reported on transforms.ALIAS.type.
     String step =
         finding.cause().matches("(?s)(No plugin has|The class is not) .*")
             ? ""

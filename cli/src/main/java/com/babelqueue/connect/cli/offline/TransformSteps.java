@@ -89,8 +89,8 @@ public final class TransformSteps {
   }
 
   /**
-   * Reports a predicate that is empty or not listed. A worker accepts the setting, and then cannot
-   * start the task.
+   * Reports a transform's predicate that is empty or missing from {@code predicates}. A worker
+   * accepts that, but the task cannot start.
    */
   public static Optional<Finding> unlistedPredicate(ConnectorSettings settings, String transform) {
     String key = Keys.TRANSFORMS + "." + transform + ".predicate";
@@ -156,7 +156,7 @@ public final class TransformSteps {
     }
   }
 
-  /** The steps whose class is not named or not found. */
+  /** The steps whose class is unset or not found. */
   List<Finding> missing() {
     return missing;
   }
@@ -173,8 +173,8 @@ public final class TransformSteps {
 
   /**
    * Returns the paths of the JSON members that this project's transforms have dropped since the
-   * last call. The transforms expose the paths as a JDK {@code Supplier}, since a plugin may be of
-   * another release.
+   * last call. The paths are read through a JDK {@code Supplier}, which works with plugins of any
+   * release.
    */
   public List<Object> droppedMembers() {
     List<Object> paths = new ArrayList<>();
@@ -187,7 +187,7 @@ public final class TransformSteps {
     return paths;
   }
 
-  /** Returns the record that leaves the last transform. */
+  /** Applies the whole transform chain. */
   @SuppressWarnings("unchecked") // Connect's own chain relies on erasure too.
   public <R extends ConnectRecord<R>> R apply(R first) throws RecordStopped {
     R record = first;

@@ -38,8 +38,8 @@ public final class VersionRules {
   private VersionRules() {}
 
   /**
-   * Reports each {@code plugin.version} setting of our plugins for which {@code --plugin-path} has
-   * no matching version.
+   * Reports each {@code plugin.version} that no version of our plugin on {@code --plugin-path}
+   * satisfies.
    */
   public static List<Finding> unmetPins(PluginPath plugins, ConnectorSettings settings) {
     List<Finding> found = new ArrayList<>();
@@ -98,8 +98,8 @@ public final class VersionRules {
   }
 
   /**
-   * Reports the settings of Kafka's transforms and predicates that a worker does not define, and so
-   * silently ignores.
+   * Reports settings of Kafka's transforms and predicates that the worker's Kafka version lacks,
+   * and so silently ignores.
    *
    * @param validation the worker's response, which has its definitions for each step
    */
@@ -173,7 +173,6 @@ public final class VersionRules {
         prefix.startsWith(Keys.TRANSFORMS) ? Transformation.class : Predicate.class);
   }
 
-  /** Returns the settings that a transform or predicate defines. */
   static ConfigDef definitionOf(Class<?> type) {
     Object made = PluginPath.newInstance(type);
     return made instanceof Predicate<?> predicate

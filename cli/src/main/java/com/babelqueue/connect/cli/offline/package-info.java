@@ -1,5 +1,5 @@
 /**
- * Does a worker's work locally, for {@code check --offline} and {@code preview}: loads plugins,
+ * Imitates a worker locally, for {@code check --offline} and {@code preview}: loads plugins,
  * validates a connector and runs its transforms. Start with {@link
  * com.babelqueue.connect.cli.offline.OfflineConnector}.
  */

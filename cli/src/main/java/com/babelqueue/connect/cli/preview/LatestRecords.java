@@ -26,8 +26,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class LatestRecords {
   /**
-   * The factor by which the look-back distance grows if too few samples were found. That happens
-   * since transaction markers, split dead letters and gaps also use offsets.
+   * The factor by which the offset range to read grows if it held too few samples. Transaction
+   * markers, split dead letters and gaps also use offsets.
    */
   private static final int LOOKBACK_FACTOR = 8;
 

@@ -56,16 +56,16 @@ final class LocalWorker {
   private long index = -1;
 
   /**
-   * The outcome if a record that Kafka refuses would fail the task; else null. It overrides the
-   * plugin's outcome.
+   * The outcome that overrides the plugin's when Kafka would refuse a record and fail the task;
+   * else null.
    */
   private @Nullable Map<String, Object> fatal;
 
-  /** The plugin's mapping from a source's sample or a sink's record to its outcome. */
+  /** Runs the plugin on a source's sample or a sink's record, and returns the outcome. */
   private final Function<Object, Map<String, Object>> plugin;
 
   /**
-   * @param unknown receives notes on what a preview cannot know
+   * @param unknown receives notes on the preview's assumptions and limits
    * @param general additionally receives those notes that are not specific to this connector file
    */
   LocalWorker(
@@ -183,8 +183,8 @@ final class LocalWorker {
   /**
    * Applies Connect's error handling to a sink's errant record.
    *
-   * @param maySkip false if the record needs an error reporter, which a task lacks without a
-   *     dead-letter topic or errors.log.enable (CONNECT-9)
+   * @param maySkip false if the plugin refused the record and errors.log.enable is off; without a
+   *     dead-letter topic, the task then has no error reporter (CONNECT-9)
    */
   private Map<String, Object> tolerated(Map<String, Object> failure, boolean maySkip) {
     boolean kept = settings.toleratesErrors() && settings.has(Keys.ERRORS_TOPIC);
@@ -245,7 +245,7 @@ final class LocalWorker {
   }
 
   /**
-   * Replaces the random id that a dead letter gets for a compacted topic with a fixed id, so that
+   * Replaces a dead letter's random id, generated for compacted topics, with a fixed id, so that
    * previews are reproducible.
    */
   private static @Nullable Object withoutId(@Nullable Object written, @Nullable String id) {

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Renders an outcome as JSON, and that JSON as text, so that both always agree. For one thread. */
+/**
+ * Renders a sample's outcome as JSON, and derives the text from that JSON, so that both agree. For
+ * one thread.
+ */
 final class OutcomeView {
   private static final int SHOWN_CHARACTERS = 2_000;
   private static final String INDENT = "  ";
@@ -33,10 +36,7 @@ final class OutcomeView {
     this.terminal = terminal;
   }
 
-  /**
-   * Adds the fields of an outcome or of a part of it, masking secrets in text other than the
-   * message body.
-   */
+  /** Copies an outcome's fields into JSON, masking secrets in text other than the message body. */
   ObjectNode json(ObjectNode object, Map<?, ?> fields) {
     fields.forEach(
         (name, value) ->

@@ -58,7 +58,7 @@ public final class PreviewCommand implements Callable<Integer> {
   private final Context context;
   private final Terminal terminal;
 
-  /** The notes on what the preview cannot know. */
+  /** The notes on the preview's assumptions and limits. */
   private final Set<String> unknown = new LinkedHashSet<>();
 
   /**

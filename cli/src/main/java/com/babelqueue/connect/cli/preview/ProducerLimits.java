@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ProducerLimits {
   private static final String REQUEST = "producer.override.max.request.size";
 
-  /** The bytes that the producer counts for the headers of a batch and of its record. */
+  /** The producer's overhead in bytes, for one batch and one record. */
   private static final int OVERHEAD = 61 + 21;
 
   private final ConnectorSettings settings;
@@ -39,7 +39,8 @@ final class ProducerLimits {
   }
 
   /**
-   * Returns why Kafka would refuse a record. A part whose converter is not run counts as 0 bytes.
+   * Returns why Kafka would refuse a record. A key, value or header that was not converted counts
+   * as empty.
    */
   Optional<String> refusal(
       String topic,

@@ -102,8 +102,8 @@ final class RecordPart {
   }
 
   /**
-   * Returns what Kafka gets: bytes, null, or the schema and payload as JSON if the converter is not
-   * run.
+   * Serializes data for Kafka. Returns bytes, null, or the schema and payload as JSON if the
+   * converter is not run.
    *
    * @param header the header's name; null for a key or a value
    */
@@ -136,7 +136,7 @@ final class RecordPart {
     return PlainData.bytes(value);
   }
 
-  /** Returns what a sink's transforms get; the inverse of {@link #write}. */
+  /** Deserializes bytes for a sink's transforms; the inverse of {@link #write}. */
   SchemaAndValue read(String topic, @Nullable String header, byte @Nullable [] bytes)
       throws RecordStopped {
     if (takesBytes) {

@@ -59,7 +59,7 @@ record Sample(
     return this;
   }
 
-  /** Returns the map that a source's plugin takes. */
+  /** Returns the input of a source plugin's preview. */
   Map<String, Object> asMap() {
     Map<String, Object> map = new HashMap<>(Map.of("headers", headers, "properties", properties));
     Preview.put(map, "body", body);

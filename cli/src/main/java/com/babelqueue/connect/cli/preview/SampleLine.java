@@ -64,8 +64,8 @@ final class SampleLine {
   }
 
   /**
-   * Returns the line for a message that a source dead-lettered, without the record's key, since the
-   * original message had no Kafka key.
+   * Returns the line for a message that a source dead-lettered. Ignores the Kafka key, which the
+   * original message lacked.
    */
   static ObjectNode forSource(StoredDeadLetter letter, ConnectorSettings settings) {
     ObjectNode line = at(letter.partition(), letter.offset());
@@ -136,7 +136,7 @@ final class SampleLine {
     return line;
   }
 
-  /** Whether {@link SampleFile} reads a value back with the same text. */
+  /** Whether a value's text survives a round trip through {@link SampleFile}. */
   private static boolean isExactInJson(Object value) {
     return value instanceof Boolean
         || value instanceof Double

@@ -107,7 +107,6 @@ public final class BridgeStatus {
     return new BridgeStatus(List.of(named), all.values());
   }
 
-  /** Returns a new status with only the named connectors. */
   BridgeStatus only(Set<String> names) {
     return new BridgeStatus(
         connectors.stream().filter(connector -> names.contains(connector.name())).toList(), all);
@@ -324,16 +323,16 @@ public final class BridgeStatus {
   }
 
   /**
-   * Returns the task progress whose {@link TaskProgress.Stage} sorts first; empty if the plugin
-   * reports none.
+   * Returns the progress of the task whose {@link TaskProgress.Stage} is declared first; empty if
+   * the plugin reports none.
    */
   Optional<TaskProgress> progress(ConnectorState connector) {
     return responses(connector).progress().stream().min(Comparator.comparing(TaskProgress::stage));
   }
 
   /**
-   * Whether messages may be waiting. A source with an unknown queue depth is assumed to have none,
-   * since it would have received them at once.
+   * Whether messages may be waiting. False for a source with an unknown queue depth, since it would
+   * have received waiting messages at once.
    */
   boolean mayHaveBacklog(ConnectorState connector) {
     return connector.isSource()

@@ -54,7 +54,7 @@ record Flow(Kind kind, String detail) {
     return new Flow(kind, detail.isEmpty() ? ofTask : detail + " Its " + ofTask);
   }
 
-  /** Returns the detail for text output, labelled as stalled, unknown or warning. */
+  /** Returns the detail, prefixed with stalled, unknown or warning. */
   String remark() {
     return (isStalled() || isUnknown() ? kind.label() : "warning") + ": " + detail;
   }

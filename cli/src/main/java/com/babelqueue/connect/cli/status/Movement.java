@@ -97,7 +97,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   }
 
   /**
-   * Whether a sink's topics are known and have no record for it. A sink that starts at the latest
+   * Whether a sink's topics are known and have no unread record. A sink that starts at the latest
    * offset skips existing records.
    */
   boolean isCaughtUp(ConnectorState sink, Set<String> topics) {
@@ -127,8 +127,8 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   }
 
   /**
-   * Detects other consumers in the sink's group. Kafka gives a partition to one member, so the sink
-   * misses those consumers' records.
+   * Detects other consumers in the sink's group. Kafka assigns each partition to one member, so the
+   * sink misses records in those consumers' partitions.
    */
   private Optional<Flow> shared(ConnectorState sink, Set<String> topics) {
     List<String> tasks =

@@ -23,7 +23,7 @@ final class Remedy {
 
   private Remedy() {}
 
-  /** Appends a remedy, taking the setting at fault from the cause's text. */
+  /** Appends a remedy, parsing the offending setting from the cause. */
   static String after(String cause) {
     Matcher blamed = BLAMED.matcher(cause);
     return after(cause, blamed.find() ? blamed.group(1) : "");

@@ -7,19 +7,19 @@ import com.babelqueue.connect.cli.console.Secrets;
 
 /**
  * Tracks one connector's health after {@code apply} or {@code restart}, poll by poll. A RUNNING
- * task may still fail to deliver, so the wait includes the first message's outcome. For one thread.
+ * task may still fail to deliver, so the command also awaits the first message's outcome. For one
+ * thread.
  */
 final class Rollout {
   /**
-   * The number of consecutive healthy polls that end the wait. One is not enough, since it may
-   * still show the old tasks.
+   * The number of consecutive healthy polls that end the wait. The first poll may still show the
+   * old tasks.
    */
   private static final int HEALTHY_POLLS = 2;
 
   /**
-   * The number of consecutive healthy polls that end the wait if there may be a backlog, but no
-   * task has received a message. The wait must end, since the messages may be delayed or belong to
-   * another consumer.
+   * Replaces {@link #HEALTHY_POLLS} while a backlog is possible but no task has received a message.
+   * No message may ever arrive, since the backlog may be delayed or belong to another consumer.
    */
   private static final int BACKLOG_POLLS = 5;
 

@@ -150,7 +150,8 @@ public final class StatusCommand implements Callable<Integer> {
           lag == null ? "-" : Terminal.number(lag),
           backlogs == null ? uncounted : Terminal.number(dead),
           flow.kind().label());
-      // A failure's cause is printed below, and an error common to all connectors only once.
+      // Skips a failed connector's detail and errors common to all connectors, which are printed
+      // later.
       if (!flow.detail().isEmpty()
           && !connector.hasFailed()
           && !flow.equals(status.withoutKafka())) {

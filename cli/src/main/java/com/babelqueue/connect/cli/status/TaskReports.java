@@ -42,7 +42,7 @@ final class TaskReports implements AutoCloseable {
    * The responses of a connector's tasks.
    *
    * @param details summed over all tasks, including failed tasks
-   * @param silent the workers of running tasks that could not be asked
+   * @param silent the workers that gave no report for a running or paused task
    * @param late whether time ran out before all workers were asked
    * @param progress one for each running task; empty with a plugin before 1.7.0
    */
@@ -97,7 +97,7 @@ final class TaskReports implements AutoCloseable {
     Map<Integer, TaskReport> reports = new TreeMap<>();
     Map<Integer, TaskDetails> details = new TreeMap<>();
     List<TaskProgress> progress = new ArrayList<>();
-    // Asks the --worker address first, since the address in that worker's id may be unreachable
+    // Asks the --worker address first, since that worker's advertised address may be unreachable
     // from here.
     if (!ask(given, connector, reports, details, progress)) {
       return Responses.NOTHING;
@@ -150,8 +150,8 @@ final class TaskReports implements AutoCloseable {
                 connector.name(),
                 ConnectionKeys.VALIDATE_CONNECTION.key(),
                 "false"));
-    // Queries the connector's plugin version, since each installed version has its own class loader
-    // and sees only its own tasks.
+    // Pins the request to the connector's plugin version, since each installed version has its own
+    // class loader and sees only its own tasks.
     if (!connector.setting(PLUGIN_VERSION).isEmpty()) {
       request.put(PLUGIN_VERSION, connector.setting(PLUGIN_VERSION));
     }

@@ -46,7 +46,7 @@ final class Validations implements AutoCloseable {
   /** The number of parallel validations above which a timeout may be due to a busy worker. */
   private static final int BUSY_THRESHOLD = 6;
 
-  /** The time allowed for the worker, in addition to the broker's timeout. */
+  /** The time allowed for the worker's overhead, beyond the broker's timeout. */
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
   private static final long MAX_TIMEOUT_MS = 60_000;
@@ -109,8 +109,8 @@ final class Validations implements AutoCloseable {
     }
 
     /**
-     * Whether a task of release 1.1.0, which reports only text, has said that Kafka does not
-     * acknowledge its records.
+     * Whether a task reports waiting for Kafka's acknowledgements. Matches text, since release
+     * 1.1.0 reports no code.
      */
     boolean awaitsKafka() {
       return setting.equals(CheckKey.TASKS.key()) && flow.detail().contains("waiting for Kafka");
@@ -135,7 +135,7 @@ final class Validations implements AutoCloseable {
    * threads.
    */
   private final class Broker {
-    /** The validations, all added before a thread of the pool sees the list. */
+    /** The validations; filled before any pool thread reads the list. */
     final List<Runnable> validations = new ArrayList<>();
 
     volatile boolean tried;
@@ -275,9 +275,8 @@ final class Validations implements AutoCloseable {
   }
 
   /**
-   * Returns how long a validation must wait before a timeout counts as a stall: the connector's own
-   * timeout, or the maximum if its connection check is off, since either setting suggests a slow
-   * broker.
+   * Returns the shortest timeout that counts as a stall: the connector's own validation timeout. If
+   * its connection check is off, which suggests a slow broker, returns {@link #MAX_TIMEOUT_MS}.
    */
   private static long usualTimeoutMs(ConnectorState connector) {
     long usual = ConnectionKeys.DEFAULT_VALIDATE_TIMEOUT_MS;

@@ -72,8 +72,8 @@ final class Verdict {
     return switch (report.code()) {
       case NO_CONNECTION -> stalled && !connector.isSource() ? seen : Flow.stalled(detail);
       case DROPPING, UNREADABLE_QUEUE -> Flow.stalled(detail);
-      // Reports both causes: the stall already found, such as a missing topic, is more specific,
-      // but the task may await another topic.
+      // Reports both causes. The known one, such as a missing topic, is more specific, but the task
+      // may be blocked on another topic.
       case AWAITS_KAFKA ->
           stalled
               ? Flow.stalled(seen.detail() + " Its " + detail)
@@ -103,8 +103,8 @@ final class Verdict {
     if (awaitsKafka && missing.isPresent()) {
       return Flow.stalled(missing.get().line());
     }
-    // Other producers may write to a source's topic, so new records there do not outweigh a
-    // broker's error.
+    // A broker error wins over growing offsets, since other producers may write to a source's
+    // topic.
     if (refused && !validation.affectsOnlySomeMessages()) {
       return validated;
     }

@@ -91,7 +91,6 @@ public final class Worker {
     return base;
   }
 
-  /** URL-encodes a path segment. */
   public static String segment(String name) {
     return URLEncoder.encode(name, UTF_8).replace("+", "%20");
   }
@@ -114,8 +113,8 @@ public final class Worker {
 
   /**
    * Checks whether the worker's main thread hangs, as it does while Kafka is down. Such a worker
-   * still lists its connectors as running. The future never fails: it is true on a timeout, and
-   * false for workers before Kafka 3.9, which lack the health endpoint.
+   * still lists its connectors as running. The future never fails: it is also true on a timeout,
+   * and false for workers before Kafka 3.9, which lack the health endpoint.
    */
   public CompletableFuture<Boolean> failsHealthCheck() {
     return http.sendAsync(request("/health").GET().build(), HttpResponse.BodyHandlers.ofString())
@@ -210,8 +209,7 @@ public final class Worker {
   }
 
   private Response send(HttpRequest.Builder request, Duration limit) throws InterruptedException {
-    // HttpRequest's timeout covers only the response's headers, so the wait for the future is
-    // limited instead.
+    // Sets the timeout on the future, since HttpRequest's timeout covers only the response headers.
     CompletableFuture<HttpResponse<byte[]>> pending =
         http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
     HttpResponse<byte[]> response;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * work topic (REI-6, REI-7). Owned by the task thread.
  *
  * <p>After a failed write, no write starts until all writes in flight have their result. The failed
- * records then return to the front, in order. So no result can belong to an earlier attempt.
+ * records then return to the front, in order. This prevents late results from an earlier attempt.
  */
 final class ParkedPartition {
   private final TopicPartition at;
@@ -128,7 +128,6 @@ final class ParkedPartition {
     FAILED
   }
 
-  /** A record and the state of its write. */
   static final class Parked {
     private final ParkedPartition partition;
     private final long offset;

@@ -77,7 +77,7 @@ final class ParkedRecords {
   }
 
   /**
-   * Queues records for writing, even at an offset seen before. This task never asks Connect to
+   * Queues records for writing, without deduplicating by offset. This task never asks Connect to
    * redeliver, so a repeated offset is a new record in a truncated or recreated log (CONNECT-7).
    *
    * @throws ConnectException if a record cannot be copied
@@ -247,9 +247,8 @@ final class ParkedRecords {
   }
 
   /**
-   * Returns the offsets to commit, never beyond an unwritten record (REI-6). The plugin version
-   * serves as metadata, without which Connect would not commit a partition's starting offset
-   * (CONNECT-24).
+   * Returns the offsets to commit, never beyond an unwritten record (REI-6). The plugin version is
+   * attached, since Connect commits a partition's starting offset only with metadata (CONNECT-24).
    */
   Map<TopicPartition, OffsetAndMetadata> committable(
       Map<TopicPartition, OffsetAndMetadata> consumed) {

@@ -31,10 +31,9 @@ import org.jspecify.annotations.Nullable;
  * Runs a task in mode redrive: feeds Connect's records to a {@link Redrive}, and pauses a partition
  * while its records cannot be written. Owned by the task thread.
  *
- * <p>The committed offset stays at the first skipped dead letter, so that the connector reads it
- * again after its filter is changed. The {@link Ledger} records which later dead letters were
- * redriven. A {@link RedriveCheckpoint} in the offset's metadata keeps a restart from beginning
- * another redrive.
+ * <p>The committed offset stays at the first skipped dead letter, so that a run with another filter
+ * rereads it. The {@link Ledger} records which later dead letters were redriven. A {@link
+ * RedriveCheckpoint} in the offset's metadata keeps a restart from beginning another redrive.
  */
 final class RedriveEngine implements TaskEngine {
   private static final EscapingLogger LOG = EscapingLogger.of(RedriveEngine.class);
@@ -142,8 +141,8 @@ final class RedriveEngine implements TaskEngine {
   }
 
   /**
-   * Runs a step, and backs off after an outage. An outage is not thrown, since Connect would log
-   * each exception (CONNECT-18).
+   * Runs a step, and backs off after a retriable failure. That failure is not rethrown, since
+   * Connect would log each exception (CONNECT-18).
    */
   private void attempt(Assigned partition, Step step) {
     String topic = partition.at.topic();
@@ -296,8 +295,8 @@ final class RedriveEngine implements TaskEngine {
         earlier = Math.max(known, origin.checkpoint().redriven());
         run.countEarlier(earlier - known);
         redrive = run.open(at, origin.checkpoint().end(), origin.ledger());
-        // Commit the checkpoint now. Connect would wait a minute, and a crash meanwhile would move
-        // the redrive's end offset.
+        // Commit the checkpoint now. By default Connect commits after a minute, and a crash before
+        // then would move the redrive's end offset.
         context.requestCommit();
       }
       return redrive;

@@ -193,8 +193,8 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   }
 
   /**
-   * Imports into the ledger what this connector redrove without a ledger, if ACLs permit. Only
-   * other redrives need this, since the connector resumes at its committed offsets.
+   * Imports into the ledger what this connector redrove without a ledger, if ACLs permit. The
+   * import serves other redrives; this connector resumes at its committed offsets anyway.
    */
   private void takeOver(TopicLedger ledger, boolean store)
       throws BrokerException, InterruptedException {

@@ -217,8 +217,8 @@ final class ReinjectConfig extends RotatableConfig {
   }
 
   /**
-   * Returns the destination topics: {@code work.topics}, and those that the consumed topics are
-   * named after.
+   * Returns the destination topics: {@code work.topics}, plus the work topic of each consumed
+   * topic.
    */
   Set<String> workTopics() {
     Set<String> work = new TreeSet<>(nameableTopics());
@@ -227,15 +227,15 @@ final class ReinjectConfig extends RotatableConfig {
   }
 
   /**
-   * Returns the topics that a record may name as its target (REI-9). Only {@code work.topics}
-   * counts, not the work topics that {@code topics} implies, so that one team's producers cannot
-   * reach another team's topic.
+   * Returns the topics that a record may choose as its target: only {@code work.topics} (REI-9).
+   * Including every consumed topic's work topic would let one team's producers reach another team's
+   * topic.
    */
   Set<String> nameableTopics() {
     return Set.copyOf(WORK_TOPICS.of(this));
   }
 
-  /** Returns the work topic that a consumed topic is named after, if any. */
+  /** Derives the work topic from a consumed topic's name, as orders from orders.dlq. */
   Optional<String> workTopicOf(String topic) {
     return mode() == Mode.RETRY
         ? RetryTopic.parse(topic).map(RetryTopic::workTopic)
@@ -257,8 +257,8 @@ final class ReinjectConfig extends RotatableConfig {
   }
 
   /**
-   * Returns a digest of the settings that distinguish this redrive from the connector's other
-   * redrives. Checkpoints store it, so the computation must not change.
+   * Returns a digest of the redrive's settings; changing them starts a new redrive. Checkpoints
+   * store it, so the computation must not change.
    */
   String selectionDigest() {
     Map<String, String> selecting = new TreeMap<>(originalsStrings());
@@ -269,7 +269,7 @@ final class ReinjectConfig extends RotatableConfig {
                 !key.startsWith(REDRIVE_PREFIX)
                     && !key.equals(FORMAT.key())
                     && !key.equals(WORK_TOPICS.key()));
-    // A dry run predicts what the same settings would do.
+    // A dry run shares the real run's digest, so that it predicts that run.
     selecting.remove(REDRIVE_DRY_RUN.key());
     CRC32 digest = new CRC32();
     selecting.forEach((key, value) -> digest.update((key + "=" + value + "\n").getBytes(UTF_8)));
@@ -293,7 +293,6 @@ final class ReinjectConfig extends RotatableConfig {
     }
   }
 
-  /** Returns the connector's name, or {@code unnamed} if it has none. */
   String connectorName() {
     return originalsStrings().getOrDefault("name", "unnamed");
   }

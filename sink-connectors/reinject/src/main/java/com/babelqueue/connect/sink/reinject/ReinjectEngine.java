@@ -21,7 +21,7 @@ final class ReinjectEngine implements TaskEngine {
   /** The poll interval for write results. */
   private static final long WRITING_MS = 50;
 
-  /** The longest wait between clock reads, so that a forward clock jump is noticed. */
+  /** The maximum poll timeout, so that a forward clock jump is noticed. */
   private static final long IDLE_MS = 5_000;
 
   /** How long writes in flight may delay a commit. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReinjectSinkTask extends SinkTask {
   private static final EscapingLogger LOG = EscapingLogger.of(ReinjectSinkTask.class);
 
-  /** Null until {@code start}, like the writer and the registration. */
+  /** The engine; null until {@link #start}, as are the writer and registration. */
   private TaskEngine engine;
 
   /** The redrive's ledgers, or null in mode retry. */

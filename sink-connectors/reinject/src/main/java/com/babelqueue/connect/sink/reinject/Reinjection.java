@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class Reinjection {
   private final RetryTiers tiers;
 
-  /** The allowed targets besides the topic that a retry topic is named after. */
+  /** The allowed targets besides each retry topic's own work topic. */
   private final Set<String> workTopics;
 
   private final Clock clock;
@@ -53,7 +53,7 @@ final class Reinjection {
    * Decides a record's target and due time.
    *
    * @throws org.apache.kafka.connect.errors.ConnectException if the record cannot be copied, or its
-   *     topic is no retry tier
+   *     topic is not a configured retry topic
    */
   Decision decide(TopicPartition partition, SinkRecord record) {
     RetryTopic parked =

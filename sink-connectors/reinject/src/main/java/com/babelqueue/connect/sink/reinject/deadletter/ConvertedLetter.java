@@ -71,8 +71,8 @@ final class ConvertedLetter {
   static @Nullable CarriedRecord original(CarriedRecord stored) {
     byte[] value = stored.value();
     Diagnosis why = Diagnosis.of(stored, null);
-    // A sink's dead letter stays unchanged, even if the sink had consumed a dead letter that a
-    // source's converter serialized.
+    // A sink's dead letter stays unchanged, even if it wraps a source's converter-serialized dead
+    // letter.
     if (value == null
         || why.originTopic() != null
         || stored.header(DeadLetterHeaders.REASON) == null) {
@@ -120,9 +120,9 @@ final class ConvertedLetter {
   }
 
   /**
-   * Extracts the body of a record that a transform dead-lettered, either in an earlier release or
-   * in another project's source connector. Such a record has no {@code bq-error-body} header, so
-   * its value must exactly match a known converter format.
+   * Extracts the body of a transform's dead letter that lacks the {@code bq-error-body} header, as
+   * those of earlier releases and third-party sources do. Without a checksum, the value must
+   * exactly match a known converter format.
    */
   private static byte @Nullable [] ofRouted(byte[] value, String reason) {
     String start = new String(value, 0, Math.min(value.length, JSON_FRAME.length()), ISO_8859_1);

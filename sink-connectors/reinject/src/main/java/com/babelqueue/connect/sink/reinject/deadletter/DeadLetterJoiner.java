@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetterJoiner {
   /**
    * The most dead letters that may await further parts. Each source task writes one dead letter at
-   * a time, so more can only be left over from crashes.
+   * a time, so any excess is assumed to be left over from crashes.
    */
   private static final int MAX_OPEN = 64;
 
@@ -213,7 +213,8 @@ public final class DeadLetterJoiner {
   }
 
   /**
-   * Whether the record only points to an oversized stream message, which the source did not load.
+   * Whether the record holds only the offset of an oversized stream message, which the source did
+   * not load.
    */
   private static boolean isOnlyAPointer(CarriedRecord stored) {
     return "record_too_large".equals(stored.header(DeadLetterHeaders.REASON))
@@ -240,10 +241,7 @@ public final class DeadLetterJoiner {
     return CarriedRecord.of(stored.key(), body, headers);
   }
 
-  /**
-   * Unpacks headers from a JSON list. It skips entries without a value, which the source could not
-   * read.
-   */
+  /** Unpacks headers from a JSON list, skipping those whose value the source could not read. */
   private static void unpack(JsonNode list, List<Header> headers) {
     for (JsonNode entry : list) {
       JsonNode value = entry.get(1);
@@ -267,8 +265,8 @@ public final class DeadLetterJoiner {
       // connector added a dead_letter block or a wrapper.
       original = PoisonRecord.original(envelope, content.header(DeadLetterHeaders.ENCODING));
     } else if (envelope != null && envelope.isDeadLettered()) {
-      // Scan leniently: the writer of the dead_letter block may have accepted an envelope that the
-      // contract refuses.
+      // Scan leniently: the writer of the dead_letter block may have accepted an envelope that
+      // strict validation refuses.
       envelope = scanner.lenient().scan(envelope.body());
       boolean bySink = envelope.isAcceptable() && Diagnosis.isBySink(envelope);
       original = bySink ? null : PoisonRecord.original(envelope);

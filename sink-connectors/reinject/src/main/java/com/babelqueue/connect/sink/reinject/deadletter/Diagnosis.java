@@ -95,7 +95,7 @@ public record Diagnosis(
             message.isEmpty() ? header.apply("exception.class.name") : message,
             topic.isEmpty() ? UNKNOWN : KAFKA + topic,
             offset.isEmpty() ? "" : header.apply("partition") + "-" + offset);
-    // Connect's class header always says SinkTask, so our sinks are recognized by their
+    // Connect's class.name error header always says SinkTask, so our sinks are recognized by their
     // DataException.
     return inTask && header.apply("exception.class.name").endsWith(".DataException")
         ? plain.ofSink(message, POISON)
@@ -118,8 +118,8 @@ public record Diagnosis(
   }
 
   /**
-   * Whether one of our sinks wrote the {@code dead_letter} block. BabelQueue's SDKs write an
-   * exception's message there, without a reason code.
+   * Whether one of our sinks wrote the {@code dead_letter} block. Unlike our sinks, BabelQueue's
+   * SDKs write an error text without a reason code.
    */
   static boolean isBySink(Envelope letter) {
     JsonNode block = block(letter);

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param content key, body and headers; without a body unless it is {@link State#WHOLE}
  * @param bytes the size of the body, or of the available parts
  * @param envelope the stored body scanned as an envelope, even an invalid one; null without a body
- * @param converted the record as serialized by a source's converter, such as Avro's; has no value
- *     for a split dead letter; null if no converter changed it
+ * @param converted the record as a source's converter, such as Avro's, serialized it; null if
+ *     unconverted. Its value is null for a split dead letter
  */
 public record StoredDeadLetter(
     TopicPartition partition,
@@ -59,8 +59,8 @@ public record StoredDeadLetter(
   }
 
   /**
-   * Whether the original body was restored from a {@code PoisonRecord}, the dead letter of a
-   * non-envelope. Such a body is redriven unchanged.
+   * Whether the original body was unwrapped from a {@code PoisonRecord}, which holds an invalid
+   * message. Such a body is redriven unchanged.
    */
   public boolean isRestored() {
     return envelope != null && envelope.body() != content.value();

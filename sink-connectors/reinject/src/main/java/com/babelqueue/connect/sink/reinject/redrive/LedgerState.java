@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * order. Every reader computes the same state, so locks need no other coordination. Not
  * thread-safe.
  *
- * <p>A lock entry names the ledger offset up to which its writer had read. The lock is granted
+ * <p>A lock request contains the ledger offset up to which its writer had read. The lock is granted
  * unless another lock was granted since that offset. A writer requests a lock only when the
  * previous lock was released or has expired.
  */
@@ -103,7 +103,8 @@ final class LedgerState {
   /**
    * Applies the next entry. A malformed entry is ignored, so that it blocks no redrive.
    *
-   * @throws BrokerException for an entry of a later release, which may name redriven records
+   * @throws BrokerException for an entry of an unknown version, since ignoring it could duplicate
+   *     records
    */
   void apply(long offset, long timestamp, byte @Nullable [] value) throws BrokerException {
     JsonNode entry = parse(value);

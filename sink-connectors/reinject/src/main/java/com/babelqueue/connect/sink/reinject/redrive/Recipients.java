@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the sink that gets a redriven record (RDV-7). All other sinks skip the record, so it is
- * written only if the addressed sink's consumer group is reading the topic. Not thread-safe.
+ * Finds the sink to which a redriven record is addressed (RDV-7). Other sinks skip the record, so
+ * it is written only while that sink's consumer group reads the topic. Not thread-safe.
  */
 public final class Recipients {
   /** The sink name that stands for every reader of the topic. */
@@ -41,7 +41,7 @@ public final class Recipients {
     Set<String> topicsOf(String group) throws BrokerException, InterruptedException;
   }
 
-  /** Asks Kafka for the consumer groups in which a connector runs now. */
+  /** Asks Kafka for a connector's current consumer groups. */
   public interface Connectors {
     Set<String> groupsOf(String connector) throws BrokerException, InterruptedException;
   }
@@ -155,7 +155,7 @@ public final class Recipients {
 
   /**
    * Returns where to send records for a consumer group; null if the group reads neither the work
-   * topic nor its own return topic.
+   * topic nor a return topic (see {@link ReturnAddress#INFIX}).
    */
   private @Nullable ReturnAddress addressOf(String group, String work)
       throws BrokerException, InterruptedException {

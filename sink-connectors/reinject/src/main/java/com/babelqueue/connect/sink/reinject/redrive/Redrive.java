@@ -80,7 +80,7 @@ public final class Redrive {
     return selection.max() > 0 && selected >= selection.max();
   }
 
-  /** Counts dead letters that another task has redriven towards this redrive's maximum. */
+  /** Adds another task's redriven dead letters to the count towards the maximum. */
   public void countEarlier(long redriven) {
     selected += redriven;
   }
@@ -141,8 +141,8 @@ public final class Redrive {
   }
 
   /**
-   * Whether a body is an envelope. {@code "data": []} is allowed only if a consumer has accepted
-   * the message, as its {@code dead_letter} block shows.
+   * Whether a body is an envelope. {@code "data": []} is allowed only with a {@code dead_letter}
+   * block, which shows that a consumer accepted the message.
    */
   private static boolean isEnvelope(Envelope scanned) {
     return scanned.isAcceptable()

@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RedriveTarget(
     String topic, Set<String> workTopics, boolean bypass, boolean createdAt) {
-  /**
-   * The suffix that the example sinks add to the consumed topic's name for their dead-letter topic.
-   */
+  /** The infix in the example sinks' dead-letter topics, as in {@code orders.sink.dlq}. */
   public static final String OF_SINK = ".sink";
 
   /** The headers that describe the failed delivery, which a redrive removes. */
@@ -107,7 +105,7 @@ public record RedriveTarget(
    * and with {@code bq-} headers derived from its fields (KFK-10).
    *
    * @param keepHeaders whether the message's other headers follow the derived headers
-   * @param now in ms since the epoch; Kafka rejects a timestamp that is far ahead
+   * @param now the latest usable timestamp in epoch ms, since Kafka rejects those far ahead
    */
   ProducerRecord<byte[], byte[]> envelope(
       StoredDeadLetter letter, Envelope envelope, String to, boolean keepHeaders, long now) {

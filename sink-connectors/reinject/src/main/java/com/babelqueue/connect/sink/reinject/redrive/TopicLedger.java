@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TopicLedger implements Ledger, AutoCloseable {
   /**
-   * The metadata that a redrive connector commits with its offsets if it uses a ledger. The ledger
-   * then says which earlier records were redriven.
+   * The offset metadata of a redrive connector that uses a ledger. Only the ledger then tells which
+   * records before that offset were redriven.
    */
   public static final String OFFSET_METADATA = "ledger/1";
 
@@ -55,8 +55,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   private final LedgerState state;
 
   /**
-   * The ledger topic's partition. Until {@link #exists} is set, it may change to that of {@link
-   * #fallbackTopicOf}.
+   * The ledger topic's partition. Until {@link #exists} is set, it may switch to the {@link
+   * #fallbackTopicOf fallback topic}.
    */
   private TopicPartition log;
 
@@ -92,8 +92,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   }
 
   /**
-   * Returns the ledger's name for clusters that refuse {@link #topicOf}, as Event Hubs does for a
-   * leading underscore. Both names have the same length.
+   * Returns the ledger's name for clusters that refuse the usual one; Event Hubs forbids a leading
+   * underscore. Both names have the same length.
    */
   static String fallbackTopicOf(String deadLetterTopic) {
     return "bq." + shortened(deadLetterTopic) + ".ledger";
@@ -153,10 +153,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
         || failure.getCause() instanceof PolicyViolationException;
   }
 
-  /**
-   * Creates the ledger topic if it is missing, and fails early without permission to read and write
-   * it.
-   */
+  /** Creates the ledger topic if it is missing, and verifies read and write permission. */
   public void prepare() throws BrokerException, InterruptedException {
     if (tryLock(0)) {
       recordAndUnlock(0, List.of());

@@ -14,8 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The offsets that a topic held at one moment. Immutable.
  *
- * @param id distinguishes the topic from earlier ones of that name, whose offsets meant other
- *     records
+ * @param id distinguishes the topic from deleted topics of the same name
  * @param starts the first offset of each partition
  * @param ends the offset after the last committed record of each partition
  */
@@ -40,8 +39,8 @@ public record TopicRange(String topic, String id, List<Long> starts, List<Long> 
     return Optional.of(
         new TopicRange(
             topic,
-            // Keep Kafka's topic id even if it is all zeros, since earlier releases stored that id.
-            // Only topics that may share a ledger need distinct ids.
+            // Uses Kafka's topic id, even an all-zero one, since existing ledgers store it. Only
+            // topics that may share a ledger need a guaranteed distinct id.
             TopicLedger.mayBeShared(topic)
                 ? PartitionIds.ofTopic(description)
                 : description.topicId().toString(),
