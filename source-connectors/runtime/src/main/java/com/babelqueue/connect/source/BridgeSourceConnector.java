@@ -64,7 +64,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   private SourceConfig config;
 
   /**
-   * Parses settings.
+   * Parses and validates the settings.
    *
    * @throws ConfigException naming the key at fault
    */
@@ -82,7 +82,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
    * Connects to the broker and checks that the queues exist. Runs on a separate thread, which is
    * interrupted at the timeout.
    *
-   * @throws BrokerException naming the setting at fault, or an outage
+   * @throws BrokerException if a setting is wrong or the broker is unreachable
    * @throws InterruptedException at the timeout
    */
   protected abstract void tryConnection(SourceConfig parsed)
@@ -126,8 +126,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
   /**
    * Creates a reusable check of the queue depths; by default it calls {@link #depths}. Override it
-   * to keep an HTTP client between requests. A connection that counts against the broker's limit is
-   * not kept, since it could lock out a task. Any thread.
+   * to keep an HTTP client between requests. Do not keep a connection that counts against the
+   * broker's connection limit, since it could lock out a task. Any thread.
    */
   protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
     return () -> depths(parsed);
@@ -144,10 +144,10 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Adds what the broker reports about each queue to the survey, keyed as in {@link
-   * SourceConfig#queues}. Must not modify the broker. Only {@code check} and {@code apply} call it;
-   * a failure leaves the survey incomplete. By default it adds depths and consumer counts. Any
-   * thread.
+   * Adds the broker's facts about each queue to the survey, keyed as in {@link
+   * SourceConfig#queues}. Must not modify the broker. Only the CLI's {@code check} and {@code
+   * apply} trigger it; a failure leaves the survey incomplete. By default it adds depths and
+   * consumer counts. Any thread.
    */
   protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
     countConsumers(parsed)
@@ -228,8 +228,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Lets an operator reset offsets or store valid offsets. A reset duplicates the messages that are
-   * in Kafka and not settled.
+   * Lets an operator reset offsets or store valid offsets. After a reset, messages that are in
+   * Kafka but not settled are written again.
    *
    * @throws ConnectException naming what is wrong with an offset
    */
@@ -258,8 +258,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Adds the warning about a worker without JMX, if {@code check} asks for it. Only the worker
-   * knows its metric reporters.
+   * Adds the warning about a worker without JMX, if the CLI's {@code check} asks for it. Only the
+   * worker knows its metric reporters.
    */
   private static Config withJmxWarning(Config checked, Map<String, String> props) {
     if (CheckKey.JMX.isAskedIn(props) && !ErrorCounter.workerHasJmx()) {

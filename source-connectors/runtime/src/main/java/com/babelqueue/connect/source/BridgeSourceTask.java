@@ -46,7 +46,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   private static final Duration LONG_START = Duration.ofSeconds(10);
 
   /**
-   * The longest that {@code poll} blocks without transactions, since {@code stop} cannot wake it.
+   * How long {@code poll} may block in at-least-once mode. Short, since {@code stop} cannot wake
+   * it.
    */
   private static final Duration POLL_WAIT = Duration.ofMillis(500);
 
@@ -79,8 +80,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   private boolean exactlyOnce;
 
   /**
-   * Groups records into transactions; null with neither exactly-once nor a transaction context.
-   * Owned by the task's thread.
+   * Groups records into transactions; null unless exactly-once is required or Connect provides a
+   * transaction context. Owned by the task's thread.
    */
   private @Nullable Transactions transactions;
 
@@ -209,8 +210,8 @@ public abstract class BridgeSourceTask extends SourceTask {
               + " exactly.once.source.support=enabled");
     }
     try {
-      // Throw any failure first, because pollBegins lets the engine settle the messages of dropped
-      // records.
+      // Throw any failure before pollBegins, which lets the engine settle messages whose records
+      // Connect dropped.
       watch.check();
       current.wake(handoff.pollBegins());
       List<SourceRecord> records =

@@ -90,9 +90,9 @@ public final class Delivery {
   }
 
   /**
-   * Builds a delivery from a client's message, even a malformed one, which would otherwise block
-   * later messages. An exception from {@code reading} becomes the delivery's {@link #fault}, and
-   * the fields read before it are kept. So read the body first, then the ids.
+   * Builds a delivery from a client's message. Never fails on a malformed message, since that would
+   * block later messages. An exception from {@code reading} becomes the delivery's {@link #fault},
+   * and the fields read before it are kept. So read the body first, then the ids.
    *
    * @param queue the queue as the settings name it
    * @param handle what the receiver needs to settle the message; opaque to the engine
@@ -112,7 +112,7 @@ public final class Delivery {
     return builder.build();
   }
 
-  /** The message's queue, as the settings name it. */
+  /** The message's queue; see {@link SourceConfig#queueNames}. */
   public String queue() {
     return queue;
   }
@@ -122,10 +122,7 @@ public final class Delivery {
     return fault;
   }
 
-  /**
-   * Whether the complete body was received. If not, the message must never be acknowledged as
-   * delivered.
-   */
+  /** Whether the complete body was received. If not, the message must never be acknowledged. */
   public boolean isWhole() {
     return whole;
   }
@@ -135,7 +132,7 @@ public final class Delivery {
     return body;
   }
 
-  /** The receiver's own settlement handle. */
+  /** The object that the receiver needs to settle the message. */
   public Object handle() {
     return handle;
   }
@@ -209,14 +206,14 @@ public final class Delivery {
   }
 
   /**
-   * A key shared by the messages of one FIFO group or session of one queue; null for other
-   * messages. See {@link DeliveryBuilder#orderedGroup}.
+   * A key shared by one queue's messages that must stay in order; null for other messages. See
+   * {@link DeliveryBuilder#orderedGroup}.
    */
   public @Nullable String orderedGroup() {
     return orderedGroup;
   }
 
-  /** Whether the {@link #orderedGroup} was set as a {@link DeliveryBuilder#lockedGroup}. */
+  /** Whether the message is in a FIFO group or session; see {@link DeliveryBuilder#lockedGroup}. */
   public boolean isGroupLocked() {
     return groupLocked;
   }
@@ -230,8 +227,8 @@ public final class Delivery {
   }
 
   /**
-   * The broker's value that can raise the envelope's {@code attempts}, such as a delivery count;
-   * null when absent.
+   * The broker's attempt or delivery count, which can raise the envelope's {@code attempts}; null
+   * when absent.
    */
   public @Nullable Object attemptsField() {
     return attemptsField;

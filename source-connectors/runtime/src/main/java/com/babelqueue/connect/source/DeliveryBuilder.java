@@ -90,15 +90,14 @@ public final class DeliveryBuilder {
     return this;
   }
 
-  /** Sets the broker's id of the message; null if it has none. */
   public DeliveryBuilder messageId(@Nullable String id) {
     this.messageId = id;
     return this;
   }
 
   /**
-   * Sets the broker-assigned id, which is unique and the same in each delivery, so that it alone
-   * identifies a redelivery. Pass null if senders choose the id, or there is none.
+   * Sets a broker-assigned id that is unique and the same in each delivery, and so suffices to
+   * recognize a redelivery. Pass null if senders choose the id, or there is none.
    */
   public DeliveryBuilder identity(@Nullable String own) {
     this.identity = own;
@@ -132,7 +131,6 @@ public final class DeliveryBuilder {
     return this;
   }
 
-  /** Sets the message's offset in a stream; see {@link StoredPosition}. */
   public DeliveryBuilder position(long number) {
     this.position = number;
     return this;
@@ -166,7 +164,6 @@ public final class DeliveryBuilder {
     return this;
   }
 
-  /** Sets the native ordering key; null if there is none. */
   public DeliveryBuilder group(@Nullable String key) {
     this.group = key;
     return this;
@@ -183,9 +180,9 @@ public final class DeliveryBuilder {
   }
 
   /**
-   * Sets a FIFO group or session: an {@link #orderedGroup} whose later messages always wait. While
-   * a message awaits a retry, the broker must stop delivering its group, by itself or after {@link
-   * Receiver#pauseGroup}. Each message needs an {@link #identity}.
+   * Sets a FIFO group or session: an {@link #orderedGroup} in which no message may overtake one
+   * that awaits a retry. Meanwhile the broker must stop delivering its group, by itself or after
+   * {@link Receiver#pauseGroup}. Each message needs an {@link #identity}.
    */
   public DeliveryBuilder lockedGroup(@Nullable String name) {
     this.groupLocked = name != null;
@@ -198,19 +195,13 @@ public final class DeliveryBuilder {
     return this;
   }
 
-  /**
-   * Sets the envelope's schema version, from the message's native header or field; null when
-   * absent.
-   */
+  /** Sets {@link Delivery#versionField}; null when absent. */
   public DeliveryBuilder versionField(@Nullable Object value) {
     this.versionField = value;
     return this;
   }
 
-  /**
-   * Sets the broker's value, of any type, that can raise the envelope's {@code attempts}; null when
-   * absent.
-   */
+  /** Sets {@link Delivery#attemptsField}, a value of any type; null when absent. */
   public DeliveryBuilder attemptsField(@Nullable Object value) {
     this.attemptsField = value;
     return this;

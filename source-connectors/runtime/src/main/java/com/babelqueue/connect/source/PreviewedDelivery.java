@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Previews one sample: maps it, and passes its records to the command line, which runs the
  * transforms and converters. The command line returns an outcome for each record: {@code dropped},
- * {@code failed} or {@code written}. A written outcome includes the {@code transformed} record and
- * the {@code record} as Kafka would get it. For one thread.
+ * {@code failed} or {@code written}. For {@code written}, the entry {@code transformed} is the
+ * transforms' output, and {@code record} is what Kafka would get. For one thread.
  */
 final class PreviewedDelivery {
   private final Delivery delivery;

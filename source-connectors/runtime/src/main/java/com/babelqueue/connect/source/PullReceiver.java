@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The base of receivers whose thread-safe client blocks in its receive call (long polling).
  * Separate threads pull, so waiting for messages never delays a settlement, and the next pull
- * overlaps with settling the last. Each queue has one thread, and up to {@link #extraPulls} are
- * added while pulls return full batches and credit is left.
+ * overlaps with settling the last. Each queue has one thread, and up to {@link #extraPulls} threads
+ * are added while pulls return full batches and credit is left.
  *
  * <p>If the broker can report which of many queues have messages, {@link #pullThreads} may be fewer
  * than the queues. The threads then take turns on queues with messages, and one more thread polls
@@ -36,8 +36,8 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   private final ByteBudget budget;
 
   /**
-   * Limits how many messages the latest connection may pull. Replaced by the engine's thread, read
-   * by any.
+   * The pull credit of the current or last connection. Replaced by the engine's thread, read by
+   * any.
    */
   private volatile PullCredit credit;
 
@@ -103,10 +103,11 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   }
 
   /**
-   * Returns those of the idle queues that have messages, without receiving any or waiting. Each
-   * queue is still pulled occasionally, so a message that this misses is only delayed.
+   * Returns those of the idle queues that have messages, without receiving any or waiting. Every
+   * queue is still pulled occasionally, so omitting one only delays its messages.
    *
-   * @throws BrokerException on an outage; one queue's failure is left to its next pull
+   * @throws BrokerException on an outage, but not if only one queue fails; its next pull reports
+   *     that
    */
   protected Set<String> filled(List<String> idle) throws BrokerException {
     return Set.copyOf(idle);

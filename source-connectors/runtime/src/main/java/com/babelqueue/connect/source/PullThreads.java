@@ -41,8 +41,8 @@ final class PullThreads {
   private static final long SHUTDOWN_WAIT_SECONDS = 2;
 
   /**
-   * The pause between two polls of the idle queues; each 1,000 idle queues add three times this
-   * value.
+   * The base pause between two polls of the idle queues. The pause grows by 150 ms per 1,000 idle
+   * queues.
    */
   private static final int PAUSE_MILLIS = 50;
 
@@ -62,14 +62,15 @@ final class PullThreads {
   /** The number of pulls beyond one per queue. */
   private final AtomicInteger extra = new AtomicInteger();
 
-  /** Queues whose last pull was empty and that {@link #watch} has yet to take over. */
+  /** Queues whose last pull was empty, until {@link #watch} adds them to its idle set. */
   private final BlockingQueue<String> emptied = new LinkedBlockingQueue<>();
 
-  /** The {@link #queues} as deliveries name them. */
+  /** The {@link #queues}, spelled as in {@link Delivery#queue}. */
   private final List<String> deliveryQueues;
 
   /**
-   * The paused queues, as deliveries name them. Written by the engine's thread; guarded by this.
+   * The paused queues, spelled as in {@link Delivery#queue}. Written by the engine's thread;
+   * guarded by this.
    */
   private volatile Set<String> paused = Set.of();
 
@@ -109,7 +110,10 @@ final class PullThreads {
     }
   }
 
-  /** Parks the pull if its queue is paused, and frees its credit. Returns whether it did. */
+  /**
+   * If the queue is paused, defers the pull until it resumes, frees the pull's credit, and returns
+   * true.
+   */
   private boolean parkIfPaused(QueuePulls pulls, int slots) {
     if (paused.isEmpty()) {
       return false;

@@ -8,9 +8,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base of receivers whose broker pushes messages within the credit that it was given. It holds
- * the current {@link Session} and the flow control, which outlives sessions because the recovery
- * from an overflow spans a reconnect. The thread rules of {@link Receiver} apply.
+ * The base of receivers that grant credit to a broker, which then pushes messages. It holds the
+ * current {@link Session} and the flow control. The flow control outlives sessions, because
+ * recovering from a prefetch buffer overflow needs a reconnect. The thread rules of {@link
+ * Receiver} apply.
  *
  * @param <C> the broker's own settings
  * @param <Q> the type that identifies a queue, or the link to one, for flow control
@@ -27,7 +28,7 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
   /** The current connection; null while closed. Written by the engine's thread, read by any. */
   private volatile @Nullable S session;
 
-  /** Counts the calls of {@link #open}. Owned by the engine's thread. */
+  /** The number of {@link #open} calls so far. Owned by the engine's thread. */
   private long epoch;
 
   protected PushReceiver(C config, CreditTerms terms) {

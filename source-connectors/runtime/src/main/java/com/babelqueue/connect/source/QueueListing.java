@@ -99,9 +99,8 @@ public interface QueueListing {
   }
 
   /**
-   * Whether the task eventually stops reading a queue that is missing from the list, although
-   * {@link #showsEmptyQueues} is false. The task drops the queue only when it next reconnects for a
-   * new queue, so that other queues are not disturbed.
+   * Whether the task stops reading queues that are no longer listed, even if {@link
+   * #showsEmptyQueues} is false. It drops them only when a new queue forces a reconnect anyway.
    */
   default boolean dropsMissingQueuesLater(SourceConfig config) {
     return false;

@@ -3,8 +3,8 @@ package com.babelqueue.connect.source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the tasks that read a queue. A reader keeps its number when another task takes it over, so
- * that task finds the reader's state on the broker.
+ * One of the tasks that read a queue. The number is per queue, not per task, so a task that takes
+ * over the number finds that reader's state on the broker.
  *
  * @param number the reader's index, from 0
  * @param count how many tasks read the queue
@@ -16,13 +16,13 @@ public record QueueReader(int number, int count) {
   static final String TASKS = "task.count";
 
   /**
-   * The hash multiplier, chosen so that even numbered queue names spread evenly over any number of
+   * The hash multiplier, chosen so that names like q1, q2, q3 spread evenly over any number of
    * tasks.
    */
   private static final int SPREAD = 1_000_003;
 
   /**
-   * Returns which reader of a queue this task is, if tasks find their own queues. The assignment
+   * Returns this task's reader number for a queue, for connectors with wildcards. The assignment
    * depends only on the queue's name, so a new queue reassigns no other queue, and tasks need not
    * agree on a listing.
    *

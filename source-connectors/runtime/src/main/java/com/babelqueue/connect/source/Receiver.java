@@ -67,7 +67,7 @@ public interface Receiver extends AutoCloseable {
       throws BrokerException, InterruptedException;
 
   /**
-   * Limits the prefetch to the number of bytes in flight that keeps Kafka busy. Called before each
+   * Limits the prefetch to this many bytes, which are enough to keep Kafka busy. Called before each
    * {@link #receive}; must not call the broker.
    *
    * @param bytes {@link Long#MAX_VALUE} if only the in-flight limits apply
@@ -118,14 +118,14 @@ public interface Receiver extends AutoCloseable {
    */
   long epoch();
 
-  /** How many settlements make a full batch for this broker; at least 1. */
+  /** The number of settlements in a full batch; at least 1. */
   int settlementBatch();
 
   /**
    * How many calls of {@link #accept}, {@link #reject} and {@link #release} may run in parallel, on
    * threads of their own, while the engine receives. Use it if a settlement waits for a round trip.
-   * The engine waits briefly for them before {@link #close()}. The default, zero, settles on the
-   * engine's thread. Must be constant.
+   * The engine waits briefly for those calls before {@link #close()}. The default, zero, settles on
+   * the engine's thread. Must be constant.
    */
   default int settlementThreads() {
     return 0;
@@ -172,9 +172,9 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * Whether the broker may deliver another message of a queue before any is settled; must not call
-   * the broker. True by default. If false, exactly-once cannot conclude that a quiet queue is
-   * empty.
+   * Whether the broker can deliver another message of this queue without waiting for a settlement;
+   * must not call the broker. True by default. If false, exactly-once cannot conclude that a quiet
+   * queue is empty.
    */
   default boolean hasCredit(String queue) {
     return true;
@@ -314,17 +314,18 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * Whether the prefetch buffer has overflowed and the engine has received all buffered messages
-   * (SOURCE-14). The engine then settles its messages and reconnects, which requeues the overflow
-   * in order. False by default.
+   * Whether the prefetch buffer has overflowed and the engine has since emptied it (SOURCE-14). The
+   * engine then settles its messages and reconnects, which requeues the excess messages in order.
+   * False by default.
    */
   default boolean needsReconnect() {
     return false;
   }
 
   /**
-   * Announces that the engine will replace a connection that may still work. Called before {@link
-   * #drain} in a planned reconnect, or after one queue's failure. Must not call the broker.
+   * Tells the receiver that the engine is about to reconnect although the connection may still
+   * work. Called before {@link #drain} in a planned reconnect, or after one queue's failure. Must
+   * not call the broker.
    *
    * @return whether the receiver needs this connection until the next one is open. The engine then
    *     skips {@link #close()} before {@link #open()}. False by default
@@ -341,8 +342,8 @@ public interface Receiver extends AutoCloseable {
   default void isolate(boolean oneAtATime) {}
 
   /**
-   * Returns the state that a receiver keeps between {@link #open()} and {@link #close()}, for calls
-   * that may start after the close.
+   * Returns {@code session}, or throws if it is null. For calls that may race with {@link
+   * #close()}.
    *
    * @param session null while closed
    * @throws BrokerException an outage, if the receiver is closed

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param queue as {@link Delivery#queue} names it
  * @param body null for a message without a body
  * @param key the broker's ordering key, such as a group or a routing key
- * @param properties the properties with a native field; the others are among the headers
+ * @param properties the properties for which the broker has a field; the others are in {@code
+ *     headers}
  */
 @SuppressWarnings("ArrayRecordComponent") // Samples are never compared.
 public record SampleMessage(

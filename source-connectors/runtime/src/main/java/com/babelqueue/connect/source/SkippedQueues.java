@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The wildcard matches that a task skips on purpose. Each queue is logged once, and {@code status}
- * shows it meanwhile. Updated by one thread at a time, read by any.
+ * The wildcard matches that a task skips on purpose. Each queue is logged once, and the CLI's
+ * {@code status} lists it. Updated by one thread at a time, read by any.
  */
 public final class SkippedQueues {
   private static final EscapingLogger LOG = EscapingLogger.of(SkippedQueues.class);
 
   /**
-   * How many queues stay marked as logged after they vanish, since a Redis list vanishes whenever
-   * it is empty.
+   * How many vanished queues are remembered, to avoid logging them again. A Redis list vanishes
+   * whenever it is empty.
    */
   private static final int MAX_VANISHED = 10_000;
 
@@ -47,7 +47,6 @@ public final class SkippedQueues {
     }
   }
 
-  /** Returns the skipped matches of the last listing. */
   public List<SkippedMatches> current() {
     return current;
   }

@@ -44,16 +44,13 @@ public abstract class SourceConfig extends BridgeConfig {
   /** The template variable for the envelope's logical queue. */
   public static final String VARIABLE_META_QUEUE = "meta.queue";
 
-  /** The template variable for the message URN. */
   public static final String VARIABLE_URN = "urn";
 
-  /** The prefix of the template variables for headers. */
   public static final String VARIABLE_HEADER = "header.";
 
   /** The dead-letter topic's template variable for the destination topic. */
   public static final String VARIABLE_TOPIC = "topic";
 
-  /** The variables allowed in {@code kafka.topic}. */
   static final Set<String> TOPIC_VARIABLES =
       Set.of(
           VARIABLE_QUEUE,
@@ -63,7 +60,6 @@ public abstract class SourceConfig extends BridgeConfig {
           MessageProperty.VARIABLE + "*",
           BodyPath.VARIABLE + "*");
 
-  /** The variables allowed in the dead-letter topic. */
   static final Set<String> DEAD_LETTER_VARIABLES = Set.of(VARIABLE_TOPIC, VARIABLE_QUEUE);
 
   /**
@@ -265,7 +261,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + " header (only bq-attempts; the body is unchanged) or both (also the envelope's attempts field).");
 
   /**
-   * The settings and values that make the source reject messages, for {@link
+   * The settings and values that make the source reject messages; a condition for {@link
    * ConfigSection#addWith}.
    */
   protected static final Map<Setting<?>, String> REJECTING =
@@ -288,8 +284,8 @@ public abstract class SourceConfig extends BridgeConfig {
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_QUEUE);
 
   /**
-   * The divisor of the heap size that gives the default body size limit. A client holds up to three
-   * copies of a body while reading it, besides all messages in flight.
+   * By default, a body may be the heap size divided by this. A client holds up to three copies of a
+   * body while reading it, besides all messages in flight.
    */
   private static final int MESSAGES_PER_HEAP = 8;
 
@@ -413,7 +409,7 @@ public abstract class SourceConfig extends BridgeConfig {
    */
   public abstract List<String> queues();
 
-  /** The {@link #queues} as {@link Delivery#queue} names them. */
+  /** The {@link #queues} as deliveries and offsets name them, such as names instead of URLs. */
   protected List<String> queueNames() {
     return queues();
   }
@@ -477,8 +473,8 @@ public abstract class SourceConfig extends BridgeConfig {
   public abstract String queuesSetting();
 
   /**
-   * Returns this task's index among the tasks that read a queue. Outside a task, that is index 0 of
-   * 1 reader.
+   * Returns this task's index among the tasks that read a queue. Outside a task, returns reader 0
+   * of 1.
    */
   protected final QueueReader readerOf(String queue) {
     String readers = originalsStrings().get(TASK_READERS);

@@ -22,8 +22,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   long getSettlementFailures();
 
   /**
-   * Settlements that were dropped because their broker connection had ended; those messages are
-   * redelivered.
+   * Settlements not sent because their broker connection had ended; those messages are redelivered.
    */
   long getStaleSettlements();
 
@@ -66,7 +65,9 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** How often the connection was lost. */
   long getConnectionsLost();
 
-  /** Messages acknowledged without a record because their id was in Kafka already, by topic. */
+  /**
+   * Duplicates acknowledged without a record because the idempotency store knew their id, by topic.
+   */
   Map<String, Long> getDeduplicated();
 
   /**
@@ -85,23 +86,23 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   long getRedeliveriesSkipped();
 
   /**
-   * Skipped redeliveries that were recognized by content alone, on a queue whose messages had
-   * seemed unique. A new message with equal content would have been skipped too.
+   * Deliveries that exactly-once skipped only because their content equals a message in Kafka, on a
+   * queue whose messages seemed unique. Each could have been a new, identical message.
    */
   long getRedeliveriesAssumed();
 
   /**
-   * Messages in Kafka that exactly-once stopped tracking before they were certainly settled. Each
-   * could still cause a duplicate.
+   * Messages in Kafka that exactly-once stopped tracking although the broker may redeliver them.
+   * Each could still cause a duplicate.
    */
   long getForgottenMessages();
 
-  /** The messages that wait in this task's queues, now; -1 if the depth of any is unknown. */
+  /** Messages now waiting in this task's queues; -1 if the depth of any is unknown. */
   long getWaitingMessages();
 
   /**
-   * The waiting messages of each queue whose depth is known, as of the last {@code
-   * queue.depth.interval.ms}.
+   * Waiting messages by queue, polled every {@code queue.depth.interval.ms}; queues of unknown
+   * depth are omitted.
    */
   Map<String, Long> getQueueDepth();
 

@@ -26,10 +26,11 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The plugin's side of {@code preview}: turns a sample into a delivery and maps it as a task does,
- * without any I/O. The command line calls {@link #open} by reflection, so its signature must not
- * change (see {@link Preview}). For a connector named XConnector, the command line uses the
- * subclass XPreview if there is one. This class has no compatibility guarantee. For one thread.
+ * Implements the CLI's {@code preview} inside the plugin: turns a sample into a delivery and maps
+ * it as a task does, without any I/O. The command line calls {@link #open} by reflection, so its
+ * signature must not change (see {@link Preview}). For a connector named XConnector, the command
+ * line uses the subclass XPreview if there is one. This class has no compatibility guarantee. For
+ * one thread.
  */
 public class SourcePreview {
 
@@ -48,7 +49,7 @@ public class SourcePreview {
   }
 
   /**
-   * Returns the function from a sample to its outcome.
+   * Returns a function that previews one sample.
    *
    * @param worker transforms and converts a record, see {@link PreviewedDelivery}
    * @param unknown takes a sentence for each thing that a preview cannot know

@@ -11,15 +11,14 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The unreadable queues that are skipped while other queues are read, each with the cause
- * (SOURCE-16). The start and end of skipping are logged; metrics and {@code status} show the queue
- * meanwhile. Thread-safe.
+ * (SOURCE-16). Logs when a queue becomes unreadable or recovers; metrics and {@code status} show
+ * the skipped queues. Thread-safe.
  */
 public final class UnreadableQueues {
   private static final EscapingLogger LOG = EscapingLogger.of(UnreadableQueues.class);
 
   private final Map<String, BrokerException> causes = new ConcurrentHashMap<>();
 
-  /** Records a queue's latest failure. */
   public void add(String queue, BrokerException failure) {
     addAll(Map.of(queue, failure));
   }
@@ -56,8 +55,8 @@ public final class UnreadableQueues {
   }
 
   /**
-   * Clears the failures after a reconnect, since the first polls detect them again. It keeps those
-   * of {@code queues} that an empty poll would not detect.
+   * Clears the failures after a reconnect, since the first polls detect them again. For the given
+   * queues, keeps failures that an empty poll would not detect.
    */
   public void reconnected(Collection<String> queues) {
     causes.keySet().retainAll(queues);

@@ -31,13 +31,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record QueuePatterns(
     String setting, List<String> entries, List<String> names, List<String> patterns) {
-  /** The wildcard that matches every queue. */
   public static final String ANY = "*";
 
   /**
-   * The placeholder texts that replace {@code *} until queues are listed. There are two, so that a
-   * wildcard is validated as several queues. They are valid at the start and end of any broker's
-   * queue names.
+   * The placeholder texts that replace {@code *} until queues are listed. With two, validation
+   * treats a wildcard as several queues. Every broker allows them at the start and end of a queue
+   * name.
    */
   private static final List<String> EXAMPLES = List.of("0_-0", "0_-1");
 

@@ -81,10 +81,12 @@ public final class QueueSearch implements AutoCloseable {
 
   private volatile boolean closed;
 
-  /** The task's settings with the queues to read, if any. Written by the search's thread. */
+  /**
+   * The task's settings with the queues to read; null without queues. Written by the search's
+   * thread.
+   */
   private volatile @Nullable SourceConfig found;
 
-  /** Whether the queues have changed since the last {@link #take}. */
   private volatile boolean changed;
 
   // The fields below are owned by the search's thread.
@@ -199,8 +201,7 @@ public final class QueueSearch implements AutoCloseable {
       while (!closed) {
         BrokerException unlisted = patterns.any() ? failureOf(this::refreshMatches) : null;
         BrokerException unprobed = failureOf(this::select);
-        // Report only with wildcards. Without them, the engine always connects and reports any
-        // broker-wide failure.
+        // Without wildcards, the engine always connects and itself reports any broker-wide failure.
         if (patterns.any()) {
           report(unlisted == null ? unprobed : unlisted);
         }
@@ -311,8 +312,8 @@ public final class QueueSearch implements AutoCloseable {
   }
 
   /**
-   * Reports the skipped wildcard matches. Only a queue's reader 0 reports it, so no queue is
-   * counted twice.
+   * Reports the skipped wildcard matches. Of the tasks assigned to a queue, only the first reports
+   * it, to avoid double counting.
    */
   private void reportSkipped(Map<String, SkipReason> reasons) {
     reasons

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueSelection {
   /**
-   * How many refresh intervals a queue is skipped after a broker error names it; half as many if
-   * the error is retriable. The wait is long because a probe may pass although reading still fails,
-   * which costs a reconnect.
+   * For how many refresh intervals a queue is skipped after an error that names that queue; half as
+   * many if the error is retriable. The wait is long because a probe may pass although reading
+   * still fails, which costs a reconnect.
    */
   private static final int BLAMED_SKIP_ROUNDS = 6;
 
@@ -60,7 +60,7 @@ final class QueueSelection {
     return readable.contains(queue);
   }
 
-  /** Whether a queue is new, or has been skipped for long enough. */
+  /** Whether a queue should be probed: it is new, or its retry is due. */
   boolean isDue(String queue) {
     return !reads(queue) && retryAt.getOrDefault(queue, round) <= round;
   }

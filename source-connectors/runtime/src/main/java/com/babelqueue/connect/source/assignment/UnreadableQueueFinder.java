@@ -15,12 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnreadableQueueFinder {
   /**
-   * How many previously readable queues, and how many probed ones, must each fail before the
-   * failure counts as broker-wide.
+   * A failure counts as broker-wide if this many previously readable queues and this many of the
+   * probed queues all fail.
    */
   private static final int SAMPLES = 3;
 
-  /** Connects to the broker and checks queues. */
   @FunctionalInterface
   interface Attempt {
     void run(List<String> queues) throws BrokerException, InterruptedException;

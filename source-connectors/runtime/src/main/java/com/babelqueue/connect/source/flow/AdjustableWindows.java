@@ -60,6 +60,6 @@ final class AdjustableWindows<Q> extends WindowSharing<Q> {
 
   @Override
   void ended(Window<Q> window) {
-    // Nothing to do: the queue's next window need not wait for settlements.
+    // Nothing to do: the queue's next consumer need not wait for settlements.
   }
 }

@@ -22,7 +22,7 @@ public final class ByteBudget {
   /** The smallest byte limit, enough for a few large messages. */
   private static final long SMALLEST_LIMIT = 4L << 20;
 
-  /** The usual byte limit, half of the default {@code max.in.flight.bytes}. */
+  /** The default byte limit, half of the default {@code max.in.flight.bytes}. */
   private static final long USUAL_LIMIT = 32L << 20;
 
   /** The fewest consecutive first deliveries that end the recovery from an overflow. */
@@ -41,7 +41,6 @@ public final class ByteBudget {
 
   private int alwaysAdmitted = 1;
 
-  /** How many messages have arrived and were not taken, including refused ones. */
   private int messages;
 
   private long bytes;
@@ -57,7 +56,6 @@ public final class ByteBudget {
 
   private int largestRequeued;
 
-  /** How many messages were requeued since the last {@link #takeRequeued}. */
   private long requeuedUnseen;
 
   public ByteBudget(long maxInFlightBytes) {
@@ -83,7 +81,7 @@ public final class ByteBudget {
    *
    * @param redelivered whether the message may have been requeued before, and requeuing it again
    *     would count towards its delivery limit; always false where requeuing is free
-   * @return whether its body is to be kept
+   * @return false if the message is refused
    */
   public synchronized boolean admit(int size, boolean redelivered) {
     boolean requeued =
@@ -177,7 +175,7 @@ public final class ByteBudget {
   }
 
   /**
-   * The most credit that all queues together may have during overflow recovery; otherwise {@link
+   * The limit on all queues' total credit during overflow recovery; otherwise {@link
    * Integer#MAX_VALUE}.
    */
   public synchronized int safeCredit() {

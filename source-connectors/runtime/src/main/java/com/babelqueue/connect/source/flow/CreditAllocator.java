@@ -27,8 +27,8 @@ import java.util.Set;
 public final class CreditAllocator<Q> {
 
   /**
-   * How long a queue may keep its turn without delivering (see {@link #takesTurns}). During turns,
-   * a receiver must call {@link #due} at least this often.
+   * How long an idle queue keeps its turn while queues take turns having credit ({@link
+   * #takesTurns}). A receiver must then call {@link #due} at least this often.
    */
   public static final Duration TURN = Turns.LENGTH;
 
@@ -137,8 +137,8 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * Sets the read-ahead. The windows are sized for this many bytes if that is less than the
-   * capacity.
+   * Sets the read-ahead: the bytes worth prefetching. Windows are sized for the read-ahead or the
+   * capacity, whichever is less.
    *
    * @return whether the engine must also apply the read-ahead, because the broker refills credit
    *     before a message is settled
@@ -176,8 +176,8 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * The most credit that all queues together may have during overflow recovery or isolation;
-   * otherwise {@link Integer#MAX_VALUE}.
+   * The limit on all queues' total credit during overflow recovery or isolation; otherwise {@link
+   * Integer#MAX_VALUE}.
    */
   public int safeCredit() {
     return windows.safeCredit();
@@ -244,8 +244,8 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * Notes that unsettled messages, such as held ones, have filled the queue's window for a long
-   * time. The window may then grow.
+   * Notes that unsettled messages, such as those awaiting a retry, have filled the queue's window
+   * for a long time. The window may then grow.
    */
   public void starved(Q queue) {
     if (!mustKeepWindow(queue) && !takesTurns()) {
@@ -286,7 +286,9 @@ public final class CreditAllocator<Q> {
         first.queue(), Math.min(pinnedWindow, safeCredit() / windows.count()), false);
   }
 
-  /** Whether only some queues may have credit at a time. */
+  /**
+   * Whether {@link #safeCredit} is too small for all queues, so that they take turns having credit.
+   */
   public boolean takesTurns() {
     return turns.areNeeded();
   }
@@ -301,9 +303,8 @@ public final class CreditAllocator<Q> {
   /**
    * A proposed change of a queue's window.
    *
-   * @param window the queue's new window. Zero ends its consumer, which the receiver does only when
-   *     no message can be in transit to that consumer; the queue's next window is proposed
-   *     afterwards
+   * @param window the queue's new window. Zero asks the receiver to cancel the queue's consumer
+   *     once no message can be in transit to it; the next window is proposed afterwards
    * @param pressing whether the queue seems to have a backlog, so that the change is worth waiting
    *     for the messages in transit
    */

@@ -53,8 +53,8 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
   }
 
   /**
-   * Whether to grow straight to the full window. The old consumer then has few unsettled messages,
-   * so its successor need not wait for their settlement.
+   * Whether to skip the last growth steps. The replaced consumer is then still small, so its
+   * successor need not wait for its messages to be settled.
    */
   @Override
   boolean skipsToMax(long next, int max) {

@@ -37,7 +37,7 @@ public final class PrefetchBuffer<T> {
   private long arrivals;
   private boolean closed;
 
-  /** Creates an empty buffer, which is the budget's only user until it is closed. */
+  /** Creates an empty buffer. No other buffer may use the budget until this one is closed. */
   public PrefetchBuffer(ByteBudget budget) {
     this.budget = budget;
   }
@@ -67,7 +67,7 @@ public final class PrefetchBuffer<T> {
     return admitted;
   }
 
-  /** Adds a message that cannot be refused. */
+  /** Adds a message even if it exceeds the budget. */
   public void add(T message, int size) {
     synchronized (this) {
       if (closed) {
@@ -153,7 +153,6 @@ public final class PrefetchBuffer<T> {
     return !refusedQueues.isEmpty();
   }
 
-  /** The queues with a message that the budget refused. */
   public synchronized Set<String> refusedQueues() {
     return Set.copyOf(refusedQueues);
   }

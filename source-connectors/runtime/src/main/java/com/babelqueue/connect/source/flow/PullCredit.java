@@ -25,7 +25,7 @@ public final class PullCredit {
   /** The result of acquiring credit after {@link #close}. */
   public static final int CLOSED = -1;
 
-  /** Pulls of empty queues together hold at most the credit divided by this number. */
+  /** Pulls of empty queues together get at most a quarter of the credit. */
   private static final int EMPTY_QUEUES_DIVISOR = 4;
 
   /**
@@ -35,8 +35,8 @@ public final class PullCredit {
   private static final int MIN_CREDIT_PER_PULL = 10;
 
   /**
-   * Limits each wait of a pull thread, after which the thread waits again. Only a safeguard: every
-   * change signals the threads.
+   * How often a waiting pull thread rechecks its condition. Only a safeguard: every change signals
+   * the threads.
    */
   private static final long RECHECK_NANOS = Duration.ofMinutes(10).toNanos();
 

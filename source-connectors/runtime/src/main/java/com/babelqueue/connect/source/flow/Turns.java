@@ -18,7 +18,7 @@ final class Turns<Q> {
 
   private final Windows<Q> windows;
 
-  /** Queues that have been given their turn to deliver and have delivered nothing yet. */
+  /** Queues whose turn has begun and that have delivered nothing yet. */
   private final Set<Window<Q>> awaited = new LinkedHashSet<>();
 
   private final Set<Window<Q>> served = new LinkedHashSet<>();
@@ -27,7 +27,7 @@ final class Turns<Q> {
     this.windows = windows;
   }
 
-  /** Whether only some queues may have credit at a time. */
+  /** See {@link CreditAllocator#takesTurns}. */
   boolean areNeeded() {
     return windows.terms.refill() != Refill.ON_TAKE && windows.safeCredit() < windows.count();
   }

@@ -13,9 +13,7 @@ final class UsualSize {
 
   private static final double NEWEST_WEIGHT = 1.0 / 16;
 
-  /**
-   * The fraction of a byte limit that is planned for, since messages can be larger than the mean.
-   */
+  /** The fraction of a byte limit that estimates use; the rest is a margin for larger messages. */
   static final double USED_PART = 0.75;
 
   private double meanBytes;

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Lets the engine's thread wait for a client's threads. Only the engine's thread waits; any thread
- * may signal, and takes no lock for it.
+ * may signal without locking.
  */
 public final class WakeupSignal {
 

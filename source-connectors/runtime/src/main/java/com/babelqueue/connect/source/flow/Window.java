@@ -5,11 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The prefetch window of one queue, and how the queue uses it. Owned by the engine's thread. */
 final class Window<Q> {
-  /** A queue with fewer messages than this in a period is not busy, however small its window is. */
+  /**
+   * A queue needs this many messages in one period (see {@link WindowSharing}) to count as busy.
+   */
   private static final int MIN_BUSY_MESSAGES = 4;
 
   /**
-   * How many recent messages the mean for {@link #ahead} covers; enough to smooth out one large
+   * Over how many messages {@link #ahead} averages the size; enough to smooth out one large
    * message.
    */
   private static final int STEADY_MESSAGES = 512;

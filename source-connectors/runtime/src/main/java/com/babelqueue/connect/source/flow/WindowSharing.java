@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   static final int GROWTH = 16;
 
-  /** The capacity divided by this number stays free for the next queue that becomes busy. */
+  /** A sixteenth of the capacity stays free for the next queue that becomes busy. */
   static final int HEADROOM = 16;
 
-  /** A shortfall below a window's wanted size divided by this number is ignored. */
+  /** A window within 1/64 of its wanted size counts as large enough. */
   static final int TOLERANCE = 64;
 
   /** The initial credit of all queues together. It is small, since any queue may be idle. */
@@ -44,8 +44,8 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   long lastArrival;
 
   /**
-   * This field and the next two count, for this period: all messages, the queues that had any, and
-   * the messages of the busiest queue.
+   * The messages in this period. The next two fields count the queues that had any, and the busiest
+   * queue's messages.
    */
   long arrivals;
 
@@ -96,7 +96,6 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
    */
   abstract @Nullable Grant<Q> shrink(Window<Q> window, int enough);
 
-  /** Notes that the queue's consumer has ended. */
   abstract void ended(Window<Q> window);
 
   final void remove(Window<Q> window) {
@@ -218,8 +217,8 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   }
 
   /**
-   * Divides the total evenly among this many queues, and reserves some if the task has other
-   * queues.
+   * Divides the total credit evenly among this many queues, less {@link #HEADROOM} if the task has
+   * more queues.
    */
   final int evenShare(int total, long queues) {
     int sharing = (int) Math.max(1, queues);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * decisions. Owned by the engine's thread.
  */
 final class Windows<Q> {
-  /** From this many queues on, each may prefetch one message beyond the capacity. */
+  /** With at least this many queues, each may prefetch one message beyond the capacity. */
   private static final int MANY = 10;
 
   final int maxMessages;
@@ -74,7 +74,6 @@ final class Windows<Q> {
     window.credit = next;
   }
 
-  /** See {@link #MANY}. */
   boolean isMany() {
     return count() >= MANY;
   }

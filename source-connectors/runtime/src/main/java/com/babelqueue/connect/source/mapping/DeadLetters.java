@@ -160,7 +160,8 @@ final class DeadLetters {
   }
 
   /**
-   * Completes a record that a transform has routed to a dead-letter topic. Task's thread.
+   * Turns a record that a transform has routed to a dead-letter topic into a full dead letter.
+   * Task's thread.
    *
    * @param topic the record's topic before that transform
    * @return the dead letter, or its parts
@@ -187,8 +188,8 @@ final class DeadLetters {
     ConnectHeaders explained = headers.ofRouted(message, refused.headers());
     SchemaAndValue value = new SchemaAndValue(refused.valueSchema(), refused.value());
     byte[] body = message.delivery().body();
-    // Restore the original body: its transformed form could not pass the transforms again, and
-    // StringConverter would write a byte array's address.
+    // Restore the original body: a redrive could not run the transformed value through the
+    // transforms again, and StringConverter would write a byte array's toString().
     if (values.areLettersTyped()
         || (values.areLettersText() && refused.value() instanceof byte[])) {
       value = values.ofLetter(body);
@@ -235,8 +236,8 @@ final class DeadLetters {
   }
 
   /**
-   * Splits a dead letter into as many records as it needs; none if their headers leave too little
-   * space for content.
+   * Splits a dead letter into records that fit the size limit; empty if the headers leave too
+   * little space for content.
    */
   List<SourceRecord> inParts(InboundMessage message, Poison reason) {
     String topic = topics.deadLetterOf(message.delivery());
@@ -246,9 +247,9 @@ final class DeadLetters {
   }
 
   /**
-   * The records into which one dead letter is split. A shared key puts them into one partition, in
-   * order. Compaction would then keep only the last part, so parts with an id get distinct keys and
-   * an explicit partition.
+   * The records into which one dead letter is split. Normally a shared key keeps them in one
+   * partition. Where compaction or transforms could interfere, they instead get a shared id header,
+   * distinct keys and an explicit partition.
    */
   private final class Parts {
     private final InboundMessage message;

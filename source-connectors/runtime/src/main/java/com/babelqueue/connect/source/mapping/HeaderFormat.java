@@ -18,13 +18,12 @@ import org.jspecify.annotations.Nullable;
  * The Java type in which header values and keys reach their converter.
  *
  * <p>It matters because converters differ in what they take and leave intact: ByteArrayConverter
- * takes bytes only, StringConverter and SimpleHeaderConverter would write a byte array's address or
- * its Base64 form, and JsonConverter keeps types (CON-1, CONNECT-10).
+ * takes bytes only, StringConverter and SimpleHeaderConverter would write a byte array's {@code
+ * toString()} or its Base64 form, and JsonConverter keeps types (CON-1, CONNECT-10).
  */
 public enum HeaderFormat {
   /** The format that suits the converter, chosen by its class name. */
   AUTO,
-  /** All values are strings. */
   TEXT,
   /** All values are byte arrays: text as UTF-8, and binary headers unchanged. */
   BYTES,

@@ -50,7 +50,10 @@ final class InboundMessage {
     return raw;
   }
 
-  /** Returns the properties and headers, restoring those that a sink had to carry in headers. */
+  /**
+   * Returns the properties and headers. Properties that a sink stored in headers become properties
+   * again.
+   */
   MessageHead head() {
     if (head == null) {
       MessageProperties own =
@@ -81,8 +84,8 @@ final class InboundMessage {
   }
 
   /**
-   * Returns the message's header of this name, or else the header that the source may add to the
-   * record; null if neither exists.
+   * Returns the message's header of this name, or else the metadata, property or envelope field
+   * with that header name; null if none exists.
    */
   @Nullable Object header(String name) {
     Object value = CarrierHeaders.last(raw ? head().headers() : delivery.headers(), name);

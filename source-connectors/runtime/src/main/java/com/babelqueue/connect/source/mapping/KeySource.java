@@ -101,7 +101,7 @@ public final class KeySource {
     };
   }
 
-  /** The names of the headers and metadata from which a setting's key may come. */
+  /** The headers and metadata that this {@code kafka.key} value may read. */
   static List<String> headersOf(String text) {
     return switch (text) {
       case "id" -> ID_METADATA;
@@ -129,8 +129,8 @@ public final class KeySource {
   }
 
   /**
-   * Returns a dead letter's key. With {@code message.format=babelqueue}, keys that come from an
-   * envelope are null, as in 1.0.0, to keep the dead letters' format compatible.
+   * Returns a dead letter's key. With {@code message.format=babelqueue}, it is null if the key
+   * would come from the envelope, for compatibility with release 1.0.0.
    */
   @Nullable Object ofDeadLetter(InboundMessage message) {
     return ofEnvelope && !message.isRaw() ? null : of(message);

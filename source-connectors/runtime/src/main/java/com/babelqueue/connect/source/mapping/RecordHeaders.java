@@ -36,9 +36,8 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a record's headers: for an envelope the envelope contract's six headers, then the native
- * headers that may be copied, sorted by name (PRJ-5, HDR-1 to HDR-6). Not modified after
- * construction.
+ * Builds a record's headers: the six contract headers if the message is an envelope, then the
+ * copied native headers, sorted by name (PRJ-5, HDR-1 to HDR-6). Not modified after construction.
  */
 final class RecordHeaders {
   private static final Comparator<NativeHeader> BY_NAME = Comparator.comparing(NativeHeader::name);
@@ -46,15 +45,12 @@ final class RecordHeaders {
   private final HeaderFormat format;
   private final Bytes bytes;
 
-  /**
-   * Whether records carry message properties and header types; dead letters carry both in every
-   * {@code message.format}.
-   */
+  /** Whether ordinary records carry message properties and header types. */
   private final boolean typed;
 
   /**
-   * Whether dead letters get properties and types. False for a binding of release 1.0.0, which
-   * declares no properties.
+   * Whether dead letters carry properties and header types. False only with {@code
+   * message.format=babelqueue} and a binding that declares no properties, as in release 1.0.0.
    */
   private final boolean typedDeadLetters;
 
@@ -186,7 +182,7 @@ final class RecordHeaders {
         add(headers, name, header.value());
       }
     }
-    // Keep the body type header of release 1.0.0, which the typed headers omit.
+    // For compatibility with release 1.0.0, add the body type header, which the typed headers omit.
     for (NativeHeader header : delivery.headers()) {
       if (header.name().equals(broker + ".body.type")
           && headers.lastWithName(header.name()) == null) {

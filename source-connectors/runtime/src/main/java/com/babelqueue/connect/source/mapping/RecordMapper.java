@@ -123,8 +123,8 @@ public final class RecordMapper implements RecordOrigin {
   /**
    * Maps a delivery that can be requeued.
    *
-   * @param mayRetry whether to requeue the message if the heap runs out, which anything in the
-   *     worker may have caused
+   * @param mayRetry whether to requeue the message after an OutOfMemoryError, which need not be its
+   *     fault
    */
   public RecordMappingResult map(Delivery delivery, BooleanSupplier mayRetry) {
     return map(delivery, mayRetry, 0);
@@ -133,7 +133,7 @@ public final class RecordMapper implements RecordOrigin {
   /**
    * Maps a message that is retried without a requeue.
    *
-   * @param retries count as deliveries for {@code max.deliveries}
+   * @param retries the retries so far, which count as deliveries for {@code max.deliveries}
    */
   public RecordMappingResult mapAgain(Delivery delivery, int retries) {
     return map(delivery, () -> false, retries);
@@ -257,8 +257,8 @@ public final class RecordMapper implements RecordOrigin {
   }
 
   /**
-   * Replaces a hold with a dead letter in parts, since a higher {@code max.record.bytes} would not
-   * deliver this message.
+   * Turns a {@code Hold} result into a split dead letter, since a higher {@code max.record.bytes}
+   * would not deliver this message.
    */
   private RecordMappingResult withoutHold(
       RecordMappingResult result, Delivery delivery, Poison poison) {
@@ -377,7 +377,7 @@ public final class RecordMapper implements RecordOrigin {
   }
 
   /**
-   * Maps a message that is too large for one record, once its hold is over.
+   * Maps an oversized message after the wait of {@code oversize.policy=hold}.
    *
    * @param tooLarge why it was held
    */
@@ -402,7 +402,7 @@ public final class RecordMapper implements RecordOrigin {
   /**
    * Maps a message whose body is passed on without being parsed as an envelope.
    *
-   * @param forwarded why it is poison, if {@code poison.policy=forward} brought it here
+   * @param forwarded the poison reason if {@code poison.policy=forward} applies; otherwise null
    */
   private RecordMappingResult withoutEnvelope(Delivery delivery, @Nullable Poison forwarded) {
     InboundMessage message = ordinary(delivery);

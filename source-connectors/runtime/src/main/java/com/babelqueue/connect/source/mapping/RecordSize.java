@@ -37,8 +37,8 @@ public final class RecordSize {
     if (value instanceof byte[] bytes) {
       return bytes.length;
     }
-    // Estimate short texts to save encoding them; measure long texts, which must not count as
-    // three times their size.
+    // Use the worst case for short texts to avoid encoding them. Measure long texts, where the
+    // overestimate would matter.
     String text = value instanceof String string ? string : NativeText.of(value);
     return text.length() <= 256
         ? (long) text.length() * BYTES_PER_CHAR

@@ -29,15 +29,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordValues {
 
-  /** The reason for a body that StringConverter cannot write unchanged. */
   static final Poison NO_TEXT =
       new Poison(
           Refusal.INVALID_UTF8.code(),
           "The body is not UTF-8, so StringConverter would change it; use ByteArrayConverter as value.converter");
 
   /**
-   * The bytes reserved for a schema or schema id around a body, and for the headers of a schema
-   * registry's converter.
+   * The bytes reserved for what a converter adds: a schema or schema id, and a schema registry's
+   * headers.
    */
   private static final int FRAME_BYTES = 128;
 

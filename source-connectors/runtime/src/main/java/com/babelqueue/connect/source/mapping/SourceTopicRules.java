@@ -93,8 +93,7 @@ public final class SourceTopicRules {
   /**
    * Checks the topics in Kafka, if {@code kafka.bootstrap.servers} is set.
    *
-   * @throws BrokerException naming the setting at fault, which is never a setting of the queue
-   *     broker
+   * @throws BrokerException naming the Kafka-related setting at fault
    * @throws InterruptedException at the timeout
    */
   public static void run(SourceConfig config) throws BrokerException, InterruptedException {
@@ -117,8 +116,8 @@ public final class SourceTopicRules {
   }
 
   /**
-   * Refuses a batch size that would stall the task once it has a backlog. It only warns on Kafka
-   * 4.2 or later, or if only some messages are affected.
+   * Refuses a producer batch size above a topic's limit, which would stall a task with a backlog.
+   * On Kafka 4.2 or later, or if just some messages are affected, it warns instead.
    *
    * @param worker the version of the worker's Kafka client
    */
@@ -140,8 +139,8 @@ public final class SourceTopicRules {
     }
     written.addAll(certain);
     if (settings.has("topic.creation.groups")) {
-      // For compatibility, only warn about a missing topic, which a topic creation group may create
-      // with another limit.
+      // A topic creation group may give a new topic another limit. So, for compatibility, topics
+      // that do not exist yet cause only a warning.
       certain.retainAll(existing);
     }
     List<TopicLimits> limits;

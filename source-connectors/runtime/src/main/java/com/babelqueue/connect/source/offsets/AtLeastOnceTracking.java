@@ -15,7 +15,6 @@ import java.util.Set;
 class AtLeastOnceTracking implements DeliveryTracking {
   private static final String DELIVERY = "delivery";
 
-  /** One source partition for each queue, shared by its records. */
   private final Map<String, Map<String, String>> partitions = new HashMap<>();
 
   /** The next offset. It starts from the wall clock, so that offsets stay unique over restarts. */

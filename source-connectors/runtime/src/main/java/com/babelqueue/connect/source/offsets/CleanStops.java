@@ -4,9 +4,9 @@ import com.babelqueue.connect.broker.BoundedMap;
 import java.util.Map;
 
 /**
- * Remembers a queue's last stored offset if a task on this worker stopped with all of that offset's
- * messages acknowledged. Connect does not let a stopping task store another offset, so only a task
- * on the same worker can know that these messages are gone. Thread-safe.
+ * Remembers, in the worker's memory, each queue's last offset if all messages that it lists were
+ * acknowledged when the task stopped. A stopping task cannot store another offset, so only a
+ * successor on the same worker can learn that these messages are gone. Thread-safe.
  */
 final class CleanStops {
   /** How many queues are remembered. The queue that was stopped longest ago is forgotten first. */

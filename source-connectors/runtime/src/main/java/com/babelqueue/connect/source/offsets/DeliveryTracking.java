@@ -112,8 +112,8 @@ public interface DeliveryTracking {
   }
 
   /**
-   * Called after each receive with the queues that had credit left. Only such a queue counts as
-   * empty when it delivers nothing.
+   * Called after each receive with the queues that had credit left. Without credit, a silent queue
+   * may not be empty.
    */
   default void mayDeliver(Predicate<String> queue) {}
 
@@ -124,8 +124,8 @@ public interface DeliveryTracking {
   default void sampleTaken(boolean drained) {}
 
   /**
-   * Whether messages are recognized by their content, so that a message that is prefetched and then
-   * requeued could be mistaken for an equal one. Any thread.
+   * Whether redeliveries are recognized by content. If so, a prefetched and requeued message could
+   * be mistaken for an equal one in Kafka. Any thread.
    */
   default boolean recognizesContent() {
     return false;
@@ -166,7 +166,7 @@ public interface DeliveryTracking {
    * Returns the records for a transaction that will be aborted; they are written only so that
    * Connect stores their offsets. Task's thread.
    *
-   * @param like the record whose topic, key, value and headers they copy
+   * @param like the template for their topic, key, value and headers
    * @param busy whether records of any queue are waiting for Connect
    */
   default List<SourceRecord> corrections(SourceRecord like, boolean busy) {

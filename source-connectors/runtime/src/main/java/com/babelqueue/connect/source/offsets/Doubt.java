@@ -10,16 +10,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes redeliveries of messages without a unique broker id. It holds the messages <em>in
- * doubt</em>: one task or connection wrote them to Kafka and may have left them on their queue.
- * Guarded by the lock of their {@link QueueOffset}.
+ * Recognizes redeliveries of messages without a unique broker id. An instance holds the messages
+ * <em>in doubt</em> that one task run or connection wrote to Kafka and may have left on their
+ * queue. Guarded by the lock of their {@link QueueOffset}.
  *
  * <p>Equal content alone is no evidence, since another message may be equal. A delivery is
  * certainly a redelivery if the equal message is <b>owed</b>: its acknowledgement was never sent,
  * so the broker has to deliver it again. Otherwise a redelivery can only be <b>assumed</b>, and
  * only if the message counts as unique ({@link Repeats}) and arrives in the expected order. A
- * broker redelivers in order, so after it redelivers a message that is not in Kafka, no later one
- * is in Kafka.
+ * broker redelivers in order, so once a redelivery is not in Kafka, neither is any later
+ * redelivery.
  */
 final class Doubt {
   /**
@@ -55,8 +55,8 @@ final class Doubt {
   private boolean hasVersion1;
   private boolean newIdsCame;
 
-  // Whether a redelivery that matched none of these messages has become a record, and whether one
-  // with an id has.
+  // passed: a redelivery that matched none of these messages has become a record. passedById: such
+  // a redelivery had an id.
   private boolean passed;
   private boolean passedById;
 
@@ -79,9 +79,9 @@ final class Doubt {
    */
   static Doubt ofOffset(StoredOffset offset, long now, boolean followed) {
     Doubt doubt = new Doubt(offset.start(), now, false);
-    // If followed, a later, unwritten message is still on the queue, ahead of any new one. An equal
-    // delivery that precedes it may then count as a redelivery without the flag, if it has an id
-    // and ids count as unique.
+    // With "followed", an unwritten message on the queue separates the listed messages from any new
+    // ones. So an equal delivery that comes before it is a redelivery even without the flag,
+    // provided that it has an id and ids count as unique.
     doubt.mayComeAsNew = followed;
     doubt.unconfirmed = offset.evidence().equals(Evidence.NONE);
     return doubt;
@@ -100,8 +100,8 @@ final class Doubt {
   }
 
   /**
-   * Adds a message; call it in the order of delivery. Several equal messages are kept only if they
-   * are unacknowledged.
+   * Adds a message; call it in the order of delivery. Of equal messages, only one is kept, unless
+   * several are owed.
    *
    * @param owed whether the message was never acknowledged, so that the broker must redeliver it
    */
@@ -138,9 +138,9 @@ final class Doubt {
         repeats.isUnique(message)
             && (delivery.isRedelivered() ? isInOrder(delivery, message) : isExpected(message));
     if (!certain && !assumed) {
-      // The delivery may be a new, equal message, so it is written. Also forget the possibly
-      // acknowledged messages of the same kind (with or without an id). Otherwise the next task
-      // could find them in an offset and skip a new message.
+      // The delivery may be a new, equal message, so it is written. Also forget the messages that
+      // are not owed and have the same hasId. Otherwise the next task could find them in an offset
+      // and skip a new message.
       keep(other -> other.owed || other.message.hasId != message.hasId);
       return null;
     }
@@ -172,9 +172,9 @@ final class Doubt {
   }
 
   /**
-   * Called when a delivery that matched no message in doubt becomes a record. An offset may leave
-   * out messages without ids, so an unmatched delivery without an id proves nothing about the
-   * messages with ids.
+   * Called when a delivery that matched no message in doubt becomes a record. Offsets may omit
+   * messages without ids, so an unmatched delivery without an id does not rule out later matches by
+   * id.
    */
   void passedBy(Delivery other, boolean hasId) {
     newIdsCame |= hasId;
@@ -236,8 +236,8 @@ final class Doubt {
   }
 
   /**
-   * Marks all messages as no longer owed, since an equal redelivery could now belong to a later
-   * connection.
+   * Marks all messages as no longer owed, since an equal redelivery could now be another message
+   * that a later connection left unsettled.
    */
   void mixWithLater() {
     for (Entry entry : entries.values()) {

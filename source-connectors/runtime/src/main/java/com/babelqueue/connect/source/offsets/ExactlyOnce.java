@@ -13,7 +13,6 @@ public final class ExactlyOnce {
 
   private ExactlyOnce() {}
 
-  /** Reports each setting that would break exactly-once. */
   public static void check(SourceConfig config, BiConsumer<String, String> problems) {
     if (!config.isExactlyOnce()) {
       return;

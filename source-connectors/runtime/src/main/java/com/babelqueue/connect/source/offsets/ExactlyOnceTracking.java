@@ -33,15 +33,12 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private static final int UNSAVED = 20_000;
 
   /**
-   * The average time between offset {@link #corrections} on a queue that is not idle. They are
-   * limited because Connect logs each one.
+   * The rate limit for offset {@link #corrections} on busy queues: one per interval, on average.
+   * Connect logs each correction.
    */
   private static final Duration BETWEEN_UPDATES = Duration.ofMinutes(1);
 
-  /**
-   * The most unused time that the rate limit accumulates, which allows a burst of offset
-   * corrections after a quiet period.
-   */
+  /** The burst allowance of that rate limit: how much unused time accumulates in a quiet period. */
   private static final Duration UPDATES_SAVED = BETWEEN_UPDATES.multipliedBy(9);
 
   /**
@@ -64,13 +61,12 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private final Queue<QueueOffset> unsaved = new ArrayDeque<>();
 
   /**
-   * The queues that may need more messages to show whether equal messages occur. The engine's
-   * thread adds queues, and the task's thread removes them.
+   * The queues that are still being sampled for equal messages; see {@link Repeats#needsSample}.
+   * The engine's thread adds queues, and the task's thread removes them.
    */
   private final Set<QueueOffset> sampling = ConcurrentHashMap.newKeySet();
 
-  // Both are set before the first message. maxUnsaved is the most settled messages to remember; see
-  // UNSAVED.
+  // Both are set before the first message. For maxUnsaved, see UNSAVED.
   private volatile String connector = "";
   private volatile int maxUnsaved;
 
@@ -228,7 +224,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
    * Second, the broker may have crashed, and the offset does not list the messages whose
    * acknowledgements the broker may have lost. Task's thread.
    *
-   * @param like the record whose topic, key, value and headers they copy
+   * @param like the template for their topic, key, value and headers
    * @return empty if no offset needs a correction, or if the rate limit allows none
    */
   @Override

@@ -16,12 +16,15 @@ final class LateCopy {
   private Set<String> named = Set.of();
   private @Nullable RecordedMessage copy;
 
-  /** The postponed acknowledgement, if its message can be recognized only by a redelivery flag. */
+  /**
+   * The original's postponed acknowledgement, if only the redelivery flag would identify its
+   * redelivery; otherwise null.
+   */
   private @Nullable Runnable needsFlag;
 
   /**
-   * Notes the identities that a stored offset lists. Pass an empty list if another message is
-   * queued behind them, since that message would be redelivered before any copy.
+   * Notes the identities that a stored offset lists. Pass an empty list if another message follows
+   * them on the queue, since that message would be redelivered before any copy.
    */
   void offsetStored(List<String> identities) {
     named = new HashSet<>(identities);

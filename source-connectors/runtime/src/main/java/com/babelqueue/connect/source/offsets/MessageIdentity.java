@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * if there is one. Otherwise it is a digest of the content, which several messages may share.
  * Stateless.
  *
- * <p>A digest begins with {@code #} if it includes the delivery's identity, else with {@code ~}.
+ * <p>A digest begins with {@code #} if it includes {@link Delivery#identity}, else with {@code ~}.
  * From version 2 on, the version and a dot follow. Version 1 left out headers and properties.
  */
 public final class MessageIdentity {
@@ -72,7 +72,7 @@ public final class MessageIdentity {
     return isPlain(own) ? own : DIGESTED + digest(own.getBytes(UTF_8));
   }
 
-  /** Whether the broker gave the message an id that no other message has. */
+  /** Whether the message has a unique broker id. */
   static boolean hasNumber(Delivery delivery) {
     return delivery.identity() != null && !delivery.isIdentityFromSender();
   }

@@ -95,8 +95,8 @@ final class NumberedMessages {
   }
 
   /**
-   * Removes a settled message at once. The removal cannot wait for the next offset, because no
-   * offset is stored while a transform drops every record.
+   * Removes a settled message at once. Pruning when the next offset is built would leak memory,
+   * since none is built while a transform drops every record.
    */
   void settled(RecordedMessage message) {
     unsettled.remove(message);

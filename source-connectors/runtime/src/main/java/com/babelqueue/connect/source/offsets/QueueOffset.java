@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>Complete.</b> A stored offset, with those of earlier task runs that it refers to, lists
  *       every recognizable message that is in Kafka and not certainly settled.
- *   <li><b>Committed only.</b> An offset lists no message whose last record comes after that
- *       offset's own record.
+ *   <li><b>Committed only.</b> A record's offset lists no message whose last record comes later.
  * </ul>
  *
  * <p>Called by the engine's thread, and by the task's when Connect stores an offset. Guarded by its
@@ -38,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueOffset {
   /**
-   * The most unique broker ids in an offset. Even at their maximum length they fit into a 1 MiB
-   * record.
+   * The maximum number of broker ids in an offset. Even at their maximum length they fit into a 1
+   * MiB record.
    */
   private static final int MAX_IDENTITIES = 15_000;
 
@@ -57,8 +56,8 @@ final class QueueOffset {
   private final SettledMessages settled = new SettledMessages();
 
   /**
-   * Settled messages that the broker keeps until the rest of their producer's batch is settled, by
-   * batch.
+   * By producer batch, the settled messages that the broker keeps until their whole batch is
+   * settled.
    */
   private final Map<String, List<RecordedMessage>> batches = new HashMap<>();
 
@@ -74,8 +73,8 @@ final class QueueOffset {
   private @Nullable StoredOffset lastUnnumbered;
 
   /**
-   * Whether the last stored offset omits settled messages whose acknowledgements a lost connection
-   * has since put in doubt.
+   * Whether the last stored offset omits settled messages that may be redelivered because the
+   * connection has since failed.
    */
   private boolean lacksDoubtful;
 
@@ -360,7 +359,7 @@ final class QueueOffset {
     return messages.stream().filter(message -> message.isNumbered() == numbers).toList();
   }
 
-  /** Keeps the message out of offsets; see {@link DeliveryTracking#unverified}. */
+  /** Omits the message from all offsets; see {@link DeliveryTracking#unverified}. */
   synchronized void leaveUnnamed(RecordedMessage message) {
     message.unnamed = true;
   }

@@ -22,14 +22,14 @@ final class RecordedMessage {
   private @Nullable TrackedDelivery origin;
 
   /**
-   * The delivery through which the message is settled; null if that delivery's connection has ended
-   * and no redelivery has come yet.
+   * The delivery through which the message can be settled; null once settled, or between a
+   * connection's end and the redelivery.
    */
   @Nullable TrackedDelivery latest;
 
   /**
-   * The position of the message's last record among the records given to Connect; 0 until that
-   * record is given, or if there is none.
+   * The sequence number of the message's last record among the queue's records; 0 while Connect has
+   * no such record.
    */
   long position;
 
@@ -78,7 +78,7 @@ final class RecordedMessage {
     return origin == null;
   }
 
-  /** Whether the identity is a broker-assigned id that no other message can have. */
+  /** Whether the identity is a unique broker id. */
   boolean isNumbered() {
     return MessageIdentity.isNumber(identity);
   }

@@ -6,8 +6,9 @@ import java.util.Map;
 
 /**
  * Detects equal messages on a queue whose broker assigns no unique ids. A queue that has had two
- * equal messages (a repeat) is likely to have more, so its messages of that kind (with or without
- * an id) stop counting as unique. Guarded by the lock of its {@link QueueOffset}.
+ * equal messages (a repeat) is likely to have more, so its messages stop counting as unique.
+ * Messages with and without ids are judged separately. Guarded by the lock of its {@link
+ * QueueOffset}.
  */
 final class Repeats {
   /**
@@ -24,8 +25,8 @@ final class Repeats {
   private static final int SAMPLE = 8;
 
   /**
-   * How many receives in a row show that a queue is empty. One is not enough, because it may be the
-   * receive that brought the latest message or that granted the credit.
+   * How many consecutive receives with unused credit prove a queue empty. One is not enough,
+   * because it may be the receive that brought the latest message or that granted the credit.
    */
   private static final int FREE_RECEIVES = 2;
 

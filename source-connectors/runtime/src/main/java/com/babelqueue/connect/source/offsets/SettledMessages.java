@@ -33,7 +33,7 @@ final class SettledMessages {
 
   private final Deque<RecordedMessage> messages = new ArrayDeque<>();
 
-  /** The settlement time from which on the broker may have lost acknowledgements. */
+  /** Acknowledgements since this time may have been lost. */
   private long doubtfulFrom;
 
   /**
@@ -57,8 +57,8 @@ final class SettledMessages {
   /**
    * Called when the connection is lost, which may mean that the broker has crashed.
    *
-   * @param inFlight whether messages were in flight. If so, the crash is dated to the last
-   *     settlement, since a half-open connection is noticed late
+   * @param inFlight whether messages were in flight. If so, the crash is assumed to follow the last
+   *     settlement directly, since a half-open connection is noticed late
    */
   void connectionLost(long now, boolean inFlight) {
     if (!areDoubtful(now)) {

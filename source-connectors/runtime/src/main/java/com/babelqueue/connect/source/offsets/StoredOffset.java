@@ -41,7 +41,7 @@ public record StoredOffset(
   private static final String IDS_UNTIL_UNIQUE = "idsUntilUnique";
   private static final String CONTENT_REPEATS = "contentRepeats";
 
-  /** Creates an offset of version 1. */
+  /** Creates a version 1 offset. */
   public StoredOffset(long start, long since, Instant written, List<String> messages) {
     this(start, since, written, messages, Evidence.NONE);
   }

@@ -13,15 +13,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks one queue's messages that have no unique broker id. Several may be equal, including the
- * ids that their senders gave them. Those that may be redelivered pass to the next connection as a
- * {@link Doubt}, and to the next task in an offset. Guarded by the lock of their {@link
+ * Tracks one queue's messages that have no unique broker id. Several may be identical, even in
+ * their sender-assigned ids. Messages that may be redelivered are handed to the next connection as
+ * a {@link Doubt}, and to the next task in an offset. Guarded by the lock of their {@link
  * QueueOffset}.
  *
  * <p>A stopping task acknowledges all messages that Kafka has, but cannot store another offset. So
  * an offset must still be right after all its listed messages have left the queue. It therefore
- * omits any message equal to the message that would then be delivered first, and lists only
- * messages that count as unique ({@link Repeats}).
+ * omits any message that equals the queue's next unwritten message, and lists only messages that
+ * count as unique ({@link Repeats}).
  */
 final class UnnumberedMessages {
   private final long start;
@@ -147,8 +147,9 @@ final class UnnumberedMessages {
   }
 
   /**
-   * Removes rejected and requeued messages, for which there is no callback. The task's thread may
-   * see a delivery as open for a moment longer than it is, which only delays its removal.
+   * Removes rejected and requeued messages, since this class is not notified of them. The task's
+   * thread may see a delivery as open for a moment longer than it is, which only delays its
+   * removal.
    */
   private void dropUnwritten() {
     received.removeIf(

@@ -9,8 +9,8 @@
  * <p>The names and comments in this package use these terms:
  *
  * <ul>
- *   <li>A <b>start</b> is one run of a task for a queue. Starts are numbered, and each writes its
- *       own offset.
+ *   <li>A <b>start</b> or <b>task run</b> is one run of a task for a queue. Starts are numbered,
+ *       and each writes its own offset.
  *   <li>A <b>session</b> is one connection to the broker.
  *   <li>An offset <b>names</b> a message if it lists the message's identity, so that the next task
  *       can recognize its redelivery.

@@ -13,8 +13,8 @@ public final class ExactlyOnceSettings {
   public static final String SUPPORT = Keys.EXACTLY_ONCE;
 
   /**
-   * The highest {@code max.in.flight.messages} with exactly-once. An offset lists all messages in
-   * flight, and more after lost connections, in one record of at most 1 MiB.
+   * The highest {@code max.in.flight.messages} with exactly-once. An offset must fit into one 1 MiB
+   * record, and lists all messages in flight plus those that lost connections left unsettled.
    */
   public static final int MAX_IN_FLIGHT = 10_000;
 

@@ -9,10 +9,11 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that carries its message. Connect passes the same object that {@code poll} returned to
- * {@code commitRecord}, so the message needs no lookup (CONNECT-3).
+ * A record that references its in-flight message. Connect passes the same object that {@code poll}
+ * returned to {@code commitRecord}, so the message needs no lookup (CONNECT-3).
  *
- * <p>Equality is identity: two messages with the same content must stay two (CONNECT-4).
+ * <p>Equality is identity: records of two messages with equal content must stay distinct
+ * (CONNECT-4).
  */
 public final class BridgeSourceRecord extends SourceRecord {
   private final WatchedMessage message;

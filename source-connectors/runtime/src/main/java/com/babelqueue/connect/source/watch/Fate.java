@@ -30,7 +30,7 @@ public enum Fate {
    * Returns the outcome for a cause.
    *
    * @param offsetsPass whether a later record's offset would mark this message as written, so that
-   *     it cannot wait
+   *     the message cannot be retried later
    */
   public static Fate of(Cause cause, DroppedRecords drops, boolean offsetsPass) {
     boolean settles = drops == DroppedRecords.SETTLE;

@@ -15,9 +15,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message's record, or a transform's copy of that record. It lets the source see the transforms'
- * output, complete records that they route to a dead-letter topic, and keep dead letters intact.
- * Made by the engine's thread, copied by the task's.
+ * A message's record, or a transform's copy of that record. Through it, the source sees the
+ * transforms' output, adds dead-letter headers to records that they dead-letter, and keeps dead
+ * letters intact. Made by the engine's thread, copied by the task's.
  */
 public final class MessageRecord extends SourceRecord {
   private final SourceRecord content;
@@ -59,9 +59,9 @@ public final class MessageRecord extends SourceRecord {
   }
 
   /**
-   * Returns the record to send after this record failed: its dead letter. If that fails too,
-   * returns the dead letter with its value hidden from the transforms, nearly all of which accept
-   * null. Returns null after that, or if no dead letter is wanted.
+   * Returns the record to send in place of this failed one. An ordinary record is replaced by its
+   * dead letter, and a dead letter by a copy that shows the transforms a null value, which nearly
+   * all accept. Null after that, or if {@code poison.policy} wants no dead letter.
    */
   public @Nullable MessageRecord replacement() {
     if (!deadLetter) {
@@ -81,7 +81,6 @@ public final class MessageRecord extends SourceRecord {
     return new MessageRecord(records.get(0), delivery, mapper, shared);
   }
 
-  /** Returns the next part of a split dead letter; null if there is none. */
   public @Nullable MessageRecord nextPart() {
     SplitDeadLetter split = progress.split;
     return split != null && split.hasNext() ? ofSameLetter(split.next(progress.topic)) : null;
@@ -104,8 +103,8 @@ public final class MessageRecord extends SourceRecord {
   }
 
   /**
-   * Returns the headers, and notes when the transforms are over, since Connect converts the headers
-   * first.
+   * Returns the headers. A call from outside a transform marks the end of the transforms, since
+   * Connect converts the headers first.
    */
   @Override
   public Headers headers() {
@@ -118,8 +117,8 @@ public final class MessageRecord extends SourceRecord {
   }
 
   /**
-   * Returns the timestamp, and notes that all converters have succeeded, since Connect reads it
-   * only then.
+   * Returns the timestamp. Connect reads it only after all converters have succeeded, so this call
+   * marks that step.
    */
   @Override
   public @Nullable Long timestamp() {

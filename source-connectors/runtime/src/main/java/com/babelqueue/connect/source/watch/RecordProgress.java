@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * (CONNECT-28). Owned by the task's thread; the producer's thread reads it afterwards.
  */
 public final class RecordProgress {
-  /** The stage that the record has reached in Connect. */
   public enum Step {
     /** Connect is not processing this record, or the settings do not require tracking it. */
     UNWATCHED,
@@ -91,8 +90,8 @@ public final class RecordProgress {
   }
 
   /**
-   * Whether a value that was not garbled and has this size proves that the converter never writes
-   * {@code toString()} output.
+   * Whether this serialized size, which passed {@link #mayBeGarbled}, proves that the converter
+   * does not write {@code toString()} output.
    */
   public boolean provesChain(int size) {
     return structure != null || (bytes >= 0 && size > LONGEST_ADDRESS);

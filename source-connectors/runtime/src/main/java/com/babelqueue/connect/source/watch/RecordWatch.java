@@ -22,10 +22,10 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Infers why Connect dropped a record from the record's progress and Connect's error counters,
- * since Connect gives no reason (CONNECT-5). It acts before Connect takes the next record, whose
- * offset could mark the dropped message as written. Owned by the task's thread, except for {@link
- * #accepts}.
+ * Infers why Connect dropped a record, since Connect gives no reason (CONNECT-5). It uses the
+ * record's progress and Connect's error counters. It acts before Connect takes the next record,
+ * whose offset could mark the dropped message as written. Owned by the task's thread, except for
+ * {@link #accepts}.
  */
 public final class RecordWatch {
   private static final String SKIPPED =
@@ -126,9 +126,9 @@ public final class RecordWatch {
   }
 
   /**
-   * Takes Connect's report of a record, on the task's thread or the producer's.
+   * Handles Connect's {@code commitRecord} call, on the task's thread or the producer's.
    *
-   * @return false if the engine must not get the report, so that the message stays unsettled
+   * @return false if the engine must not be told; the message then stays unsettled
    */
   public boolean accepts(
       SourceRecord record, @Nullable RecordMetadata metadata, boolean onTaskThread) {
@@ -204,8 +204,8 @@ public final class RecordWatch {
   }
 
   /**
-   * Finds out what became of the current record, without waiting for Connect's report, which under
-   * exactly-once follows the commit.
+   * Determines the current record's outcome without waiting for {@code commitRecord}, which under
+   * exactly-once comes only after the commit.
    */
   private void judge(boolean dropped) {
     BridgeSourceRecord record = current;
@@ -291,8 +291,8 @@ public final class RecordWatch {
     }
 
     /**
-     * Keeps watching the rest of the batch, with which Connect continues after a retriable producer
-     * error.
+     * Returns a sublist that is watched too. Connect resumes with a sublist after a retriable
+     * producer error.
      */
     @Override
     public List<SourceRecord> subList(int from, int to) {
@@ -342,7 +342,7 @@ public final class RecordWatch {
 
     /**
      * Fails the task if Connect skipped a record. Older workers do that after a retriable error,
-     * even without tolerance (KAFKA-18073).
+     * even with {@code errors.tolerance=none} (KAFKA-18073).
      */
     private void failIfConnectSkipped() {
       if (errorsSeen.isPresent() && errors.count().orElse(0) > errorsSeen.getAsLong()) {

@@ -7,8 +7,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 
 /**
  * The parts of a dead letter that replace one record while Connect processes it. The engine knows
- * only that record, so it gets one report for all parts. The task's thread sends the parts, and the
- * producer's thread may report them.
+ * only that record, so Connect's reports ({@code commitRecord} calls) for the parts are merged into
+ * one. The task's thread sends the parts; the producer's thread may report them.
  */
 final class SplitDeadLetter {
   private final int count;

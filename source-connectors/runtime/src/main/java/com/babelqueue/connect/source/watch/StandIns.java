@@ -17,8 +17,8 @@ public final class StandIns {
   private static final String STOCK = "org.apache.kafka.connect.transforms.";
 
   /**
-   * The transforms that need a map as a stand-in value. All other transforms accept null, and
-   * SetSchemaMetadata requires null.
+   * The transforms that need a map as their placeholder value. All other transforms accept null,
+   * and SetSchemaMetadata requires null.
    */
   private static final Set<String> NEED_A_MAP =
       Set.of("MaskField$Value", "HeaderFrom$Value", "ValueToKey");

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * write these fields before reporting the record.
  */
 public abstract class WatchedMessage extends TrackedDelivery {
-  /** Why Connect drops a record. */
   public enum Drop {
     FILTERED,
     /**
