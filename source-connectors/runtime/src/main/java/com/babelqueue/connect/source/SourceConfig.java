@@ -117,7 +117,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text("kafka.timestamp", "created_at", TIMESTAMPS)
           .low(
               "Record timestamp",
-              "A record's timestamp: created_at (an envelope's meta.created_at, otherwise the current time), received (the current time; suits backlogs older than the topic's retention) or message (an envelope's meta.created_at, otherwise the producer's or broker's timestamp, unless too far in the future).");
+              "The record timestamp: created_at, message or received. The first two use an envelope's meta.created_at. Otherwise, created_at uses the current time, and message the producer's or broker's timestamp. received always uses the current time, which suits backlogs older than the topic's retention.");
 
   public static final Setting<Boolean> TOPIC_SANITIZE =
       Setting.flag(Keys.TOPIC_SANITIZE, false)
@@ -133,30 +133,24 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.number("kafka.timestamp.max.ahead.ms", 3_540_000, Range.atLeast(0))
           .low(
               "Timestamp limit",
-              "How far ahead of this machine's clock, in ms, a record timestamp may be. Kafka 4"
-                  + " limits future timestamps (message.timestamp.after.max.ms), so poison.policy applies to an envelope whose meta.created_at is further ahead.");
+              "How far in the future, in ms, a record timestamp may be; Kafka 4 enforces message.timestamp.after.max.ms. An envelope with a later meta.created_at is handled according to poison.policy. A later producer or broker timestamp is replaced by the current time.");
 
   /** The record size limit. Its default is that of the producer's {@code max.request.size}. */
   public static final Setting<Integer> MAX_RECORD_BYTES =
       Setting.integer(Keys.MAX_RECORD_BYTES, Keys.DEFAULT_MAX_RECORD_BYTES, Range.atLeast(1024))
           .medium(
               "Largest record",
-              "The largest record in bytes, including key, headers and overhead."
-                  + " Keep it at or below the producer's max.request.size and the"
-                  + " topic's max.message.bytes. Larger messages are handled according to oversize.policy.");
+              "The largest record in bytes, including key, headers and overhead. Keep it at or below the producer's max.request.size and the topic's max.message.bytes. Larger messages, up to max.receive.bytes, are handled according to oversize.policy.");
 
   public static final Setting<Long> MAX_RECEIVE_BYTES =
       Setting.number("max.receive.bytes", 0, Range.atLeast(0))
           .low(
               "Largest message to load",
-              "The largest body in bytes that a task loads; 0 means an eighth of the"
-                  + " worker's heap. A larger message is logged and stays on its queue without blocking"
-                  + " others, unless oversize.policy is reject or fail, or poison.policy is reject.");
+              "The largest body in bytes that a task loads; 0 means an eighth of the worker's heap. By default, a larger message is logged and stays on its queue. It is rejected if oversize.policy or poison.policy is reject. oversize.policy=fail stops the task.");
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
-          "The most unacknowledged messages in one task. A crash can duplicate them. While a refused record blocks a queue, the task may exceed this limit and max.in.flight.bytes by 10%. With many queues, each idle queue may add one message beyond the limit. The default is 4000 on Artemis, and "
-              + "10000 on Pulsar and Redis or with exactly.once.support=required.");
+          "The most unacknowledged messages in one task; a crash can duplicate them. The default is 4000 on Artemis, and 10000 on Pulsar and Redis or with exactly.once.support=required. A task may exceed the limit by 10% while it retries a refused record, and by one message per queue if it reads many queues.");
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
       inFlightBytesSetting(
@@ -168,9 +162,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.integer("max.batch.records", 500, Range.between(1, 10_000))
           .low(
               "Records per poll",
-              "The most records that one poll returns to Connect. The task reads ahead this many records, or as many as Connect takes in 200 ms if that is more. With "
-                  + "exactly.once.support=required the default is half of max.in.flight.messages, "
-                  + "since each poll is a transaction.");
+              "The most records that one poll returns to Connect. With exactly.once.support=required, each poll is a transaction, and half of max.in.flight.messages is both the default and the effective maximum.");
 
   public static final Setting<Integer> CONSUMERS_PER_QUEUE =
       Setting.integer(Keys.CONSUMERS_PER_QUEUE, 1, Range.between(1, 100))
@@ -185,57 +177,38 @@ public abstract class SourceConfig extends BridgeConfig {
               Map.of("dead-letter", PoisonPolicy.DEAD_LETTER_TOPIC))
           .high(
               "Poison messages",
-              "What happens to an invalid envelope, an unsupported schema version or a message "
-                  + "that Kafka would never accept: dead-letter-topic or dead-letter (keeps body, "
-                  + "properties and headers, and adds the reason), reject (the broker's own dead-letter"
-                  + " mechanism), fail (stop the task) or forward (write body and headers to "
-                  + "kafka.topic). With errors.tolerance=all, the policy also covers records that a transform, converter or Kafka refuses; forward then writes a dead letter. A retried message near its queue's delivery limit is dead-lettered even with fail. For messages that are not envelopes, set message.format instead.");
+              "What happens to an invalid envelope or a message that Kafka would never accept. dead-letter-topic (or dead-letter) writes it to the dead-letter topic, with the reason. reject leaves it to the broker's own dead-letter mechanism. fail stops the task. forward writes it to kafka.topic anyway, or else to the dead-letter topic. With errors.tolerance=all, the policy also covers records that a transform, a converter or Kafka refuses. To bridge messages that are not envelopes, set message.format instead.");
 
   public static final Setting<String> DEAD_LETTER_TOPIC =
       deadLetterTopicSetting(
           DEAD_LETTER_VARIABLES,
-          "The topic for dead letters: a name, or a template with ${topic} and ${queue}. "
-              + "Where kafka.topic depends on the message, ${topic} is the queue's name. The "
-              + "topic must exist or be created automatically: by the brokers, or by Connect if "
-              + "topic.creation.default.replication.factor and topic.creation.default.partitions "
-              + "are set (-1 for the brokers' defaults). Otherwise the first dead letter blocks "
-              + "all messages.");
+          "The topic for dead letters: a name, or a template with ${topic} and ${queue}. If kafka.topic depends on the message, ${topic} is the queue's name. A missing topic blocks all messages at the first dead letter, unless the Kafka brokers or Connect create it. For Connect to create it, set topic.creation.default.replication.factor and topic.creation.default.partitions (-1 for the brokers' defaults).");
 
   public static final Setting<Integer> MAX_DELIVERIES =
       Setting.integer(Keys.MAX_DELIVERIES, 0, Range.atLeast(0))
           .low(
               "Delivery limit",
-              "The delivery limit, including the task's retries, beyond which a message is handled according to poison.policy; 0 means unlimited. RabbitMQ classic queues and"
-                  + " Redis lists keep no count, so only the task's retries count there.");
+              "The most deliveries of a message, including the task's own retries; 0 means unlimited. After that, the message is handled according to poison.policy. RabbitMQ classic queues and Redis lists do not count deliveries, so only the retries count there.");
 
   public static final Setting<OversizePolicy> OVERSIZE_POLICY =
       Setting.oneOf("oversize.policy", OversizePolicy.HOLD)
           .low(
               "Oversized messages",
-              "What happens to a message larger than max.record.bytes: hold (leave it on the "
-                  + "queue for up to ten minutes, so that a restart with a higher limit still "
-                  + "delivers it; then poison.policy applies, and a dead letter is split into "
-                  + "several records), reject (the broker's own dead-letter mechanism) or fail (stop "
-                  + "the task).");
+              "What happens to a message larger than max.record.bytes: hold, reject (the broker's own dead-letter mechanism) or fail (stop the task). hold leaves the message on its queue for up to ten minutes, so that you can raise the limit. Then poison.policy applies; a dead letter is split into several records.");
 
   public static final Setting<DroppedRecords> DROPPED_RECORDS =
       Setting.oneOf(Keys.DROPPED_RECORDS, DroppedRecords.SETTLE)
           .medium(
               "Dropped records",
-              "What happens to a message whose record a transform filtered out: settle "
-                  + "(acknowledge it), reject (the broker's own dead-letter mechanism) or release "
-                  + "(requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also apply when a transform or converter fails; with settle, poison.policy applies (with exactly-once or streams the task may fail). Do not set settle explicitly on a worker without JMX metrics: a failed transform then counts as a filter, and its message is lost.");
+              "What happens to a message whose record a transform filtered out: settle (acknowledge it), reject (the broker's own dead-letter mechanism) or release (requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also cover failed transforms and converters; settle leaves those to poison.policy. On a worker without JMX metrics, do not set settle explicitly: a failed transform then looks like a filter, and the message is lost.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
-          "Message headers to copy to the record; * matches any text. "
-              + "An envelope's contract headers are never copied, since the bq- headers "
-              + "replace them.");
+          "Message headers to copy to the record; * matches any text. For an envelope, the BabelQueue headers are not copied, since the record gets its own bq- headers.");
 
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       excludedHeadersSetting(
-          "Message headers not to copy; * matches any text. Overrides "
-              + "headers.include. Also applies to the mq_ headers, which carry message properties, and to the headers that headers.metadata adds, but not to a dead letter's original headers and properties.");
+          "Message headers not to copy; * matches any text. Overrides headers.include, and also removes mq_ headers (message properties) and those from headers.metadata. Dead letters keep all original headers and properties.");
 
   public static final Setting<Boolean> HEADERS_METADATA =
       Setting.flag(Keys.HEADERS_METADATA, false)
@@ -365,9 +338,7 @@ public abstract class SourceConfig extends BridgeConfig {
     return KafkaSettings.addTo(
         kafka,
         "",
-        "where the connector checks that a dynamically chosen topic exists and may be written, and"
-            + " whether a topic is compacted; it writes nothing there. If this setting is empty or a transform renames topics, records are not checked, and a record that Kafka refuses is handled"
-            + " according to errors.tolerance. Use the credentials of the worker's producer");
+        "where the connector checks that a dynamically chosen topic exists and is writable, and whether a topic is compacted. It writes nothing there. Nothing is checked per record if this is empty or a transform renames topics; errors.tolerance then decides about records that Kafka refuses. Use the credentials of the worker's producer");
   }
 
   private static void flow(ConfigDef def, Setting<Integer> inFlight) {

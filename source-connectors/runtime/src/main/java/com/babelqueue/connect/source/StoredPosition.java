@@ -84,7 +84,7 @@ public final class StoredPosition {
         || !next.toString().matches("[0-9]{1,18}")) {
       throw ConnectErrors.fatal(
           "an offset must be the number of a stream's next message, such as {\"next\": 5000}, and its"
-              + " partition one of the connector's queues, such as {\"queue\": \"events\"}");
+              + " partition must be one of the connector's queues, such as {\"queue\": \"events\"}");
     }
   }
 

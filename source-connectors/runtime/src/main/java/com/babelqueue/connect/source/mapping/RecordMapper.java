@@ -177,7 +177,7 @@ public final class RecordMapper implements RecordOrigin {
           delivery,
           new Poison(
               Poison.GATE,
-              "The native schema version is not 1, the only version that this connector supports"));
+              "The schema version in the message's header or field is not 1, the only version that this connector supports"));
     }
     if (exceedsMaxDeliveries(deliveries)) {
       return poison(
@@ -322,7 +322,7 @@ public final class RecordMapper implements RecordOrigin {
           delivery,
           new Poison(
               Poison.TIMESTAMP,
-              "meta.created_at is further ahead than the kafka.timestamp.max.ahead.ms of "
+              "meta.created_at is further in the future than the kafka.timestamp.max.ahead.ms of "
                   + maxAheadMillis
                   + " ms"));
     }

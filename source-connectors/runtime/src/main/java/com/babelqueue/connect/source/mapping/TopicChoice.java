@@ -132,7 +132,7 @@ final class TopicChoice {
           topic.isEmpty()
               ? "The message has no value for a variable of " + SourceConfig.TOPIC
               : SourceConfig.TOPIC
-                  + " gives no legal topic name for this message; see "
+                  + " gives no legal topic name for this message; to replace illegal characters, enable "
                   + SourceConfig.TOPIC_SANITIZE
                   + ". The illegal name is %.250s".formatted(topic));
     }

@@ -22,9 +22,7 @@ public final class ExactlyOnceSettings {
       Setting.oneOf(Keys.IDENTICAL_MESSAGES, IdenticalMessages.MAY_LOSE)
           .low(
               "Identical messages",
-              "What exactly-once does after a crash with a redelivery whose content equals a message already in Kafka,"
-                  + " on RabbitMQ queues, Redis lists and Artemis. may-lose skips the redelivery, which can lose the"
-                  + " second of two equal messages; use may-lose if every message has a unique id. may-duplicate writes the redelivery again and loses nothing.");
+              "What exactly-once does after a crash if a redelivered message equals one already in Kafka. may-lose skips it, which can lose the second of two identical messages; choose it if every message has a unique id. may-duplicate writes it again and loses nothing. Applies to RabbitMQ queues, Redis lists and Artemis.");
 
   public static final String REQUIRED = "required";
 
