@@ -179,7 +179,7 @@ final class QueueRules {
         : Optional.of(
             Finding.warning(
                 key,
-                "Topic %s has a schema of type %s, and the sink sends any bytes, from which consumers can read wrong values"
+                "Topic %s has a schema of type %s, but the sink does not validate bodies against it, so consumers can read wrong values"
                     .formatted(queue.name, queue.schema),
                 "To dead-letter bodies that do not match, set %s=true. To send all bodies without this warning, set it to false."
                     .formatted(key)));

@@ -225,9 +225,9 @@ final class RedriveCommand extends TopicCommand {
         terminal.note(
             "Connector "
                 + connector
-                + " has no offsets in "
+                + " has no offsets to import from "
                 + topic
-                + " that the redrive ledger lacks, so --after-connector has no effect.");
+                + " into the redrive ledger, so --after-connector has no effect.");
       }
     }
     // Other groups only get a hint: their offsets may come from an earlier redrive, or from a sink

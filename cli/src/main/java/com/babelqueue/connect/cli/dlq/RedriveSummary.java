@@ -110,7 +110,7 @@ final class RedriveSummary {
                   + ", or name a topic with --to."
               : "Name a topic with --to.";
       case TYPED ->
-          "The message has to pass through its source connector again: with --to, name a topic that a sink sends to the queue. See docs/avro.md.";
+          "The message has to pass through its source connector again: with --to, name a topic whose records a sink sends to that source's queue. See docs/avro.md.";
       case NO_SINK ->
           "Start the sink that this dead letter is for, or name another sink with --sink; --sink '*' is for every sink.";
       case INCOMPLETE -> "Run dlq show on this dead letter to see where the full message may be.";

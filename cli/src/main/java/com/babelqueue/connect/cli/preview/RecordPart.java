@@ -59,7 +59,7 @@ final class RecordPart {
     String cause =
         name.isEmpty()
             ? setting + " is not set, and only the worker knows its default"
-            : setting + " is not run, since it may need a registry";
+            : setting + " is not run, since it may need a schema registry";
     String instead =
         connector.isSource()
             ? ". The typed data that it would get is shown."

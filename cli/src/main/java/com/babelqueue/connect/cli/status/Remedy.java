@@ -58,7 +58,7 @@ final class Remedy {
   static String ofFailure(ConnectorState connector) {
     boolean lacksAcl = connector.trace().filter(MISSING_ACL.asPredicate()).isPresent();
     return (lacksAcl
-            ? "Grant the ACLs that check FILE --acls prints"
+            ? "Grant the ACLs listed by babelqueue-connect check FILE --acls"
             : "Fix the cause of the failure")
         + ", then run babelqueue-connect restart NAME.";
   }

@@ -214,7 +214,7 @@ final class RedriveEngine implements TaskEngine {
       case TYPED ->
           " (set "
               + ReinjectConfig.REDRIVE_TOPIC
-              + " to a topic that a sink returns to the queue; see docs/avro.md)";
+              + " to a topic whose records a sink sends back to the source's queue; see docs/avro.md)";
       case NO_TARGET -> " (add the original topic to " + ReinjectConfig.WORK_TOPICS + ")";
       case NO_SINK ->
           " (start that sink and restart this connector, or set "

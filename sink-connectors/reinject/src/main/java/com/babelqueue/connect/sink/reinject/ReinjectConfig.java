@@ -38,17 +38,14 @@ final class ReinjectConfig extends RotatableConfig {
       Setting.oneOf("mode", Mode.RETRY)
           .high(
               "Mode",
-              "retry returns the records of retry topics, <topic>.retry.<n>, to their work"
-                  + " topic after their delay. redrive returns each dead letter of <topic>.dlq once, and ignores dead letters that arrive after the redrive began, even across restarts."
+              "What to return to the original topic. retry: records in <topic>.retry.<n>, after their delay. redrive: each dead letter in <topic>.dlq, once. A redrive ignores dead letters that arrive after it began, even across restarts."
                   + " Set topics or topics.regex to the topics to read.");
 
   static final Setting<List<String>> WORK_TOPICS =
       Setting.list("work.topics", List.of())
           .low(
               "Work topics",
-              "Further topics that a record may return to, if it originally came from there."
-                  + " If empty, a record returns only to the topic that its retry or dead-letter"
-                  + " topic is named after.");
+              "Additional topics that records may return to if they came from there. By default, records in orders.retry.1 or orders.dlq may return only to orders.");
 
   static final Setting<List<String>> TIERS =
       Setting.list("retry.tiers", List.of(), new RetryTiers.Validator())
@@ -77,7 +74,9 @@ final class ReinjectConfig extends RotatableConfig {
 
   private static final Setting<List<String>> REDRIVE_URNS =
       Setting.list("redrive.urns", List.of("*"))
-          .medium("URNs", "Redrives only dead letters with one of these URNs; * is a wildcard.");
+          .medium(
+              "URNs",
+              "Redrives only dead letters with one of these URNs (envelope message types); * is a wildcard.");
 
   private static final Setting<List<String>> REDRIVE_QUEUES =
       Setting.list("redrive.queues", List.of("*"))
@@ -91,7 +90,7 @@ final class ReinjectConfig extends RotatableConfig {
           .form()
           .high(
               "Message format",
-              "Which messages are redriven. babelqueue: only envelopes, with attempts reset and only BabelQueue's headers. auto: also keeps an envelope's other headers, and redrives non-envelopes unchanged. raw: all messages unchanged.");
+              "Which messages are redriven, and how. raw: all, unchanged. auto: all, but a BabelQueue envelope's attempts are reset. babelqueue: only envelopes, with attempts reset and without non-BabelQueue headers.");
 
   private static final ValueCheck<String> TIME =
       ValueCheck.ofText("a time in UTC such as 2026-01-31T08:00:00Z", ReinjectConfig::parseTime);
