@@ -141,7 +141,7 @@ public final class PulsarSettings {
     if (tls.keyStore().isPem()) {
       problems.accept(
           tls.keyStore().locationKey(),
-          "Pulsar's client does not accept a PEM key store; give all files as pulsar.client.tlsTrustCertsFilePath,"
+          "Pulsar's client does not accept a PEM key store; instead set pulsar.client.tlsTrustCertsFilePath,"
               + " tlsCertificateFilePath and tlsKeyFilePath");
     } else if (tls.keyStore().location() != null && tls.trustStore().isPem()) {
       problems.accept(

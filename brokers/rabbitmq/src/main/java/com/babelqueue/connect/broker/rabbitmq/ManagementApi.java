@@ -161,8 +161,9 @@ public final class ManagementApi {
       case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
           throw BrokerException.misconfigured(
               settings.usernameKey(),
-              "the management API denied access; check the password, and that the user has the management tag on the broker in "
-                  + setting,
+              "the management API at "
+                  + setting
+                  + " denied access; check the password, and that the user has the management tag",
               null);
       case HttpURLConnection.HTTP_NOT_FOUND ->
           throw BrokerException.misconfigured(

@@ -35,7 +35,7 @@ public final class QueueDeclaration {
       Setting.oneOf("rabbitmq.queue.declare", Mode.PASSIVE)
           .medium(
               "Queue declaration",
-              "How queues are declared at startup: passive (they must exist), active (created if missing, with the other rabbitmq.queue.* settings) or none (for users without the permission to check queues).");
+              "How queues are declared at startup: passive (they must exist), active (created from rabbitmq.queue.* if missing, except wildcard matches) or none (for users without permission to check queues).");
 
   private static final Setting<QueueType> TYPE =
       Setting.oneOf("rabbitmq.queue.type", QueueType.DEFAULT)

@@ -53,7 +53,7 @@ final class ConnectionString {
           "operationtimeout",
           "OperationTimeout is not supported; remove it and set servicebus.operation.timeout.ms",
           "authentication",
-          "Authentication is not supported; for a managed identity set servicebus.namespace instead");
+          "the keyword Authentication is not supported; for a managed identity set servicebus.namespace instead");
 
   private final String text;
   private final Map<String, String> parts;

@@ -39,7 +39,7 @@ public final class ServiceBusSettings {
               ValueCheck.ofSecret("a Service Bus connection string", ConnectionString::parse))
           .high(
               "Connection string",
-              "The connection string as the Azure portal shows it. Adding TransportType=AmqpWebSockets selects web sockets. Set either this or servicebus.namespace.");
+              "The connection string as the Azure portal shows it. Set either this or servicebus.namespace.");
 
   static final Setting<String> NAMESPACE =
       Setting.text(
@@ -54,7 +54,7 @@ public final class ServiceBusSettings {
       Setting.oneOf("servicebus.transport", Transport.AMQP)
           .low(
               "Transport",
-              "How to connect: amqp uses TLS on port 5671; websockets uses port 443, for firewalls and HTTP proxies.");
+              "How to connect: amqp uses TLS on port 5671; websockets uses port 443, for firewalls and HTTP proxies. If unset, the connection string's TransportType applies.");
 
   private static final Setting<String> MANAGEMENT_URL =
       Setting.text("servicebus.management.url", null, new HttpAddress())

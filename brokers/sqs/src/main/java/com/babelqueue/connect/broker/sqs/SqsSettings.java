@@ -91,7 +91,7 @@ public final class SqsSettings {
       Setting.integer("sqs.request.timeout.ms", 5_000, Range.atLeast(100))
           .low(
               "Request timeout",
-              "The timeout of one call in ms, including retries but not a long poll's wait. Timeouts can duplicate messages, so deletes get up to 4 times as long, receives and sends up to 8 times. Sends are extended only to 75% of send.timeout.ms, or further after a send times out.");
+              "The timeout of one call in ms, including retries but not a long poll's wait. Since timeouts can duplicate messages, deletes wait up to 4 times as long and receives up to 8 times. Sends initially wait up to 8 times as long, depending on send.timeout.ms.");
 
   private static final Setting<Integer> MAX_CONNECTIONS =
       Setting.integer(
