@@ -20,8 +20,8 @@ final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
   static final int MAX_WINDOW = 1_000;
 
   /**
-   * The divisor that limits one queue's prefetch window to a quarter of the task's capacity. That
-   * suffices, since the client refills credit before it runs out.
+   * The divisor that limits one queue's prefetch window to a quarter of the task's capacity. A
+   * quarter suffices, since the client refills credit before it runs out.
    */
   static final int SET_ASIDE = 4;
 
@@ -66,7 +66,6 @@ final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
     signals.signalAvailable();
   }
 
-  /** Counts a message that was taken from the client. */
   void taken(int size) {
     buffered.decrementAndGet();
     budget.release(size > 0 ? 1 : 0, size, false);

@@ -55,8 +55,8 @@ final class ArtemisQueueListing implements SelectiveListing {
   }
 
   /**
-   * Adds the cluster's other nodes to the survey. {@link ArtemisSurvey#describe} also adds them,
-   * but is not enough if a wildcard matches no queue.
+   * Notes the cluster's other nodes in the survey even if a wildcard matches no queue, when {@link
+   * ArtemisSurvey#describe} is not called.
    */
   @Override
   public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {
@@ -71,8 +71,8 @@ final class ArtemisQueueListing implements SelectiveListing {
   }
 
   /**
-   * Returns a matcher in which the address is optional, since a queue's name is unique on its
-   * broker.
+   * Returns a matcher that accepts a queue with or without its address, since a queue's name is
+   * unique on its broker.
    */
   @Override
   public Predicate<String> matcher(String entry) {
@@ -133,7 +133,6 @@ final class ArtemisQueueListing implements SelectiveListing {
     return queues;
   }
 
-  /** Returns the address part of a qualified name, or else the whole name. */
   static String address(String queue) {
     return queue.split(QUALIFIER, 2)[0];
   }

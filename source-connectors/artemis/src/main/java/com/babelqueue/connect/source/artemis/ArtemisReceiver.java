@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
  * unchanged. The message returns to its position unless its address has a {@code redelivery-delay}.
  * After a lost connection the broker counts a delivery for each unsettled or prefetched message, up
  * to {@code max-delivery-attempts} ({@link DeliveryLimits}). Closing a consumer or the connection
- * counts nothing.
+ * cleanly leaves the count unchanged.
  *
  * <p>{@link Receiver} documents the threading rules.
  */

@@ -39,7 +39,6 @@ public final class ArtemisSourceConfig extends SourceConfig {
               "A JMS selector on properties and headers, such as region = 'eu'. Non-matching messages stay on their queue; a subscription discards them. Changing a subscription's "
                   + "selector makes Artemis recreate the subscription and drop its messages.");
 
-  /** All settings, for validation and for the generated reference. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private final ArtemisSettings broker;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param toTopics whether {@code artemis.queues} names topics
  * @param subscription the durable subscription; null for a subscription that ends with its consumer
  * @param selector which messages to read; null for all
- * @param names the broker's name for each queue that the settings spell differently
+ * @param names the broker's name for configured names with a prefix
  */
 record Attachment(
     boolean toTopics,

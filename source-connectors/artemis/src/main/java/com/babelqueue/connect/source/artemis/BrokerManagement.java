@@ -53,8 +53,8 @@ final class BrokerManagement implements AutoCloseable {
   }
 
   /**
-   * Whether an address with these settings has a dead-letter address with an existing or
-   * auto-created queue.
+   * Whether these address settings name a dead-letter address whose queue exists or will be
+   * auto-created.
    */
   boolean keepsDeadLetters(JsonNode settings) throws JMSException {
     String address = deadLetterAddress(settings);
@@ -89,7 +89,6 @@ final class BrokerManagement implements AutoCloseable {
     client.close();
   }
 
-  /** A query that runs on one management connection. */
   @FunctionalInterface
   interface Query<T> {
     T ask(BrokerManagement management) throws JMSException;

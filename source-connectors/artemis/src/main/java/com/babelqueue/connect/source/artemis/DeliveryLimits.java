@@ -35,8 +35,8 @@ final class DeliveryLimits {
   }
 
   /**
-   * Looks up the limits of new queues. Never throws, since consuming needs no management
-   * permission.
+   * Looks up the limits of new queues. Never throws, since the management permission is optional
+   * for a source.
    */
   void lookUp(ArtemisSourceConfig config, Attachment attachment) {
     List<String> queues = config.queues().stream().filter(q -> !limits.containsKey(q)).toList();

@@ -56,7 +56,7 @@ final class QueueConsumers {
   /** The time limit of one poll of all queues. */
   private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The longest that pulling consumers block before checking for a wake-up. */
+  /** The time in ms that one round of blocking receives should take, when there is no prefetch. */
   private static final long PULL_MILLIS = 50;
 
   /** How many messages to take from one queue before moving to the next. */
@@ -73,15 +73,18 @@ final class QueueConsumers {
 
   private final CreditAllocator<String> credit;
 
-  /** The links by queue, in the order of {@link #queues}. */
+  /** Each queue's consumer state, in the order of {@link #queues}. */
   private final Map<String, Link> links = new LinkedHashMap<>();
 
   private final Map<MessageConsumer, Link> byConsumer = new LinkedHashMap<>();
 
-  /** The paused queues whose consumer may have messages. */
+  /** The paused queues that the last poll skipped, although they may have messages. */
   private final Set<Link> skipped = new HashSet<>();
 
-  /** How consumers attach; {@link #probe} replaces it with a copy that has resolved names. */
+  /**
+   * The subscription, selector and queue names for new consumers; {@link #probe} sets the resolved
+   * names.
+   */
   private Attachment attachment;
 
   private boolean open;
@@ -95,7 +98,6 @@ final class QueueConsumers {
   /** The index of the queue being pulled from, when there is no prefetch. */
   private int turn;
 
-  /** How many more messages may be pulled from the current queue in this turn. */
   private int leftInTurn;
 
   QueueConsumers(
@@ -159,8 +161,8 @@ final class QueueConsumers {
   }
 
   /**
-   * Whether to pull each message instead of prefetching. With several queues, the byte budget
-   * forces pulling only after an overflow, and only while it cannot hold one message per queue.
+   * Whether to pull each message instead of prefetching. With several queues, pulling starts after
+   * a byte budget overflow, and lasts while the budget cannot hold one message per queue.
    */
   private boolean mustPull() {
     ByteBudget budget = credit.budget();
@@ -198,8 +200,8 @@ final class QueueConsumers {
   }
 
   /**
-   * Closes the consumers, unless one must stay open. Open consumers get no new credit while no
-   * message is taken.
+   * Closes the consumers, unless one must stay open. Consumers left open get no new credit, since
+   * only taking a message grants credit.
    */
   void suspend() throws BrokerException {
     if (queues.stream().noneMatch(this::keepsConsumer)) {
@@ -234,11 +236,11 @@ final class QueueConsumers {
   /**
    * Creates a consumer on each queue and closes it, without receiving anything.
    *
-   * @param resolved how all consumers attach from now on
+   * @param resolved the attachment with the broker's queue names, kept for later consumers
    */
   void probe(Attachment resolved) throws BrokerException {
     attachment = resolved;
-    // Reset the count: it includes management responses, which must not count as requeued.
+    // Reset the buffered count: it includes management responses, which must not count as requeued.
     prefetch.takeBuffered();
     pulling = true;
     open = true;
@@ -285,8 +287,8 @@ final class QueueConsumers {
   }
 
   /**
-   * Restarts the requeue delay if the consumers are closed. ActiveMQ Classic requeues their buffers
-   * only when all taken messages are settled.
+   * Restarts the requeue delay if the consumers are closed. ActiveMQ Classic requeues a closed
+   * consumer's prefetched messages only when all taken messages are settled.
    */
   void postpone() {
     if (!open) {
@@ -367,7 +369,7 @@ final class QueueConsumers {
     return bytes;
   }
 
-  /** Waits for the first message of a queue whose consumer has no prefetch. */
+  /** Waits for one message, trying the queues in turn. Used when the consumers have no prefetch. */
   List<Delivery> pull(Duration wait) throws BrokerException, InterruptedException {
     long until = ticker.getAsLong() + wait.toNanos();
     long millis = Math.max(1, PULL_MILLIS / links.size());

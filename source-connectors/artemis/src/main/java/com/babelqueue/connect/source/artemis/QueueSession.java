@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 import org.apache.qpid.jms.JmsConnection;
 
 /**
- * One connection with its JMS sessions and consumers, from its opening to its loss.
+ * One connection with its JMS sessions and consumers.
  *
  * <p><b>Limit.</b> The client grants new credit as soon as a message is taken, however many
  * messages are unsettled. So capacity is reserved for the consumers' prefetch, which normally keeps
@@ -127,7 +127,6 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     DeadLetterAddresses.check(connection, config, attachment);
   }
 
-  /** The attachment, which has the broker's queue names after {@link #check}. */
   Attachment attachment() {
     return consumers.attachment();
   }
@@ -157,8 +156,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     // capacity to receive.
     int reserved =
         consumers.areWithoutPrefetch() ? 0 : Math.min(credit.reserved(), maxInFlight / 2);
-    // A paused queue may hold all capacity. Use maxMessages then, which includes extra capacity for
-    // the other queues.
+    // A paused queue's messages may fill maxInFlight. The engine then adds capacity for the other
+    // queues to maxMessages.
     int free = credit.hasPaused() ? maxMessages : maxInFlight - unsettled - reserved;
     if (free <= 0) {
       signals.signal.await(wait);
@@ -170,8 +169,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   }
 
   /**
-   * Returns the messages before the first empty body, and releases the rest. After a byte budget
-   * overflow, an empty body may have been discarded on arrival.
+   * Returns the messages before the first with an empty body, and releases the rest. After a byte
+   * budget overflow, a body may be empty because it was discarded on arrival.
    */
   private List<Delivery> withBodies(List<Delivery> taken) throws BrokerException {
     List<Delivery> whole =
@@ -199,7 +198,6 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     consumers.suspend();
   }
 
-  /** Closes the consumers, which requeues what the client has buffered. */
   void drain() throws BrokerException {
     signals.signal.check();
     consumers.close();

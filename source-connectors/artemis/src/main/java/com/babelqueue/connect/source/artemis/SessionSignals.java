@@ -41,7 +41,6 @@ final class SessionSignals extends ConnectionLoss {
     signal.fail(failures.inUse("the connection was lost", cause));
   }
 
-  /** Queues a consumer for polling, unless it is already queued. */
   synchronized void setAvailable(MessageConsumer consumer) {
     available.add(consumer);
   }

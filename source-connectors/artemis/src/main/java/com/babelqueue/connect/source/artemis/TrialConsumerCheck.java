@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates a source's queues, if possible without changing them. Only a consumer shows whether the
  * user may consume, but attaching a consumer creates a missing queue, and may displace a running
- * task's consumer. So each queue is looked up first, and gets a trial consumer only if that is
- * harmless, or the broker allows no lookup. Used once, by one thread.
+ * task's consumer. So each queue is looked up first, and gets a trial consumer only if attaching is
+ * harmless or the lookup is not possible. Used once, by one thread.
  */
 final class TrialConsumerCheck {
   private static final String SETTING = ArtemisSourceConfig.QUEUES.key();

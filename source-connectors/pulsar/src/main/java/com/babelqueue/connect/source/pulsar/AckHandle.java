@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param id the client's message id
  * @param position where the cluster stores the message
  * @param origin what a dead-letter copy needs besides body and properties
- * @param chunks the ids of all entries of a chunked message; else empty
+ * @param chunks the ids of a chunked message's chunks; empty if unchunked
  * @param hasBody false if the body was too large to load
  */
 record AckHandle(

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settles messages and waits, for a bounded time, until Pulsar has stored the result.
  *
- * <p>If an acknowledgement times out, the caller releases the message. That changes nothing if the
- * acknowledgement was stored, and otherwise causes a redelivery. The receiver's lock is not held
- * while waiting, so receiving continues.
+ * <p>If an acknowledgement times out, the caller releases the message. The release has no effect if
+ * the acknowledgement was stored, and otherwise causes a redelivery. The receiver's lock is not
+ * held while waiting, so receiving continues.
  */
 final class Acknowledger {
   /** The timeout of one {@link #acknowledge} or {@link #copy} call. */

@@ -78,8 +78,8 @@ final class BatchProgress {
   }
 
   /**
-   * Makes a batch's progress expire with the current connection, once acknowledgements for all its
-   * messages were sent.
+   * Ties a batch's progress to the current connection, once acknowledgements for all its messages
+   * were sent. A disconnect then discards the progress.
    */
   void bind(AckHandle handle, PulsarSession session) {
     Batch batch = batches.get(handle.position().batch());
@@ -98,8 +98,8 @@ final class BatchProgress {
   }
 
   /**
-   * Whether to drop an arriving message that is already settled, and was only redelivered with its
-   * batch.
+   * Whether to drop an arriving message: true if it is already settled, and was only redelivered
+   * with its batch.
    */
   boolean drops(AckHandle handle, PulsarSession session) {
     Position position = handle.position();

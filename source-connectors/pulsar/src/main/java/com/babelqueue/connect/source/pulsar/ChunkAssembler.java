@@ -18,16 +18,17 @@ import org.apache.pulsar.client.api.MessageId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins chunks into messages, in the order of their last chunks, and acknowledges nothing.
+ * Joins chunks into messages, which are delivered in the order in which they complete. Acknowledges
+ * nothing.
  *
  * <p>Incomplete messages may take half of {@code max.in.flight.bytes}; a single message may take
  * more. Beyond that limit, payloads are evicted. When the last chunk of an evicted message arrives,
  * reading stops, and the consumers are replaced. The broker then redelivers the message's chunks,
- * which now stay in memory.
+ * and this time they are not evicted.
  *
- * <p>A stalled message is read again once, since another consumer may have received or acknowledged
- * the missing chunks. If the message stays incomplete, its chunks are delivered one by one as
- * unreadable.
+ * <p>A message that gets no more chunks (is stalled) is requested again once, since another
+ * consumer may have received or acknowledged the missing chunks. If the message stays incomplete,
+ * its chunks are delivered one by one as unreadable.
  *
  * <p>Guarded by the receiver's lock.
  */
@@ -213,7 +214,7 @@ final class ChunkAssembler {
 
   /**
    * Whether reading must stop until the consumers are replaced, so that later messages do not
-   * overtake the reread message.
+   * overtake the message that is read again.
    */
   boolean isBlocked() {
     return blockedAt != null;

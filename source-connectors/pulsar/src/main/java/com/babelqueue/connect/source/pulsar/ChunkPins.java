@@ -18,8 +18,8 @@ import org.apache.pulsar.client.api.SubscriptionType;
 /**
  * Frees chunked messages that a Shared subscription has pinned to a closed consumer. The broker
  * sends all chunks of a message to one consumer, and if that consumer closes halfway, never sends
- * them to another (apache/pulsar#26395). Changing the subscription's type clears the pins, and is
- * allowed while no consumer is connected. Thread-safe.
+ * them to another (apache/pulsar#26395). Briefly subscribing as Exclusive clears the pins; this
+ * works only while no other consumer is connected. Thread-safe.
  */
 final class ChunkPins {
 

@@ -42,7 +42,7 @@ final class ChunkedMessage {
   }
 
   /**
-   * Adds a chunk, in any order and any number of times.
+   * Adds a chunk. Chunks may repeat and arrive in any order.
    *
    * @return chunks that turn out to belong to an abandoned message: a producer that restarts under
    *     its old name reuses chunk UUIDs

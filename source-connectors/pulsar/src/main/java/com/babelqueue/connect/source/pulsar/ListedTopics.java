@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class ListedTopics {
-  /** The policy for a topic that does not exist. */
   enum Missing {
     FAIL,
     AWAIT,

@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  * batch receive is unsuitable, since its size is fixed when subscribing.
  *
  * <p><b>Suspension</b> closes the consumers, since permits cannot be revoked. If messages are
- * unsettled, a new consumer without permits is opened to settle them. Closing makes the cluster
- * offer those messages to other consumers, so the consumers stay open if the in-flight limit
- * already withholds permits, as when Kafka stalls. The consumer of an Exclusive or Failover
- * subscription always stays open, since a standby would take over permanently.
+ * unsettled, a new consumer without permits is opened to settle them. Closing also makes the
+ * cluster offer those messages to other consumers. To avoid that, the consumers stay open if the
+ * in-flight limit already withholds permits, as when Kafka stalls. The consumer of an Exclusive or
+ * Failover subscription always stays open, since a standby would take over permanently.
  *
  * <p><b>Stop.</b> Closing the consumers requeues everything at once and in order, unlike negative
  * acknowledgements, which are delayed. If no other consumer is connected, the cluster then resets
@@ -228,8 +228,8 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   }
 
   /**
-   * Takes the next message. Throws a failure only if nothing was taken yet, so that earlier
-   * messages are returned first.
+   * Takes the next message. A failure is thrown only for the {@code first} message of a receive, so
+   * that earlier messages are returned first.
    */
   private @Nullable Taken next(boolean first) throws BrokerException {
     try {
@@ -249,8 +249,8 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
       return;
     }
     suspended = true;
-    // Do not replace the consumers before a reconnect: that would only offer the unsettled messages
-    // to other consumers.
+    // Do not replace the consumers if a reconnect is due: that would only offer the unsettled
+    // messages to other consumers.
     if (!unsettled.isEmpty() && !needsReconnect() && session().mayGetMore(unsettled.size())) {
       session().renewSubscriptions();
     }

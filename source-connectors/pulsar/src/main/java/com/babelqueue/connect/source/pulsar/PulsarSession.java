@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The cluster counts both unsettled and prefetched messages as delivered. Together they stay
  * within {@link SourceConfig#MAX_IN_FLIGHT_MESSAGES}, which is below the cluster's limit per
- * consumer. Three things may exceed that maximum: a producer's batch, which arrives whole; the
- * client's minimum prefetch per topic, if there are many topics; and the extra capacity while a
- * topic is paused.
+ * consumer. Three things may exceed {@code max.in.flight.messages}: a producer's batch, which
+ * arrives whole; the client's minimum prefetch per topic, if there are many topics; and the
+ * capacity added for other topics while one is paused.
  */
 final class PulsarSession implements PushReceiver.Session {
 
@@ -90,7 +90,7 @@ final class PulsarSession implements PushReceiver.Session {
 
   /**
    * Whether topics are waiting for permits from {@link #rotation}. The receiver must then poll,
-   * since no signal follows.
+   * since nothing wakes it when the next topic's turn comes.
    */
   private boolean rotating;
 
@@ -181,9 +181,9 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   /**
-   * Changes a topic's prefetch window. Only replacing the consumer frees an idle topic's permits.
-   * An Exclusive or Failover consumer is not replaced, since a standby would take over; its permits
-   * are just no longer counted.
+   * Changes a topic's prefetch window. A window of zero replaces the idle topic's consumer, the
+   * only way to revoke its permits. An Exclusive or Failover consumer is kept, since a standby
+   * would take over; its permits are just no longer counted.
    */
   private void apply(Grant<String> grant, long now) {
     String topic = grant.queue();
@@ -217,8 +217,8 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   /**
-   * Subscribes again after a {@link #leave} or lost permits, and to awaited topics that have
-   * appeared.
+   * Subscribes to each topic that lacks a consumer: after {@link #leave}, after lost permits, or
+   * because the topic was just created.
    *
    * @param unsettled how many messages the engine has not settled
    * @return whether the subscriptions can be read now; if not, retry after waiting on {@link
@@ -334,7 +334,6 @@ final class PulsarSession implements PushReceiver.Session {
     }
   }
 
-  /** Stops all consumers from sending permits. */
   void pause() {
     subscriptions.forEach(subscription -> subscription.pause(true));
   }
@@ -357,7 +356,7 @@ final class PulsarSession implements PushReceiver.Session {
   @Nullable Taken take(int unsettled) throws BrokerException {
     schemas.check();
     if (reservedForTake > 0 && unsettled + reservedForTake > credit.capacity()) {
-      // Otherwise the client would at once request a replacement for each message taken.
+      // Pause first, or the client would at once request a replacement for each message taken.
       pause();
       reservedForTake = 0;
     }

@@ -102,8 +102,8 @@ public final class PulsarSourceConfig extends SourceConfig {
   private static final int DEFAULT_IN_FLIGHT = 10_000;
 
   /**
-   * The key of the client's limit of incomplete chunked messages. {@link ChunkAssembler} applies
-   * this limit and {@code CHUNK_EXPIRY} itself.
+   * The key of the client's limit of incomplete chunked messages. {@link ChunkAssembler}, not the
+   * client, applies this limit and {@code CHUNK_EXPIRY}.
    */
   private static final String MAX_PENDING_CHUNKED =
       PassThrough.CONSUMER.prefix() + "maxPendingChunkedMessage";
@@ -124,7 +124,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     this.settings = new PulsarSettings(this);
     this.keys = new EncryptionKeys(this, EncryptionKeys.PRIVATE);
     String text = TOPICS_PATTERN.of(this);
-    // The client matches full names, so a short pattern would match nothing.
+    // Expand the pattern to a full topic name, since the client matches only full names.
     this.pattern =
         text == null
             ? null
@@ -245,12 +245,10 @@ public final class PulsarSourceConfig extends SourceConfig {
     return keys;
   }
 
-  /** How many incomplete chunked messages may be in memory. */
   long maxPendingChunkedMessages() {
     return limit(MAX_PENDING_CHUNKED, Long.MAX_VALUE);
   }
 
-  /** How long a chunked message may stay incomplete. */
   Duration chunkExpiry() {
     return Duration.ofMillis(limit(CHUNK_EXPIRY, DEFAULT_CHUNK_EXPIRY.toMillis()));
   }
@@ -269,14 +267,13 @@ public final class PulsarSourceConfig extends SourceConfig {
         subscriptionType() == SubscriptionType.Key_Shared);
   }
 
-  /** The pass-through settings of the client's consumer. */
   Map<String, Object> consumerSettings() {
     return PassThrough.CONSUMER.of(this);
   }
 
   /**
-   * Creates a new client factory, whose failure classification assumes no earlier successful
-   * connection.
+   * Creates a client factory. Each new factory classifies failures as if no connection had
+   * succeeded yet.
    */
   PulsarClients clients() {
     return new PulsarClients(settings, queuesSetting(), SUBSCRIPTION_TYPE.key());

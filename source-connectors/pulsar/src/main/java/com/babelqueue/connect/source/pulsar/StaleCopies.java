@@ -9,8 +9,8 @@ import java.util.Set;
 /**
  * Recognizes redeliveries that were already in transit when their message was acknowledged. New
  * consumers get all unsettled messages again, and an acknowledgement does not remove them from the
- * client's queue. A producer's batch is redelivered whole, so the unit is the entry: a batch or a
- * single message.
+ * client's queue. Tracking is per entry (a batch or a single message), since a batch is redelivered
+ * whole.
  *
  * <p>One instance per session. Guarded by the receiver's lock.
  */

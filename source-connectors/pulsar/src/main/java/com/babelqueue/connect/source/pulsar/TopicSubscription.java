@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One consumer of a topic, or of a pattern's topics.
  *
- * <p>The client sends one permit per free place in its receiver queue, and Pulsar pushes one
- * message per permit. A permit cannot be revoked, so the queue is small, and a paused client sends
- * no permits. {@link #queue} limits how many messages the client may prefetch.
+ * <p>The client sends one permit for each message that its receiver queue can still hold, and
+ * Pulsar pushes one message per permit. A permit cannot be revoked, so the queue is small, and a
+ * paused client sends no permits. {@link #queue} limits how many messages the client may prefetch.
  *
  * <p>Guarded by the receiver's lock.
  */
@@ -202,7 +202,9 @@ final class TopicSubscription {
     return asked != null && asked.isDone();
   }
 
-  /** Starts an asynchronous receive that signals on arrival. */
+  /**
+   * Starts an asynchronous receive, unless one is pending. Its completion wakes the waiting caller.
+   */
   void ask() {
     if (asked == null) {
       asked = consumer().receiveAsync();
@@ -211,9 +213,8 @@ final class TopicSubscription {
   }
 
   /**
-   * Signals when the future is done. Callers must check this future, not the one from {@code
-   * whenComplete}: the latter completes after the signal, so a woken caller could find it
-   * unfinished.
+   * Wakes the waiting caller when the future is done. The caller must check that future: the one
+   * from {@code whenComplete} completes only after the wake-up.
    */
   private void signalAfter(CompletableFuture<?> future) {
     CompletableFuture<?> unused = future.whenComplete((result, failure) -> wakeup.wakeup());
@@ -282,8 +283,8 @@ final class TopicSubscription {
   }
 
   /**
-   * Whether any of the consumer's topics is connected; also true without topics. Call only after
-   * {@link #await}.
+   * Whether any of the consumer's topics is connected, or its pattern matches no topic. Call only
+   * after {@link #await}.
    */
   boolean isConnected() {
     List<? extends Consumer<byte[]>> parts = ClientInternals.partsOf(consumer());
@@ -305,7 +306,6 @@ final class TopicSubscription {
     leaving = subscribing.thenCompose(Consumer::closeAsync);
   }
 
-  /** Waits briefly for the consumer to close. */
   void awaitLeft(PulsarClients clients) {
     try {
       clients.await(leaving, CLOSE_TIMEOUT, "leaving " + name);

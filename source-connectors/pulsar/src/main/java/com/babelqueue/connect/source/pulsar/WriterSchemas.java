@@ -59,7 +59,8 @@ final class WriterSchemas {
   }
 
   /**
-   * Attaches its schema to a message. The first message of each version waits for a lookup.
+   * Returns a message together with its schema. The first message of each schema version waits for
+   * a lookup.
    *
    * @param source see {@link AckHandle#source}
    */

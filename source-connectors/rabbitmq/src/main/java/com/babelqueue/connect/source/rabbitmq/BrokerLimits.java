@@ -26,7 +26,10 @@ final class BrokerLimits {
   private static final Pattern UNACKNOWLEDGED =
       Pattern.compile("Too many unacked messages \\(max ([1-9]\\d{0,8})\\)");
 
-  /** The close reason for a user's or node's channel quota, which other connections share. */
+  /**
+   * Matches the close reason for exceeding a channel quota that all connections of a user or node
+   * share.
+   */
   private static final Pattern CHANNELS =
       Pattern.compile("number of channels opened .* has reached the maximum");
 

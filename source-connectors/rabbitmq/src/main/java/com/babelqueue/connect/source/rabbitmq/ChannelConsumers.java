@@ -36,14 +36,15 @@ import org.jspecify.annotations.Nullable;
  * and with a raised delivery count. So a consumer is replaced only when it is idle or its window is
  * full.
  *
- * <p>Cancelling a consumer has side effects on two kinds of queue (SOURCE-19). A
- * single-active-consumer queue keeps its consumer and window. A queue that may be auto-delete gets
- * its next consumer before the old one ends. If the queue has no window, that consumer is a
- * <b>placeholder</b> with a prefetch of one, which prevents deletion.
+ * <p>Cancelling a consumer has side effects on two kinds of queue (SOURCE-19). On a
+ * single-active-consumer queue, the consumer is therefore kept. On a queue that may be auto-delete,
+ * the new consumer starts before the old one ends. While such a queue has no window, a
+ * <b>placeholder</b> consumer with a prefetch of one prevents its deletion.
  *
  * <p>Waiting for each consumer's response would cost a round trip per queue. So normally only a
  * channel's first consumer is registered with the client; the others, in {@link #unregistered}, use
- * no-wait. The first is cancelled last, and its response confirms that all have ended.
+ * no-wait. The registered consumer is cancelled last, and the response confirms that all have
+ * ended.
  *
  * <p>Owned by the engine's thread.
  */
@@ -79,8 +80,8 @@ final class ChannelConsumers {
   private final Map<String, String> endedTags = new HashMap<>();
 
   /**
-   * The placeholder consumers that drop their one message and so have no credit; see {@link
-   * QueueConsumer#park}.
+   * The placeholder consumers that discard their one message's body without acknowledging it; see
+   * {@link QueueConsumer#park}.
    */
   private final Set<Running> parked = new HashSet<>();
 
@@ -224,8 +225,8 @@ final class ChannelConsumers {
   }
 
   /**
-   * Tells the allocator which queues' windows stay full of unsettled messages. Windows otherwise
-   * grow only with throughput, which these queues lack.
+   * Tells the allocator which queues' windows stay full of unsettled messages. Windows normally
+   * grow with throughput, so these would never grow.
    */
   private void reportStarved() {
     long now = System.nanoTime();
@@ -315,7 +316,7 @@ final class ChannelConsumers {
     }
   }
 
-  /** Records a consumer and its window as active. */
+  /** Records that a consumer is running with its granted window. */
   private void granted(Running consumer) {
     creditAt = System.nanoTime();
     running.put(consumer.queue(), consumer);

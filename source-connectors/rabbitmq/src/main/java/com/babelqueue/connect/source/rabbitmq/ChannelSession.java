@@ -39,7 +39,6 @@ final class ChannelSession implements PushReceiver.Session {
 
   private static final Duration MAX_QUIET_WAIT = Duration.ofSeconds(1);
 
-  /** The polling interval of {@link #awaitRequeued}. */
   private static final Duration REQUEUE_CHECK = Duration.ofMillis(50);
 
   private static final EscapingLogger LOG = EscapingLogger.of(ChannelSession.class);
@@ -190,8 +189,8 @@ final class ChannelSession implements PushReceiver.Session {
 
   /**
    * Whether the messages that the full buffer refused may be requeued now; the buffer must be empty
-   * first. They are requeued by closing the channels, since only that keeps their order with
-   * messages in transit, and raises each delivery count by exactly one.
+   * first. Closing the channels requeues them. Only closing keeps them in order with messages in
+   * transit, and raises each delivery count by exactly one.
    */
   @Override
   public boolean mayRequeueOverflow() {
@@ -232,9 +231,9 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Whether the task's only queue is empty with nothing in transit. A count of zero proves both,
-   * since it arrives after all earlier deliveries. False for several queues, since each would take
-   * a round trip.
+   * Whether the task's only queue is empty with nothing in transit. The broker's message count
+   * arrives after all earlier deliveries, so zero proves both. False for several queues, since each
+   * count takes a round trip.
    */
   private boolean hasSentAll() throws BrokerException {
     if (queues.size() != 1) {
@@ -276,7 +275,6 @@ final class ChannelSession implements PushReceiver.Session {
     }
   }
 
-  /** The queues whose messages the buffer refused. */
   Set<String> overflowedQueues() {
     return buffer.refusedQueues();
   }

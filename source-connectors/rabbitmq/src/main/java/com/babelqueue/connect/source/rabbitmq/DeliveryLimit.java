@@ -19,7 +19,6 @@ record DeliveryLimit(int count, boolean deadLetters) {
   /** The default limit from RabbitMQ 4 on. */
   private static final long DEFAULT = 20;
 
-  /** Validates {@code rabbitmq.delivery.limit.by.policy}. */
   static final ConfigDef.Validator VALIDATOR =
       ValueCheck.ofText("empty, -1, or a number of deliveries", DeliveryLimit::check);
 

@@ -19,8 +19,8 @@ final class DeliveryTags {
   private final NavigableSet<Long> unsettled = new TreeSet<>();
 
   /**
-   * The tags below {@link #highest} that were not added, since the bodies of their messages were
-   * dropped. Those messages are still unsettled, so no {@code multiple} frame may cover them.
+   * The tags below {@link #highest} whose messages never reached the engine, as when their bodies
+   * were dropped. Those messages are still unsettled, so no {@code multiple} frame may cover them.
    */
   private final NavigableSet<Long> gaps = new TreeSet<>();
 

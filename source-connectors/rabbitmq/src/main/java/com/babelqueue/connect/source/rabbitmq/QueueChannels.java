@@ -84,7 +84,6 @@ final class QueueChannels {
     return Math.max(1, Math.min(wanted, allowed));
   }
 
-  /** How many of a connection's channels are kept free of consumers. */
   static int leftForInspection(Connection connection) {
     return Math.max(1, Math.min(channelMax(connection) / 4, LEFT_FOR_INSPECTION));
   }
@@ -119,7 +118,6 @@ final class QueueChannels {
     return spareConsumer;
   }
 
-  /** Groups items by their queue's channel, keeping their order. */
   <T> Map<Channel, List<T>> group(Collection<T> items, Function<T, String> queueOf) {
     Map<Channel, List<T>> groups = new LinkedHashMap<>();
     for (T item : items) {

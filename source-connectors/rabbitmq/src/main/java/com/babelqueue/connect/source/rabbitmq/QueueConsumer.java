@@ -60,8 +60,8 @@ final class QueueConsumer extends DefaultConsumer {
   private volatile boolean parked;
 
   /**
-   * The tag of the message dropped while parked, or zero. The client's and the engine's threads
-   * write it in turn.
+   * The tag of the message dropped while parked, or zero. Set by the client's thread, cleared by
+   * the engine's.
    */
   private volatile long droppedTag;
 
@@ -210,8 +210,8 @@ final class QueueConsumer extends DefaultConsumer {
   }
 
   /**
-   * The stream offset of the first message, buffered or refused; null before the first message, and
-   * for non-stream queues.
+   * The stream offset of the first message delivered, even if the buffer refused it; null before
+   * the first message, and for non-stream queues.
    */
   @Nullable Long firstPosition() {
     return firstPosition;

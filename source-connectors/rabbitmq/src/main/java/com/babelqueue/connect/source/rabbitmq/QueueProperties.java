@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
  * The relevant properties with which a queue was declared.
  *
  * <p>A client cannot query them. But the broker refuses a mismatched declaration, and names the
- * first difference with both values. Each probe sends a number for a non-numeric argument, so it is
- * always refused and never creates a queue. That argument is {@code x-queue-leader-locator} (quorum
- * queues only). The fallbacks, which RabbitMQ compares earlier, are {@code
- * x-single-active-consumer} and then {@code x-dead-letter-exchange}.
+ * first difference with both values. Each probe is a declaration that also gives a number for a
+ * non-numeric argument, so it is always refused and never creates a queue. The arguments tried for
+ * this are, in order, {@code x-queue-leader-locator} (quorum queues only), {@code
+ * x-single-active-consumer} and {@code x-dead-letter-exchange}; RabbitMQ compares them in the
+ * reverse order.
  *
  * @param autoDelete whether the queue is deleted when its last consumer ends
  * @param deadLetters whether its arguments name a dead-letter exchange
@@ -66,8 +67,8 @@ record QueueProperties(
       // Other brokers word the refusal differently, and may also close the connection.
       return Optional.empty();
     }
-    // Probing stops at an argument whose value it cannot reproduce; the next round then targets an
-    // argument that RabbitMQ compares earlier.
+    // A round of probes fails at an argument whose value cannot be reproduced. The next round ends
+    // at an argument that RabbitMQ compares earlier.
     List<String> lasts = List.of(LEADER_LOCATOR, SINGLE_ACTIVE_CONSUMER, DEAD_LETTER_EXCHANGE);
     for (String last : lasts.subList(quorum ? 0 : 1, lasts.size())) {
       Map<String, String> known = new HashMap<>();

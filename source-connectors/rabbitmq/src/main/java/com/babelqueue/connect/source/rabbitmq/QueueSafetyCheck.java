@@ -43,8 +43,8 @@ final class QueueSafetyCheck {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueSafetyCheck.class);
 
   /**
-   * Consumer arguments that no queue accepts: only streams allow the first, and only other queues
-   * the second.
+   * Two consumer arguments that no queue accepts together: only streams allow the first, and only
+   * other queues the second.
    */
   private static final Map<String, Object> CONFLICTING_ARGUMENTS =
       Map.of("x-stream-offset", "next", "x-priority", 0);
@@ -104,7 +104,10 @@ final class QueueSafetyCheck {
     return traits;
   }
 
-  /** Only checks that queues exist, which leaves no error in the broker's log if they do. */
+  /**
+   * Checks only that the queues exist. Unlike {@link #run}, this leaves no error in the broker's
+   * log for an existing queue.
+   */
   void requireExisting(List<String> queues) throws BrokerException {
     ask(
         queues,
@@ -310,8 +313,9 @@ final class QueueSafetyCheck {
         quorum,
         limit,
         properties.filter(QueueProperties::singleActiveConsumer).isPresent(),
-        // mayAutoDelete: wildcards skip auto-delete queues. On brokers other than RabbitMQ, the
-        // trial consumer in requireReadable would already have deleted such a queue.
+        // mayAutoDelete is false for a wildcard's match, since wildcards skip auto-delete queues.
+        // It is also false on other brokers, where requireReadable's trial consumer would already
+        // have deleted such a queue.
         !quorum
             && properties.isEmpty()
             && !NamedQueues.isMatch(config, queue)
@@ -374,7 +378,7 @@ final class QueueSafetyCheck {
     }
   }
 
-  /** Whether a queue without a dead-letter exchange among its arguments would lose messages. */
+  /** Whether the source rejects messages, and no policy is said to set a dead-letter exchange. */
   private boolean drops() {
     return config.rejects() && !RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY.of(config);
   }

@@ -52,8 +52,8 @@ final class RabbitMqQueueListing implements SelectiveListing {
   }
 
   /**
-   * Whether a sink created this delay queue. Every release names a delay queue after the queue into
-   * which its messages expire.
+   * Whether a sink created this delay queue. Every version of the sink names a delay queue after
+   * the queue into which its messages expire.
    */
   private static boolean isOurDelayQueue(JsonNode queue) {
     String name = queue.path("name").asText();

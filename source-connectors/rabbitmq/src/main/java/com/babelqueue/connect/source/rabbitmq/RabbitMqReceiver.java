@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Consuming starts, and resumes after {@link #suspend}, only in {@link #receive}, so nothing is
  * prefetched while nobody polls. The prefetch of all queues together stays within {@link
  * SourceConfig#MAX_IN_FLIGHT_MESSAGES}, except that with many queues, each may add one message.
- * Messages have no locks; if the broker closes a channel for its consumer_timeout, a new epoch
- * begins.
+ * Messages have no locks; if the broker closes a channel because consumer_timeout expired, a new
+ * epoch begins.
  *
  * <p>{@link Receiver} documents the threading rules.
  */
@@ -54,8 +54,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   private @Nullable ChannelSession last;
 
   /**
-   * The allocator in use: {@link #credit}, unless the broker allows fewer messages. Owned by the
-   * engine's thread.
+   * The allocator in use: {@link #credit}, or a smaller one if the broker limits unacknowledged
+   * messages. Owned by the engine's thread.
    */
   private CreditAllocator<String> allowed = credit;
 
@@ -66,7 +66,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
 
   @Override
   protected ChannelSession connect() throws BrokerException {
-    // Subtract one message per queue, which the allocator does not count with many queues.
+    // With many queues, the allocator may exceed its limit by one message per queue, so subtract
+    // those.
     int max = Math.max(1, limits.unacknowledged() - config.queues().size());
     allowed =
         max < SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config)

@@ -69,7 +69,6 @@ public final class RabbitMqSourceConfig extends SourceConfig {
               "Where to start in a stream without a stored offset: first (the oldest message), last (the last chunk), "
                   + "next (new messages), an offset, or a time such as 2026-01-31T00:00:00Z. Required for streams; must be empty for other queues.");
 
-  /** All settings, for validation and for the generated reference. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private final RabbitMqSettings broker;

@@ -46,9 +46,9 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   private final Map<String, Object> next = new HashMap<>();
 
   /**
-   * The allocator that supplies the total prefetch capacity. Streams share it evenly, since
-   * messages are acknowledged when taken and idle streams block nothing. This field and {@link
-   * #consumers} are owned by the engine's thread.
+   * The allocator that supplies the total prefetch. The streams get equal shares, since messages
+   * are acknowledged when taken and idle streams block nothing. This field and {@link #consumers}
+   * are owned by the engine's thread.
    */
   private final CreditAllocator<String> allocator;
 
@@ -207,8 +207,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
       throws BrokerException, InterruptedException {
     buffer.signal().check();
     if (buffer.size() == 0 && (buffer.hasRefused() || capacity() / 2 >= credit)) {
-      // The buffer is drained, so messages that were refused or are in transit are simply read
-      // again.
+      // Restart the consumers with a new prefetch. The buffer is empty, and refused or in-transit
+      // messages are read again from the stream.
       consumers.forEach(this::readAgain);
       consume(Objects.requireNonNull(connection));
     }
@@ -254,8 +254,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   }
 
   /**
-   * Switches to one message at a time, so that the messages before one that breaks the connection
-   * still arrive.
+   * Turns reading one message at a time on or off. If a message breaks the connection, the messages
+   * before it then still arrive.
    */
   @Override
   public void isolate(boolean oneAtATime) {

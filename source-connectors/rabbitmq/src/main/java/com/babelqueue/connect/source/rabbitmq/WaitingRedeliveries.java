@@ -21,13 +21,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * Keeps a quorum queue's order when a task stops twice in quick succession. The queue puts a closed
  * channel's messages behind those still waiting from an earlier requeue. So before a channel
- * closes, it consumes the remaining redeliveries; closing then requeues all together. Owned by the
- * engine's thread.
+ * closes, this class consumes the remaining redeliveries; closing then requeues all together. Owned
+ * by the engine's thread.
  */
 final class WaitingRedeliveries {
   /**
-   * The most messages to take at once. Taking a new message by accident also counts towards its
-   * delivery limit.
+   * The most messages to take at once. It is limited because a step may also take new messages,
+   * which raises their delivery count.
    */
   private static final int STEP = 500;
 
@@ -41,7 +41,8 @@ final class WaitingRedeliveries {
   private final Set<String> queues = new LinkedHashSet<>();
 
   /**
-   * Records a delivery; call it for each, in queue order. Only a quorum queue counts deliveries.
+   * Records a delivery; call it for each, in queue order. Only quorum queues are recorded, since
+   * others report no delivery count.
    */
   void note(Delivery delivery) {
     if (delivery.isRedelivered()

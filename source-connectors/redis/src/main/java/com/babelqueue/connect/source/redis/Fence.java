@@ -30,16 +30,16 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * time. Each change runs in a script that refuses a lower token, so the newest task wins, even if a
  * failover has restored an older value.
  *
- * <p>Settlements are numbered, and two 15-digit numbers follow the heartbeat. The first is the last
- * settlement sent before the claim. If that or an earlier one arrives late, the script refuses it:
- * recovery has already handled its elements, so it could only remove a new message with the same
- * content. The second is the owner's last settlement that the server executed. After a lost
- * connection, only that number shows whether an element in the processing list awaits removal, or
- * is a new message with the same content.
+ * <p>Settlements are numbered, and the owner key ends with two such 15-digit numbers. The first is
+ * the last settlement sent before the task claimed the queue. The script refuses settlements up to
+ * that number if they arrive late: recovery has already handled their elements, so they could only
+ * remove a new message with the same content. The second is the owner's last settlement that the
+ * server executed. After a lost connection, only that number shows whether an element in the
+ * processing list awaits removal, or is a new message with the same content.
  *
- * <p>Connect stops a replaced task within seconds. So a fenced task that keeps running is either
- * the only reader left, or the real successor with a slow clock. It takes the queue back when the
- * owner's heartbeat has stopped for {@link #SILENCE}.
+ * <p>Connect stops a replaced task within seconds. So a task that is fenced off but keeps running
+ * is either the only reader left, or the newer task on a worker with a slow clock. Such a task
+ * takes the queue back when the owner's heartbeat has stopped for {@link #SILENCE}.
  *
  * <p>The engine's thread claims the queue while no other thread uses the fence; any thread builds
  * scripts.
@@ -87,8 +87,9 @@ final class Fence {
       """;
 
   /**
-   * The script that claims the queue. If the server is out of memory, a later script stores the
-   * owner key. If the server has lost that key, all settlements so far count as possibly executed.
+   * The script that claims the queue. An out-of-memory server cannot store the owner key, so a
+   * later script stores it. If the key is missing, all settlements so far count as possibly
+   * executed.
    */
   private static final byte[] CLAIM =
       guarded(

@@ -13,8 +13,8 @@ import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Moves given elements from one list to another in one round trip: by a script, or without a {@link
- * Fence} by a transaction.
+ * Moves given elements from one list to another in one round trip. Uses a script, or a transaction
+ * if the {@link Fence} is inactive.
  *
  * <p>A Redis transaction has no conditions and no rollback. So partial moves are undone afterwards.
  * An element that was not in the source is removed from the target, and an element whose push
@@ -23,8 +23,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
 final class ListMove {
   /**
    * The script that moves elements. It pushes first, so that a refusal loses nothing. An element
-   * too large to load is found by its size. If it is the oldest, as usual, LMOVE avoids replicating
-   * its bytes.
+   * too large to load is found by its size. It is usually the oldest element, and is then moved
+   * with LMOVE, which avoids replicating its bytes.
    *
    * <p>An out-of-memory server refuses a move unless the script has already written. So the script
    * retries after an LREM that finds nothing, which counts as a write.

@@ -23,18 +23,18 @@ import redis.clients.jedis.exceptions.JedisException;
  * Moves elements from the head of a queue to the tail of a processing list (RED-2), many in one
  * round trip and each atomically.
  *
- * <p>Every round trip ends by reading the queue's length, so the next one moves no more than that,
- * and blocks only on an empty queue. A moved element is in the processing list even if the response
- * is lost.
+ * <p>Every round trip ends by reading the queue's length, so the next pull requests at most that
+ * many elements, and blocks only on an empty queue. A moved element is in the processing list even
+ * if the response is lost.
  *
  * <p>Redis cannot limit a request by bytes. So a pull starts with a few elements, and later pulls
- * estimate how many fit from recent sizes. The script of a {@link Fence} stops at the byte limit;
- * without a fence, the excess returns to the queue unread.
+ * estimate how many fit from recent sizes. With an active {@link Fence}, a script stops at the byte
+ * limit; otherwise the excess elements are requeued unread.
  *
  * <p>A server refuses moves while it is out of memory, or migrating the lists' hash slot. Waiting
- * would not help: a full server needs draining, and an interrupted migration never ends. So
- * elements are then read in place, and removed from the queue when settled ({@link
- * UnmovedElements}). Used by one thread at a time.
+ * would not help: only consuming frees memory, and an interrupted migration never ends. So elements
+ * are then read in place, and removed from the queue when settled ({@link UnmovedElements}). Used
+ * by one thread at a time.
  */
 final class ListPull {
   private static final Duration BLOCK = OpenConnections.BLOCK;
@@ -100,7 +100,6 @@ final class ListPull {
     left.addAll(elements);
   }
 
-  /** Whether elements from {@link #deliverFirst} remain. */
   boolean hasLeft() {
     return !left.isEmpty();
   }

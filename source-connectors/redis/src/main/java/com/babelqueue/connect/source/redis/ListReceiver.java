@@ -33,8 +33,8 @@ import redis.clients.jedis.Protocol.Command;
  * task likewise requeues what a crash left in that list. With exactly-once, such elements are
  * instead received from that list ({@link ListRecovery}).
  *
- * <p><b>Order.</b> Elements leave a queue at the head and are requeued to the head, the oldest
- * last, so a queue that one task reads keeps its order.
+ * <p><b>Order.</b> Elements leave a queue at the head and are requeued to the head, newest first,
+ * so a queue that one task reads keeps its order.
  *
  * <p><b>Locks and counts.</b> Redis has neither: no other consumer reads a processing list, and
  * deliveries are not counted (RED-5).

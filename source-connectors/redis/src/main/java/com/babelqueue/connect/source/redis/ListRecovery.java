@@ -52,8 +52,8 @@ final class ListRecovery {
       if (!RedisFailures.cannotMove(e)) {
         throw e;
       }
-      // The server cannot move elements, as when out of memory. Receiving them in place frees
-      // memory.
+      // The server cannot move elements, as when out of memory. Deliver them from the processing
+      // list instead, which frees memory.
     }
     UnacknowledgedElements.Findings findings = processing.reconcile(own);
     own.rolledBack(!findings.missing().stream().allMatch(unmoved::has));

@@ -27,7 +27,7 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * A receiver's Redis connections, from one connect to the next disconnect. Each node with queues
- * has one connection for settling, plus those that threads borrow. Thread-safe.
+ * has one connection for settling, and a pool of connections for other commands. Thread-safe.
  */
 final class OpenConnections {
   /**
@@ -156,7 +156,8 @@ final class OpenConnections {
   /**
    * Sends a probe for each queue, in one round trip to each node.
    *
-   * @return the queues whose response is neither 0 nor an empty list, including errors
+   * @return the queues that may have messages: any response except 0 or an empty list, even an
+   *     error
    */
   Set<String> holding(List<String> queues, Function<String, CommandArguments> probe)
       throws BrokerException {
@@ -190,7 +191,8 @@ final class OpenConnections {
 
   /**
    * Ensures that the server executes no more commands of earlier, possibly half-open connections.
-   * Kills those connections or, without that permission, waits as long as a command can block.
+   * Closes those connections with CLIENT KILL or, if that is denied, waits as long as a command can
+   * block.
    */
   void awaitSilence() throws BrokerException {
     boolean certain = true;
@@ -237,8 +239,8 @@ final class OpenConnections {
   }
 
   /**
-   * Returns a queue through which to reach an earlier connection's node. If that connection's queue
-   * is no longer read, returns one queue per node.
+   * Returns an earlier connection's queue, which identifies its node. If that queue is no longer
+   * read, the node is unknown, so returns one queue per node.
    */
   private List<String> queuesOnNodeOf(Member member) {
     if (nodes.containsKey(member.queue())) {

@@ -53,10 +53,10 @@ final class ProcessingList {
 
   /**
    * The script that removes settled elements. The first argument is the settlement's number (see
-   * {@link Fence}). The second is the settlement that must have run before, if any, since storing a
-   * number confirms all lower numbers. Three arguments per element follow: key index, search
-   * direction and content. An out-of-memory server stores the number only once the script has
-   * removed something.
+   * {@link Fence}). The second is the number of the settlement that must already have run, if any:
+   * the owner key stores only one number, which also confirms all lower ones. Three arguments per
+   * element follow: key index, search direction and content. An out-of-memory server stores the
+   * number only once the script has removed something.
    */
   private static final byte[] REMOVE =
       Fence.guarded(
@@ -181,7 +181,7 @@ final class ProcessingList {
   }
 
   /**
-   * Moves everything back to the head of the queue, in its order, without reading it.
+   * Requeues all elements at the head of the queue, in order, without reading them.
    *
    * @return how many elements were moved
    */

@@ -51,7 +51,6 @@ final class ReceivedEntries {
     entries.put(EntryId.of(id), stage);
   }
 
-  /** Forgets an entry whose acknowledgement the server has confirmed. */
   synchronized void settled(String id) {
     entries.remove(EntryId.of(id));
   }

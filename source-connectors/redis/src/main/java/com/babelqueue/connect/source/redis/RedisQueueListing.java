@@ -27,7 +27,7 @@ final class RedisQueueListing implements SelectiveListing {
   private static final Pattern SIDE_LISTS =
       Pattern.compile(".+(:processing|:notify)", Pattern.DOTALL);
 
-  /** Matches other consumers' dead-letter lists, whatever this source's template is. */
+  /** Matches the default name of dead-letter lists, which other consumers may use. */
   private static final Pattern DEAD_LETTERS = Pattern.compile(".+\\.dlq", Pattern.DOTALL);
 
   private static final String ANY = "*";

@@ -44,8 +44,8 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private static final int SETTLEMENT_BATCH = 1_000;
 
   /**
-   * The in-flight limit is split three ways: one pull, messages awaiting Kafka, and messages being
-   * settled. A pull may always take {@link #SETTLEMENT_BATCH} messages.
+   * The divisor that limits one pull to a third of the in-flight limit, but not below {@link
+   * #SETTLEMENT_BATCH}. The rest is for messages that await Kafka or are being settled.
    */
   private static final int PARTS = 3;
 
@@ -60,7 +60,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
 
   private final Map<String, Fence> fences = new ConcurrentHashMap<>();
 
-  /** Whether reading without fencing was logged; owned by the engine's thread. */
+  /** Whether the warning about inactive fencing was logged; owned by the engine's thread. */
   private boolean warnedOfNoFence;
 
   /**
@@ -168,7 +168,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
             .computeIfAbsent(lists.queue(), queue -> new Fence(config, lists, started, clock))
             .sendClaim(opened.settling(lists.queue()));
       }
-      // Continue after a failure, so that the waits for other owners' heartbeats run concurrently.
+      // Continue after a failure, so that all fences start timing their owner's silence together.
       for (String queue : config.queues()) {
         try {
           warnOfNoFence(fence(queue).awaitClaim(opened.settling(queue), connections.failures()));

@@ -211,7 +211,7 @@ public final class RedisSourceConfig extends SourceConfig {
     return ownerKey(keys.queue(), connectorName() + "-" + readerOf(keys.queue()).number(), owned);
   }
 
-  /** Returns the owner key of any connector's reader, given by its consumer name. */
+  /** Returns the owner key for a consumer name, which may belong to another connector. */
   static String ownerKey(String queue, String reader, String owned) {
     return "%s:owner:%s:%x".formatted(HashSlots.tagged(queue), reader, owned.hashCode());
   }

@@ -42,8 +42,8 @@ import redis.clients.jedis.resps.StreamGroupInfo;
  */
 public final class RedisSourceConnector extends BridgeSourceConnector {
   /**
-   * How many queues to validate per connection. A thousand queues then take about fifty round
-   * trips.
+   * How many queues to validate per connection. The connections work in parallel, so a thousand
+   * queues take the time of about fifty round trips.
    */
   private static final int QUEUES_PER_CONNECTION = 25;
 

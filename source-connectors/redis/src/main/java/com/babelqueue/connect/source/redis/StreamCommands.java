@@ -17,10 +17,10 @@ import redis.clients.jedis.Protocol.Command;
  */
 record StreamCommands(QueueLists keys, String group, String consumer) {
   /**
-   * The script that counts the entries deleted before the group got them (from Redis 7), and marks
-   * them as read so that they count once. It also returns the group's last delivered id. {@link
-   * #requireStream} passes an empty group name to skip XINFO STREAM, which copies the first and
-   * last entry however large they are.
+   * The script that counts the entries that were deleted before delivery to the group (needs Redis
+   * 7). It marks them as read, so that they are counted once. It also returns the group's last
+   * delivered id. {@link #requireStream} passes an empty group name to skip XINFO STREAM, which
+   * copies the first and last entry however large they are.
    */
   private static final byte[] COUNT_DELETED =
       """
@@ -105,9 +105,9 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
 
   /**
    * The script that acknowledges entries and deletes those that no group needs any more. If the
-   * stream has other groups, the third key holds the id of the first entry that this group
-   * acknowledged and other groups still need; deletion proceeds in order from that entry. Earlier
-   * entries are never deleted, since they may not be in Kafka.
+   * stream has other groups, an entry may have to wait for their acknowledgements. The third key
+   * holds the id of the first such entry, from which later calls continue deleting. Earlier entries
+   * are never deleted, since they may not be in Kafka.
    */
   private static final byte[] ACKNOWLEDGE_AND_DELETE =
       Fence.guarded(
@@ -190,7 +190,6 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
     return of(Command.XGROUP, "CREATE", key(), group, start, "MKSTREAM");
   }
 
-  /** Creates the group of an existing stream. */
   CommandArguments createGroup(String start) {
     return of(Command.XGROUP, "CREATE", key(), group, start);
   }
@@ -208,14 +207,13 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
   }
 
   /**
-   * Adds a consumer with an empty read, which unlike CREATECONSUMER needs no further permission.
-   * Only with NOACK does the server replicate and log the new consumer.
+   * Adds a consumer by an empty XREADGROUP, which unlike CREATECONSUMER needs no further
+   * permission. NOACK makes the server replicate and persist the new consumer.
    */
   CommandArguments addConsumer(String name) {
     return of(Command.XREADGROUP, "GROUP", group, name, "NOACK", "STREAMS", key(), "0");
   }
 
-  /** Lists entries that were delivered and not acknowledged. */
   CommandArguments pending(Object... range) {
     return of(Command.XPENDING, key(), group).addObjects(range);
   }
@@ -286,7 +284,6 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
     return of(Command.XRANGE, key(), id, id);
   }
 
-  /** Reads the first entry after an id. */
   CommandArguments next(String id) {
     return of(Command.XRANGE, key(), "(" + id, "+", "COUNT", 1);
   }

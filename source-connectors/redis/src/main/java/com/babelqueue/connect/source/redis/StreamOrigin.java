@@ -22,8 +22,8 @@ final class StreamOrigin {
   static final String TAG = "@";
 
   /**
-   * The lowest id that is assumed to be a timestamp. Lower ids are producer-chosen, and may repeat
-   * in a recreated stream.
+   * The lowest id that is assumed to be a server timestamp. Lower ids come from producers, and may
+   * repeat in a recreated stream.
    */
   private static final long FIRST_TIME = 1_000_000_000_000L;
 
@@ -66,7 +66,8 @@ final class StreamOrigin {
   }
 
   /**
-   * Whether the key still holds the same stream. Returns false if in doubt, which loses no entry.
+   * Whether the key still holds the same stream. Returns false if in doubt, since treating a stream
+   * as new loses no entry.
    */
   boolean isSame(Connection connection) {
     Sample known = sample;
@@ -86,8 +87,8 @@ final class StreamOrigin {
   }
 
   /**
-   * Reads the stream's tag, or assigns one. The tag is stored for later tasks in the name of an
-   * idle consumer, which the server deletes with the stream.
+   * Reads the stream's tag, or assigns one. Later tasks find the tag as the suffix of an unused
+   * consumer's name; the server deletes that consumer with the stream.
    */
   void findTag(Connection connection) {
     String own = commands.consumer();

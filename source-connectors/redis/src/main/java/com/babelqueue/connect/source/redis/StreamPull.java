@@ -58,7 +58,7 @@ final class StreamPull {
   private final StreamOrigin origin;
 
   /**
-   * The entries received from the stream now under this key. Replaced under {@link #settling}; any
+   * The entries received from this key's current stream. Replaced under {@link #settling}; any
    * thread reads.
    */
   private volatile ReceivedEntries received = new ReceivedEntries();
@@ -275,8 +275,8 @@ final class StreamPull {
   }
 
   /**
-   * Releases this consumer's pending entries that the task does not have, so that they are claimed
-   * again.
+   * Releases this consumer's pending entries that are not in flight in this task, so that they are
+   * claimed again.
    */
   private void releaseStrays(BoundedConnection connection) {
     Set<String> strays = new LinkedHashSet<>();

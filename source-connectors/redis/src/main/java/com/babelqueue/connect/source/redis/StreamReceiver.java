@@ -189,8 +189,8 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   /**
-   * Keeps an entry whose dead-letter copy failed: it stays pending, and no pull finds it until it
-   * is released.
+   * Returns true: an entry whose dead-letter copy failed stays pending, and is not pulled again
+   * until it is released.
    */
   @Override
   public boolean keepsUnrejected() {

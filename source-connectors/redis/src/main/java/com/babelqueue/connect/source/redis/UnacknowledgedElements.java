@@ -31,7 +31,6 @@ final class UnacknowledgedElements {
   /** The accepted deliveries whose removal the server has not confirmed. */
   private final Map<Delivery, Removal> doubtful = new LinkedHashMap<>();
 
-  /** The next delivery's sequence number. */
   private long next;
 
   /**
@@ -83,7 +82,6 @@ final class UnacknowledgedElements {
     return next - 1 - number < Math.min(number - oldest, held.size() - 1L);
   }
 
-  /** Forgets deliveries whose removal the server has confirmed. */
   synchronized void settled(Collection<Delivery> deliveries) {
     deliveries.forEach(doubtful::remove);
   }
@@ -108,9 +106,9 @@ final class UnacknowledgedElements {
    * Compares a processing list with the task's state after a lost connection.
    *
    * @param contents what the list holds, from its head
-   * @param lastSettled the last settlement that the server may have executed; removals up to it are
-   *     assumed done, so an equal element still in the list may be a new message, and counts as a
-   *     stray
+   * @param lastSettled the last settlement that the server may have executed. Removals up to that
+   *     number are assumed done, so an equal element in the list may be a new message, and is
+   *     reported as a stray
    */
   synchronized Findings compare(List<byte[]> contents, long lastSettled) {
     Map<ByteBuffer, Integer> ours = count(held.keySet());

@@ -3,8 +3,8 @@ package com.babelqueue.connect.source.servicebus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue or session that has a prefetch window. A queue keeps it when its AMQP link is reopened.
- * Owned by the engine's thread.
+ * A queue or session that has a prefetch window. A queue keeps its window when its AMQP link is
+ * reopened. Owned by the engine's thread.
  */
 interface CreditedLink {
   /** Returns the open link's stream; null while there is no link. */

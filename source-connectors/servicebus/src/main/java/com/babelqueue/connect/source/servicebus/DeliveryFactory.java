@@ -58,8 +58,8 @@ final class DeliveryFactory {
   }
 
   /**
-   * Identifies a message by sequence number and enqueue time. Senders choose the message id, and a
-   * recreated queue numbers from 1 again.
+   * Identifies a message by sequence number and enqueue time. The message id may repeat, since
+   * senders choose it, and sequence numbers restart in a recreated queue.
    */
   private static @Nullable String identity(ServiceBusReceivedMessage message) {
     return message.getEnqueuedTime() == null

@@ -29,7 +29,10 @@ final class EntityLinks implements PushReceiver.Session {
    */
   private static final Duration LINK_CLOSING = Duration.ofSeconds(1);
 
-  /** The interval at which all entities are checked while no link opens or ends. */
+  /**
+   * The interval between checks of all entities. A link that opens or ends triggers an earlier
+   * check.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
   private static final long CLOSE_MILLIS = 2_000;
@@ -184,8 +187,8 @@ final class EntityLinks implements PushReceiver.Session {
   }
 
   /**
-   * Revokes all credit, after waiting for messages in transit, which would otherwise stay locked
-   * until their locks expire.
+   * Waits for messages in transit, which would otherwise stay locked until their locks expire, and
+   * then revokes credit. Sessions with unsettled messages keep their links.
    *
    * @return the locks of the messages that exceeded the byte budget
    */

@@ -44,7 +44,8 @@ final class Inbox {
   private long refusedAt;
 
   /**
-   * The time until which another message may be in transit, estimated from recent message sizes.
+   * The ticker value until which a message may still be in transit, estimated from recent message
+   * sizes.
    */
   private long busyUntil;
 
@@ -60,7 +61,6 @@ final class Inbox {
     this.busyUntil = ticker.getAsLong();
   }
 
-  /** Gives a link credit. */
   void ask(MessageStream stream, int count, long now) {
     synchronized (this) {
       outstanding += stream.expect(count, now);
@@ -69,9 +69,9 @@ final class Inbox {
   }
 
   /**
-   * Adds a message, on an SDK thread. A message that a requeue would dead-letter is kept even
-   * beyond the byte budget. That never applies to session messages, since requeuing them does not
-   * raise the delivery count.
+   * Adds a message, on an SDK thread. A message at its delivery limit is kept even beyond the byte
+   * budget, since a requeue would dead-letter it. This excludes session messages, whose delivery
+   * count a requeue does not raise.
    */
   void add(MessageStream stream, ServiceBusReceivedMessage message) {
     int size = size(message);
@@ -177,7 +177,8 @@ final class Inbox {
   }
 
   /**
-   * Whether a link may be silent only because its message is queued behind those of other links.
+   * Whether the connection may still be transferring messages, so that a silent link may not be
+   * idle.
    */
   synchronized boolean isConnectionBusy(long now) {
     return busyUntil - now > 0;
@@ -223,7 +224,7 @@ final class Inbox {
     return taken;
   }
 
-  /** Ignores further arrivals, and leaves the budget to the next connection. */
+  /** Ignores further arrivals, and frees the byte budget for the next connection. */
   void close() {
     buffer.close();
   }

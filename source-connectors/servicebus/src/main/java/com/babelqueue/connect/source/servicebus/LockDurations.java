@@ -10,9 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Infers lock durations from the messages' locked-until times. Per entity, the longest observed
- * time is used, since transit only shortens it. Across entities, the shortest duration applies.
- * Owned by the engine's thread.
+ * Infers lock durations from the messages' locked-until times. Per entity, the longest remaining
+ * time seen is used, since transit only shortens that time. Across entities, the shortest duration
+ * applies. Owned by the engine's thread.
  */
 final class LockDurations {
   /**
@@ -48,7 +48,6 @@ final class LockDurations {
     this.clock = clock;
   }
 
-  /** Records the lock expiry of a received message. */
   void observe(EntityPath entity, @Nullable OffsetDateTime lockedUntil) {
     if (lockedUntil != null && configured.isZero()) {
       Duration lock = left(clock, lockedUntil);

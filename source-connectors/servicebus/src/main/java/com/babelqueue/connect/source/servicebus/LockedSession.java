@@ -21,9 +21,9 @@ final class LockedSession implements CreditedLink {
   private static final Duration TIME_SLICE = Duration.ofSeconds(3);
 
   /**
-   * How long a yielding session still takes the messages for which it has credit. Service Bus would
-   * otherwise bill those messages twice. The SDK cannot revoke credit, so without this limit a
-   * trickle of messages could keep the session locked for minutes.
+   * How long a yielding session still takes messages that it has already requested, so that Service
+   * Bus does not bill them twice. The SDK cannot revoke credit, so without this limit a trickle of
+   * messages could keep the session locked for minutes.
    */
   private static final Duration LAST_MESSAGES = Duration.ofSeconds(1);
 

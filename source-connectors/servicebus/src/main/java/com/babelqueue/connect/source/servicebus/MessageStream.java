@@ -59,7 +59,6 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
    */
   private volatile long waitingSince;
 
-  /** The bytes of the last message. */
   private volatile int lastSize;
 
   /** The number of messages that were requested and have not arrived. */
@@ -137,7 +136,8 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   }
 
   /**
-   * Whether the link can take credit: a request before the subscription or after the end is lost.
+   * Whether the link can take credit: credit is lost if granted before the SDK has subscribed, or
+   * after the link has ended.
    */
   boolean isReady() {
     return subscribed && !ended;
@@ -230,7 +230,6 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     return Math.min(1, outstanding.getAndUpdate(count -> Math.max(0, count - 1)));
   }
 
-  /** Records that a message has left the inbox. */
   void left() {
     waiting.decrementAndGet();
   }
@@ -273,7 +272,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     inbox.ended(this);
   }
 
-  /** Ignores the messages of a session that arrive from now on; {@link #leave} frees them. */
+  /** Ignores the messages of a session that arrive from now on; {@link #leave} requeues them. */
   void stopTaking() {
     inbox.ignore(this);
   }

@@ -88,8 +88,8 @@ final class QueueSource implements EntitySource, CreditedLink {
     }
     long now = ticker.getAsLong();
     if (suspended && now - suspendedAt < MessageStream.QUIET.toNanos()) {
-      // The grace period covers a JVM pause, which suspends the task and makes the link look idle
-      // while messages are unread in the socket.
+      // Wait briefly first. A JVM pause can cause a suspension, and makes the link look idle while
+      // messages are unread in the socket.
       return;
     }
     if ((stream.isQuiet(now) && !inbox.isConnectionBusy(now)) || inbox.isOverflowOverdue(now)) {

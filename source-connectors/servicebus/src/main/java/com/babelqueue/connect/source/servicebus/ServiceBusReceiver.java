@@ -23,11 +23,11 @@ import java.util.stream.Collectors;
  * Receives from Service Bus in peek-lock mode, on a link per entity or per session, and settles by
  * lock token (ASB-2).
  *
- * <p><b>Handles.</b> Without sessions a lock token outlives a link that the task closes, and is
- * then used through the entity's management node. After a lost connection Service Bus may still
- * honour the token, so there is only one epoch. A message whose token is refused is reported as
- * unsettled. A session's lock ends with its link, so each connection is an epoch, and the messages
- * of a link that has closed are reported as unsettled.
+ * <p><b>Handles.</b> Without sessions, a lock token stays valid after the task closes its link;
+ * settlement then goes through the entity's AMQP management node. After a lost connection Service
+ * Bus may still honour the token, so there is only one epoch. A message whose token is refused is
+ * reported as unsettled. With sessions, a lock ends with its link, so each connection is an epoch,
+ * and the messages of a link that has closed are reported as unsettled.
  *
  * <p><b>Order.</b> One link keeps the order of a queue or session. Without sessions, a message that
  * is redelivered (lock expired, {@code dropped.records=release}) may follow later ones that were in
@@ -47,7 +47,8 @@ final class ServiceBusReceiver
   private static final String POISON = "poison";
 
   /**
-   * The fraction of its lock that a received message must have left; otherwise it is renewed first.
+   * The fraction of the lock duration that must remain when a message is received; otherwise the
+   * lock is renewed first.
    */
   private static final double FRESH = 0.75;
 
@@ -163,8 +164,8 @@ final class ServiceBusReceiver
     List<LockedMessage> refused = session().drain(wait);
     drained = true;
     credit.budget().requeued(refused.size());
-    // Skip sessions: closing their links requeues their messages without raising the delivery
-    // count.
+    // Do not abandon session messages: closing their links requeues them without raising the
+    // delivery count.
     if (!refused.isEmpty() && !config.sessionsEnabled()) {
       session()
           .calls()
@@ -219,7 +220,7 @@ final class ServiceBusReceiver
 
   /**
    * Abandons messages, which counts as a delivery. After a drain, session messages are instead
-   * requeued by closing their link, which does not count.
+   * requeued by closing their link, which does not count as one.
    */
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {

@@ -34,7 +34,6 @@ final class ServiceBusSettlement {
   /** The time that a list of calls may take beyond the SDK's timeout. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
-  /** The number of attempts for a call that gets no response. */
   private static final int ATTEMPTS = 2;
 
   /**
@@ -55,8 +54,8 @@ final class ServiceBusSettlement {
   private static final int THROTTLED_SETTLEMENTS = 50;
 
   /**
-   * The retries of a throttled renewal: few, since they block the engine's thread, which retries
-   * too.
+   * The number of retries of a throttled renewal. It is low because they block the engine, which
+   * also retries.
    */
   private static final int THROTTLED_RENEWALS = 6;
 
@@ -110,7 +109,7 @@ final class ServiceBusSettlement {
       }
     }
     if (!single.isEmpty()) {
-      // Renews through the receiving client, since Service Bus detaches an idle link.
+      // Renew through the receiving client, since Service Bus detaches an idle link.
       Map<Delivery, Outcome> outcomes =
           sendWhileThrottled(
               single,
@@ -292,7 +291,6 @@ final class ServiceBusSettlement {
     Mono<Void> make(ServiceBusReceiverAsyncClient client, ServiceBusReceivedMessage message);
   }
 
-  /** The result of a call; {@code failure} is null on success. */
   private record Outcome(@Nullable Throwable failure) {
     static final Outcome DONE = new Outcome(null);
     static final Outcome MISSING =

@@ -169,7 +169,6 @@ public final class ServiceBusSourceConfig extends SourceConfig {
     return SETTLE_CONCURRENCY.of(this) / settleThreads();
   }
 
-  /** How many sessions of one entity a task reads at once. */
   int concurrentSessions() {
     return Math.min(MAX_SESSIONS_PER_ENTITY, SESSIONS_MAX.of(this));
   }

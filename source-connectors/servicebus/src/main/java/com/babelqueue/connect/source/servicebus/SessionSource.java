@@ -61,8 +61,8 @@ final class SessionSource implements EntitySource {
   private long askedAt;
 
   /**
-   * Whether Service Bus has ended an unsuccessful accept within {@link #usualLimit}, which then
-   * applies to later accepts.
+   * Whether Service Bus has ever reported "no session" within {@link #usualLimit}. If so, that
+   * limit applies to later accepts.
    */
   private boolean punctual;
 
@@ -110,9 +110,9 @@ final class SessionSource implements EntitySource {
   }
 
   /**
-   * Fails if an accept is overdue, since Service Bus responds even if no session is available. That
-   * accept could still lock a session that nobody reads, and the SDK cannot close its link, so the
-   * task settles its messages and reconnects.
+   * Fails if an accept is overdue; Service Bus normally responds even if no session is available.
+   * The failure makes the task settle its messages and reconnect, since the SDK cannot close the
+   * accept's link, which could still lock a session that nobody reads.
    */
   private void requireResponse(long now) throws BrokerException {
     Duration limit =
@@ -127,7 +127,10 @@ final class SessionSource implements EntitySource {
     }
   }
 
-  /** Returns the accept's requested wait plus the time that a link may take to open. */
+  /**
+   * Returns how long an accept should take at most: its requested wait plus the time to open a
+   * link.
+   */
   private Duration usualLimit() {
     Duration margin =
         Collections.min(List.of(entityPause.linkTimeout(), ServiceBusClients.SESSION_WAIT_MARGIN));

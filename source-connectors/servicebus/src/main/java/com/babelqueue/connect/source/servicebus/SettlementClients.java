@@ -32,7 +32,6 @@ final class SettlementClients implements AutoCloseable {
   private final ServiceBusSourceConfig config;
   private final ServiceBusFailures failures;
 
-  /** The entities, in the order of the settings. */
   private final List<EntityPath> entities;
 
   private final Map<EntityPath, ServiceBusReceiverAsyncClient> clients = new HashMap<>();
@@ -72,7 +71,7 @@ final class SettlementClients implements AutoCloseable {
     }
     try {
       for (Map.Entry<EntityPath, CompletableFuture<?>> peek : peeks.entrySet()) {
-        // Each peek gets the full timeout, since a thousand responses take longer than one.
+        // Each peek gets its own timeout, since a thousand responses may not arrive within one.
         failures.awaitLookup(peek.getKey(), peek.getValue(), config.settings().operationTimeout());
       }
     } finally {

@@ -45,8 +45,8 @@ final class LongPolls implements AutoCloseable {
                     .connectionAcquisitionTimeout(settings.requestTimeout())
                     .readTimeout(settings.socketTimeout())
                     .tcpKeepAlive(true))
-            // Without this executor and the completion executor, the SDK would create its own pools
-            // for timeouts and responses.
+            // Without this executor and the one set below, the SDK would create its own pools for
+            // timeouts and responses.
             .overrideConfiguration(
                 builder.overrideConfiguration().toBuilder()
                     .scheduledExecutorService(loop.eventLoopGroup())

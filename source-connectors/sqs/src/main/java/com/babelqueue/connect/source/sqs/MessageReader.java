@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import software.amazon.awssdk.services.sqs.model.Message;
 
 /**
- * Restores a message as it was sent. Unwraps SNS notifications, and decodes the {@link
+ * Converts an SQS message to a delivery. Unwraps SNS notifications, and decodes the {@link
  * PackedAttribute}, which holds what SQS cannot carry natively. Thread-safe.
  */
 final class MessageReader {

@@ -12,10 +12,11 @@ import java.util.concurrent.TimeUnit;
  * Decides how long a receive call may wait for messages.
  *
  * <p>A stopping task cannot wait for a long poll to end, and messages that SQS gives to an
- * abandoned call stay invisible until their visibility timeout. Messages requeued at a stop would
- * go to that abandoned call, so polls are short while this task holds messages of the queue.
- * Otherwise a long poll waits for at least twice the time between the queue's last two arrivals, up
- * to the longest wait, since AWS charges for each call. Thread-safe.
+ * abandoned call stay invisible until their visibility timeout. A stopping task requeues its
+ * unsettled messages, which such a call would receive. So polls are short while the task has
+ * unsettled messages of the queue. Otherwise a long poll waits for at least twice the time between
+ * the queue's last two arrivals, up to the longest wait, since AWS charges for each call.
+ * Thread-safe.
  */
 final class PollWaits {
   /**

@@ -64,8 +64,8 @@ final class Receipt {
   }
 
   /**
-   * Records a renewal, unless it began after the expiry, when another task may have received the
-   * message.
+   * Records a renewal. One that began after the timeout expired is ignored, since another task may
+   * have the message.
    */
   void renewed(long begun, long answered) {
     if (!hasExpired(begun)) {

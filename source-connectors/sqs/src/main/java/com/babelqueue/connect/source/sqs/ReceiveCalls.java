@@ -223,8 +223,8 @@ final class ReceiveCalls implements AutoCloseable {
       this.queue = queue;
 
       this.reservation = budget.new Reservation(queue.visibilityTimeout());
-      // A call without reserved capacity must end before an unread response's messages become
-      // visible again, or those messages could be left unread twice.
+      // If an earlier response was left unread, this call must end before those messages become
+      // visible again, or else reserve capacity. Otherwise they could be left unread twice.
       Duration ordinary =
           Duration.ofNanos(unread.nanosToVisible(queue.name(), begun)).minus(SHORT_WAIT);
       this.reservedAhead = ordinary.compareTo(SHORT_WAIT) < 0 || (blocking && hasOneReceive());
@@ -248,8 +248,8 @@ final class ReceiveCalls implements AutoCloseable {
 
     /**
      * Returns the call's timeout. Abandoning a call raises its messages' receive count and hides
-     * them for the visibility timeout. So a late response is awaited for as long as their
-     * visibility timeout can still be renewed.
+     * them for the visibility timeout. So the call waits for a late response too, within limits
+     * that leave time to renew the visibility timeout.
      */
     Duration limit() {
       Duration usual = config.settings().requestTimeout();
@@ -267,9 +267,8 @@ final class ReceiveCalls implements AutoCloseable {
           .visibilityTimeout((int) queue.visibilityTimeout().toSeconds())
           .messageAttributeNames("All")
           .messageSystemAttributeNames(MessageSystemAttributeName.ALL)
-          // When the response is lost, the SDK's retry under the same id gets the same messages
-          // back;
-          // otherwise their groups would stay locked until the visibility timeout is over.
+          // If the response is lost, the SDK's retry with the same id gets the same messages.
+          // Otherwise their groups would stay locked until the visibility timeout expires.
           .receiveRequestAttemptId(queue.fifo() ? UUID.randomUUID().toString() : null);
     }
 

@@ -13,7 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class ReceiveSizes {
   /**
-   * The bytes that any call may ask for, so that a queue of large messages cannot starve others.
+   * The response size, in bytes, that is always allowed, so that a queue of large messages cannot
+   * starve others.
    */
   private static final long MIN_BYTES = 16 * 1024;
 

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Leaves SQS responses unread while the task is at its byte limit (SOURCE-3). SQS accepts no byte
  * limit, so dozens of parallel calls may suddenly return ten MiB each, or a thousand idle queues
- * one large message each. A response beyond the limit waits for capacity. Discarding it, as {@link
- * ByteBudget} does, would leave its messages invisible until their timeout. Thread-safe.
+ * one large message each. A response beyond the limit waits for capacity. Discarding the response,
+ * as {@link ByteBudget} would, would leave its messages invisible until their timeout. Thread-safe.
  */
 final class ResponseBudget {
   /**
@@ -119,8 +119,8 @@ final class ResponseBudget {
 
     /**
      * Creates a reservation whose response may wait for a third of its messages' visibility
-     * timeout. The timeout keeps running during the wait, and the engine renews it only half a
-     * timeout later.
+     * timeout. The timeout keeps running during the wait, and the engine first renews it half a
+     * timeout after reading the response.
      */
     Reservation(Duration visibilityTimeout) {
       this.maxWaitNanos = visibilityTimeout.toNanos() / 3;

@@ -31,7 +31,6 @@ record SnsNotification(Message message, List<NativeHeader> metadata) {
   /** A field name that occurs in every notification, and rarely in other bodies. */
   private static final String TOPIC = "TopicArn";
 
-  /** Maps SNS's field names to header names. */
   private static final Map<String, String> METADATA =
       new TreeMap<>(
           Map.of(

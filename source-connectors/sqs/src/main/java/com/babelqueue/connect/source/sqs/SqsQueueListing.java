@@ -23,7 +23,6 @@ import software.amazon.awssdk.services.sqs.model.ListQueuesRequest;
  * or drop a deleted one. Stateless.
  */
 final class SqsQueueListing implements QueueListing {
-  /** The maximum number of queues that one call returns. */
   private static final int PAGE = 1_000;
 
   private static final EscapingLogger LOG = EscapingLogger.of(SqsQueueListing.class);
@@ -68,7 +67,6 @@ final class SqsQueueListing implements QueueListing {
   public List<String> withoutDeadLetters(
       SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
       throws BrokerException {
-    // A concurrent map, since the checks run in parallel.
     Map<String, SkipReason> reasons = new ConcurrentHashMap<>();
     try (SqsClients clients = ((SqsSourceConfig) config).open()) {
       List<List<String>> ordinary =

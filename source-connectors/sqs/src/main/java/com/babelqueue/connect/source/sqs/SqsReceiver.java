@@ -53,7 +53,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   private static final Duration FIFO_LINGER = Duration.ofMillis(20);
 
-  /** A deletion waits for its batch at most the visibility timeout divided by this number. */
+  /** The divisor that limits a deletion's wait for its batch to 5% of the visibility timeout. */
   private static final int VISIBILITY_PARTS = 20;
 
   private static final EscapingLogger LOG = EscapingLogger.of(SqsReceiver.class);

@@ -47,7 +47,9 @@ final class SqsSettlement implements AutoCloseable {
   private final Set<String> named;
   private final Duration timeout;
 
-  /** The time after which a call is abandoned; the client's own timeouts come first. */
+  /**
+   * The time after which a call is abandoned; the client's own timeouts normally expire earlier.
+   */
   private final Duration callLimit;
 
   /**

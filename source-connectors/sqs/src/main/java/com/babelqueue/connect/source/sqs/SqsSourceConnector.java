@@ -30,7 +30,10 @@ import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
 /** Moves messages from Amazon SQS standard and FIFO queues into Kafka topics. */
 public final class SqsSourceConnector extends BridgeSourceConnector {
 
-  /** The visibility timeout that is too short to renew, since renewals are in whole seconds too. */
+  /**
+   * A visibility timeout that validation refuses: too short to renew, since SQS counts in whole
+   * seconds.
+   */
   private static final Duration NO_TIME_TO_RENEW = Duration.ofSeconds(1);
 
   @Override
@@ -150,8 +153,8 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
   }
 
   /**
-   * Whether this dead-letter queue may get messages whose receive count has already reached the
-   * limit.
+   * Whether this is a dead-letter queue whose messages may arrive with a receive count of at least
+   * {@code limit}.
    */
   private static boolean getsDeadLettersAbove(int limit, SqsClients clients, ResolvedQueue queue) {
     List<String> origins;
@@ -172,7 +175,8 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
           return true;
         }
       } catch (BrokerException | ConfigException e) {
-        // Assume so: the source may lack access to the queue that the dead letters come from.
+        // The origin queue cannot be checked, for example for lack of permission, so assume the
+        // worst.
         return true;
       }
     }

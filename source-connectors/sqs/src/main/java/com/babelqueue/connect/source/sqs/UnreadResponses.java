@@ -71,7 +71,8 @@ final class UnreadResponses {
       return;
     }
     long again = deliveries.stream().filter(delivery -> delivery.deliveryCount() > 1).count();
-    // Requeues are counted on redelivery, since an unread response's message count is unknown.
+    // Count unread messages as requeued when they are redelivered, since their number is unknown
+    // until then.
     budget.requeued(again);
     boolean allVisible =
         ofQueue.responses.stream().allMatch(response -> begun - response.visibleBy > 0);
