@@ -12,7 +12,7 @@ import java.util.Set;
  * @param contractNames the native headers that repeat fields of the envelope; a connector removes
  *     them before it copies headers to another system (HDR-6)
  * @param attemptsRule how the native delivery count is reconciled with the body's {@code attempts}
- *     (ATT, and per-broker rules such as KFK-4, SQS-5)
+ *     (the ATT rules, and per-broker rules such as KFK-4, SQS-5)
  * @param gated whether the schema version header is checked on this broker (GATE-1)
  * @param fields the message properties and header types that the broker supports natively
  */

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The broker-independent source and sink code uses this classification to choose between a
  * backoff and a failed task. Messages name settings, queues and message ids, never credentials or
  * payloads, since they end up in logs and in the worker's REST status. They are escaped as {@link
- * PrintableText}. If a cause is an {@link EnvironmentFault}, its description replaces the message,
- * which would wrongly blame the broker.
+ * PrintableText}. If a cause is an {@link EnvironmentFault}, its description replaces the given
+ * message, so that the broker is not wrongly blamed.
  */
 public final class BrokerException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -22,7 +22,7 @@ public final class BrokerException extends Exception {
   private final boolean destinationSpecific;
   private final @Nullable String setting;
 
-  /** The queue at fault. All mutable fields are set before the exception is thrown. */
+  /** The queue at fault. Like the fields below, it is set before the exception is thrown. */
   private @Nullable String queue;
 
   private @Nullable String attempted;
@@ -95,7 +95,7 @@ public final class BrokerException extends Exception {
 
   /**
    * Returns a misconfiguration of one queue, topic or exchange that is missing or that the user may
-   * not use. With dynamic routing, the message that names the destination is at fault, not the
+   * not use. If dynamic routing chose the destination, the record is at fault instead of the
    * settings.
    *
    * @param setting the key to change if the settings name the destination

@@ -72,9 +72,8 @@ public final class CallPool {
   }
 
   /**
-   * A bounded pool that reuses idle threads first. The JDK's bounded pool starts a thread for each
-   * call until it is full, however many are idle, and then uses the threads in turn, so none times
-   * out.
+   * A bounded pool that reuses idle threads first. The JDK's bounded pool grows to its maximum even
+   * while threads are idle, and then uses them in turn, so it never shrinks.
    */
   private static final class GrowingPool extends ThreadPoolExecutor {
     private final int maxThreads;

@@ -11,9 +11,9 @@ import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * The hidden keys that the command line adds to a validation request to ask a plugin for further
- * information. Validation is the only REST request that a worker without extensions passes to a
- * plugin. The keys are not user settings, and a plugin ignores the keys of later releases. Released
- * command lines and plugins rely on each key and on the form of its response.
+ * information. No other REST request reaches a plugin without a REST extension. The keys are not
+ * user settings, and a plugin ignores the keys of later releases. Released command lines and
+ * plugins rely on each key and on the form of its response.
  */
 public enum CheckKey {
   /**
@@ -24,7 +24,7 @@ public enum CheckKey {
   JMX(true),
   /** Asks for a warning for each unknown key, in an entry whose name ends with that key. */
   UNKNOWN(false),
-  /** Asks for the remaining findings that do not fail validation, one per line. Since 1.5.0. */
+  /** Asks for the findings that do not fail validation, one per line. Since 1.5.0. */
   WARNINGS(false),
   /** Asks, together with {@link #WARNINGS}, for the {@code SurveyResult} as JSON. Since 1.6.0. */
   QUEUES(false),
@@ -50,11 +50,13 @@ public enum CheckKey {
   CLUSTER_MISMATCH(false),
   /** Asks for the {@code ConnectionCheck.Code} of a failed connection. Since 1.3.0. */
   CONNECTION(false),
-  /** Asks for the depth of a source's queues, if it has no wildcards and its validation passes. */
+  /**
+   * Asks for the depth of a source's queues. Has no response with wildcards or validation errors.
+   */
   DEPTH(true),
   /**
-   * Asks why the connector named in the value stalls. Has no response if {@link #DEPTH} is also
-   * requested.
+   * Asks why a connector stalls; the key's value is the connector's name. Has no response if {@link
+   * #DEPTH} is also requested.
    */
   TASKS(true),
   /**

@@ -6,14 +6,13 @@ import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * Collects validation errors under the keys at fault, as the worker's REST API shows them. Each is
- * escaped as {@link PrintableText}, since it may repeat a value or a broker's response. Not
- * thread-safe.
+ * Collects validation errors under the keys at fault, as the worker's REST API shows them. Each
+ * error is escaped as {@link PrintableText}, since it may repeat a value or a broker's response.
+ * Not thread-safe.
  */
 public final class ConfigErrors {
   private final Config config;
 
-  /** Creates a collector that adds errors to an existing validation result. */
   public ConfigErrors(Config config) {
     this.config = config;
     config.configValues().forEach(value -> value.errorMessages().replaceAll(PrintableText::of));

@@ -37,7 +37,7 @@ public final class ConfigSection {
     this.group = Objects.requireNonNull(group, "group");
   }
 
-  /** Adds settings that always take effect. */
+  /** Adds settings that user interfaces always show. */
   public ConfigSection add(Setting<?>... settings) {
     return addWith(Map.of(), settings);
   }
@@ -76,7 +76,7 @@ public final class ConfigSection {
     return this;
   }
 
-  /** Adds the allow-list for a destination template that may use dynamic routing. */
+  /** Adds the {@code .allowed} setting, which limits a destination template's dynamic routing. */
   public ConfigSection allowedNames(Setting<?> template) {
     return addWith(
         Map.of(template, "\\$\\{"),

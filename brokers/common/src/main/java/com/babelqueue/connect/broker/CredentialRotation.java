@@ -25,7 +25,10 @@ final class CredentialRotation {
 
   private static final EscapingLogger LOG = EscapingLogger.of(CredentialRotation.class);
 
-  /** The minimum time between reads: many writes fail together, and a provider may be remote. */
+  /**
+   * The minimum time between reads of the config providers, which may be remote: many sends fail at
+   * once, and each failure triggers a read.
+   */
   private static final long MIN_READ_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Matches the authentication settings whose type is not {@code PASSWORD}. */

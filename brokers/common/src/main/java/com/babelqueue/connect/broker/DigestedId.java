@@ -6,8 +6,8 @@ import java.util.HexFormat;
 
 /**
  * Computes a digest to send instead of an id that is too long for a broker or has illegal
- * characters. Equal ids stay equal, so ordering and deduplication work as with the id itself.
- * Stateless.
+ * characters. Equal ids give equal digests, so ordering and deduplication work as with the id
+ * itself. Stateless.
  */
 public final class DigestedId {
   private DigestedId() {}

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes failures of the JVM or its machine, which clients report as connection or record
- * failures. The descriptions name classes and files, never a setting's value or a payload.
+ * failures. Its descriptions name classes and files, never a setting's value or a payload.
  * Stateless.
  */
 public final class EnvironmentFault {

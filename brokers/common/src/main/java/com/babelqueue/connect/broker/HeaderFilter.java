@@ -17,7 +17,7 @@ public final class HeaderFilter {
   private final List<WildcardPattern> include;
   private final List<WildcardPattern> exclude;
 
-  /** Whether all headers are copied, which is the default. Pattern matching is then skipped. */
+  /** Whether all headers are copied, so that pattern matching can be skipped. */
   private final boolean carriesAll;
 
   /** Creates a filter from name patterns, of which {@code exclude} overrides {@code include}. */

@@ -26,7 +26,7 @@ public final class HttpAddress implements ConfigDef.Validator {
   /**
    * Parses an http or https URL, with or without a path.
    *
-   * @throws ConfigException if the text is no such URL, or has user information
+   * @throws ConfigException for any other text, or a URL with a user or password
    */
   public static URI parse(String setting, String text) {
     URI uri;

@@ -44,7 +44,7 @@ public final class NativeText {
     return scalar(value);
   }
 
-  /** Formats any value as JSON, so text is quoted. */
+  /** Formats any value as JSON. Unlike {@link #of}, it quotes text. */
   public static String json(Object value) {
     StringBuilder json = new StringBuilder();
     appendJson(json, value);
@@ -95,8 +95,8 @@ public final class NativeText {
   }
 
   /**
-   * Appends a struct as JSON, as for a message body. Unlike in a body, NaN and infinities are
-   * allowed, and are written as strings.
+   * Appends a struct as JSON. NaN and infinities, which a message body may not have, become
+   * strings.
    */
   private static void appendStruct(StringBuilder json, Struct struct) {
     try {

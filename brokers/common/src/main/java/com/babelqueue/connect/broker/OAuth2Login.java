@@ -26,14 +26,13 @@ import org.jspecify.annotations.Nullable;
  * section 4.4).
  *
  * <p>All connections share one token. If the provider is unavailable, that token is used until it
- * expires. The broker clients' token providers are not used, since they cannot distinguish an
+ * expires. The client libraries' own OAuth support is not used, since it cannot distinguish an
  * outage from a refusal. Thread-safe.
  */
 public final class OAuth2Login {
-  /** A token's lifetime in seconds if the provider states none. */
+  /** A token's lifetime if the provider states none. */
   private static final long DEFAULT_LIFETIME_SECONDS = 300;
 
-  /** The maximum token lifetime in seconds; longer or unlimited lifetimes are capped. */
   private static final long MAX_LIFETIME_SECONDS = 86_400;
 
   /** The maximum bytes to read from an error response, which is a short JSON object. */
@@ -113,7 +112,7 @@ public final class OAuth2Login {
 
   /**
    * Requests a new token, trying both encodings of id and secret if needed. RFC 6749, section
-   * 2.3.1, requires form-encoding, and Keycloak decodes it. Other providers compare the raw values,
+   * 2.3.1, requires form-encoding, which Keycloak expects. Other providers compare the raw values,
    * and no provider says which form it expects.
    */
   private void renew() throws BrokerException {
@@ -141,7 +140,7 @@ public final class OAuth2Login {
     try {
 
       HttpURLConnection call = tls.call(text(keys.endpoint), timeout);
-      // Reads need a timeout, since a stopping task waits for this call.
+      // Replace the default read timeout, since a stopping task waits for this call.
       call.setReadTimeout(timeout);
       call.setInstanceFollowRedirects(false);
       call.setRequestProperty("Authorization", authorization);

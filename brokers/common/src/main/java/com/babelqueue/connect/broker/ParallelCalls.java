@@ -6,10 +6,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Makes a broker call for each of many queues in parallel, since each takes a round trip.
- * Stateless.
- */
+/** Makes one broker call per queue in parallel, since each call takes a round trip. Stateless. */
 public final class ParallelCalls {
   /** The default concurrency: enough for a thousand 20 ms calls within a validation's timeout. */
   private static final int THREADS = 64;

@@ -16,7 +16,7 @@ public final class Preview {
   /** A fixed value that replaces the current time, so that repeated previews can be compared. */
   public static final Instant TIME = Instant.parse("2000-01-01T00:00:00Z");
 
-  /** A fixed value that replaces an id that a broker or a connector would generate. */
+  /** A fixed replacement for ids that a broker or connector would generate. */
   public static final String ID = "00000000-0000-0000-0000-000000000000";
 
   public static final String OUTCOME = "outcome";

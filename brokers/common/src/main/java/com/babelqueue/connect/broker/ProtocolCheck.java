@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a server of another protocol at a broker's address, which the client would report as a
- * timeout or a closed connection. A silent port is not reported, since it may be a busy broker.
- * Immutable; a check usually takes up to two seconds for each address.
+ * timeout or a closed connection. A server that does not respond is not reported, since it may be a
+ * busy broker. Immutable; a check usually takes up to two seconds for each address.
  *
  * @param setting the key that holds the addresses. Errors name only the key, since its value may be
  *     a secret
@@ -32,9 +32,8 @@ public record ProtocolCheck(
   private static final Duration HEAD_START = Duration.ofMillis(400);
 
   /**
-   * The limit for delays that socket timeouts do not cover, such as a name lookup. This limit is
-   * longer than the response timeout, which starts only when a request is sent, so that a busy
-   * worker still gets its responses.
+   * How long to wait for all probes of an address, including DNS lookups. Longer than {@link
+   * #RESPONSE_TIMEOUT}, since a busy worker may send its requests late.
    */
   private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
@@ -55,7 +54,7 @@ public record ProtocolCheck(
    * Runs the check. Call it before starting a client that would keep retrying and log each attempt.
    *
    * @return whether the expected protocol was found, which makes further checks needless
-   * @throws BrokerException if another protocol was found. That counts as an outage, since a load
+   * @throws BrokerException if another protocol was found. The failure is an outage, since a load
    *     balancer may respond for a broker that is down
    */
   public boolean run() throws BrokerException {

@@ -50,8 +50,7 @@ public final class ProtocolProbe {
   /**
    * Sends a protocol's request, and reads just enough of the response to identify it.
    *
-   * @throws IOException when the server is silent or disconnects, which says nothing about its
-   *     protocol
+   * @throws IOException when the server times out or disconnects, so its protocol stays unknown
    */
   public static Response ask(Socket socket, InetSocketAddress address, WireProtocol protocol)
       throws IOException {

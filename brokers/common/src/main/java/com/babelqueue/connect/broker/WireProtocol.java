@@ -24,9 +24,9 @@ public enum WireProtocol {
   AMQP_0_9_1("AMQP 0-9-1", "AMQP\0\0\11\1", "\\x01\\x00\\x00\\x00|AMQP\\x00\\x00\\x09\\x01"),
   REDIS("Redis", "PING\r\n", "\\+PONG|-[A-Z]{3}"),
   /**
-   * Sends ApiVersions 2, the last version without a body and the first that MSK Serverless lists.
-   * The response is below 1 MiB and repeats the correlation id. The id's bytes are CR LF CR LF, so
-   * that a line-based server responds too.
+   * Sends ApiVersions 2, the last version without a body and the oldest that MSK Serverless
+   * supports. The response is below 1 MiB and repeats the correlation id. The id's bytes are CR LF
+   * CR LF, so that a line-based server responds too.
    */
   KAFKA("Kafka", "\0\0\0\12\0\22\0\2\r\n\r\n\0\0", "\\x00[\\x00-\\x0f]..\r\n\r\n"),
   /** Sends PING. A Pulsar frame begins with the frame's size and the command's size. */
@@ -43,7 +43,6 @@ public enum WireProtocol {
     this.response = Pattern.compile(response, Pattern.DOTALL);
   }
 
-  /** The protocol's name in error messages. */
   public String title() {
     return title;
   }

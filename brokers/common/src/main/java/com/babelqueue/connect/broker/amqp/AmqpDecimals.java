@@ -50,8 +50,8 @@ final class AmqpDecimals {
   }
 
   /**
-   * Encodes a labeled value as an AMQP decimal. It also accepts a decimal's raw bits as bytes,
-   * which earlier releases wrote to records.
+   * Encodes a labeled value as an AMQP decimal. The value may also be bytes with the decimal's raw
+   * bits, as earlier releases wrote them.
    *
    * @return null if the label names no decimal type, or that type cannot hold the value exactly
    */
@@ -124,8 +124,8 @@ final class AmqpDecimals {
       if (number.scale() < bias - exponents) {
         return null;
       }
-      // A number parsed from text has trailing zeros instead of a positive exponent. Rounding moves
-      // the zeros that do not fit the coefficient into the exponent.
+      // A large number parsed from text may have more trailing zeros than the coefficient can hold.
+      // Rounding moves those zeros into the exponent.
       BigDecimal rounded = number.round(new MathContext(digits));
       long exponent = (long) bias - rounded.scale();
       if (rounded.compareTo(number) != 0 || exponent < 0 || exponent >= exponents) {

@@ -188,8 +188,8 @@ public enum AmqpValues {
   }
 
   /**
-   * Whether {@link #typed} preserves a value's structure: it has no described type, and no map that
-   * becomes a list.
+   * Whether {@link #typed} preserves a value's structure: the value has no described type, and no
+   * map that becomes a list.
    */
   public boolean keepsShape(@Nullable Object value) {
     if (value == null || value instanceof Binary) {
@@ -230,8 +230,8 @@ public enum AmqpValues {
   }
 
   /**
-   * Converts to the AMQP type that the label names; null if there is none, or the value does not
-   * fit.
+   * Converts to the AMQP type that the label names; null for an unknown label, or a value that the
+   * type cannot hold.
    */
   private @Nullable Object labeled(LabeledValue value) {
     if (value.label().startsWith("decimal")) {

@@ -1,7 +1,7 @@
 /**
- * AMQP 1.0's values, for the brokers that speak it: Artemis and Service Bus. Begin with {@link
- * com.babelqueue.connect.broker.amqp.AmqpValues}. Only their plugins have Proton-J, so no other
- * package of this module may use this one.
+ * Conversion of AMQP 1.0 values, for Artemis and Service Bus. Begin with {@link
+ * com.babelqueue.connect.broker.amqp.AmqpValues}. Only those two brokers' plugins have Proton-J, so
+ * no other package of this module may use this one.
  */
 @NullMarked
 package com.babelqueue.connect.broker.amqp;

@@ -36,8 +36,9 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * The limit of delivered ids that are not yet written to the store. At this limit, no new message
-   * is admitted. No id is dropped, so messages in flight may take the count above this limit.
+   * The limit of delivered ids that are not yet written to the store. At this limit, {@link
+   * #lookUp} must write them first. Messages already in flight may exceed the limit, since no id is
+   * dropped.
    */
   static final int MAX_UNWRITTEN = 10_000;
 
@@ -193,8 +194,8 @@ public final class Deduplicator<T> implements AutoCloseable {
       return;
     }
     store.remember(List.copyOf(unwritten));
-    // The last lookup ran before this write, so add these ids for messages that are still to be
-    // admitted.
+    // The last lookup ran before this write and missed these ids, but admit() must still recognize
+    // them.
     known.addAll(unwritten);
     unwritten.clear();
   }

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the keys under which an idempotency store keeps messages. Different ids, and equal ids of
- * ordinary messages in different queues, never share a key. Redis keeps these keys, so they are a
- * stored format. Stateless.
+ * Builds the keys under which an idempotency store keeps messages. Different ids never share a key,
+ * nor do ordinary messages of different queues. Redis keeps the keys across releases, so their
+ * format must stay compatible. Stateless.
  *
  * <p>An envelope's id without a space is used as the key unchanged. Any other key has these
  * space-separated parts: {@code #2}, the queue and routing key if any, the id's type, and the id's

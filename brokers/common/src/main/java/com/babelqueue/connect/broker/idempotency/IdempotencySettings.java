@@ -72,7 +72,7 @@ public final class IdempotencySettings {
   /**
    * Reads the settings.
    *
-   * @param config parsed with a definition that {@link #define} added the keys to
+   * @param config a config that has the keys of {@link #define}
    * @param connectorName the default namespace, and part of the Redis client name
    * @throws ConfigException naming the setting at fault
    */

@@ -8,7 +8,7 @@ import java.util.Set;
  * Stores the {@link IdempotencyKeys} of delivered messages for a limited time.
  *
  * <p>{@link Deduplicator} ensures that an id is stored only after success. Used only by the thread
- * that owns the deduplicator; processes share a store through its server.
+ * that owns the deduplicator; tasks share ids only through a server such as Redis.
  */
 public interface IdempotencyStore extends AutoCloseable {
   /**

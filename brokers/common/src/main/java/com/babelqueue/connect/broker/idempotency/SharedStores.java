@@ -6,9 +6,9 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * Creates idempotency stores on a server, such as Redis, that all tasks share. The implementation
- * is found with {@code ServiceLoader}, since its module depends on this module. Each {@code prefix}
- * parameter ends with a dot. Stateless.
+ * Creates idempotency stores that all tasks share through a server such as Redis. The
+ * implementation is found with {@code ServiceLoader}, since its module depends on this module. Each
+ * {@code prefix} parameter ends with a dot. Stateless.
  */
 public interface SharedStores {
   void define(ConfigDef def, String prefix);

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * reads the first four bytes of any response as a size, and allocates that much: 352 MB for a TLS
  * alert, and 1.2 GB for "HTTP". No setting limits that allocation.
  *
- * <p>Only a response that cannot be Kafka's counts as another protocol. Silence and a closed
- * connection are outages. Used once, by one thread.
+ * <p>Only a response that cannot be Kafka's counts as another protocol. A timeout or a closed
+ * connection is an outage. Used once, by one thread.
  */
 final class BootstrapCheck {
   private static final String PROTOCOL =
@@ -222,8 +222,8 @@ final class BootstrapCheck {
   }
 
   /**
-   * Sends a Metadata request and skips the response. The request's zeros are the correlation id, an
-   * empty client id, no topics and no topic creation.
+   * Sends a Metadata request and skips the response. The buffer's unwritten zeros mean correlation
+   * id 0, no client id, no topics and no auto-creation.
    */
   private static void requestMetadata(Socket socket) throws IOException {
     ByteBuffer request = ByteBuffer.allocate(19);

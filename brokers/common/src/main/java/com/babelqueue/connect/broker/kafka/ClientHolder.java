@@ -33,8 +33,8 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
     }
 
     /**
-     * Whether keeping this client after an authentication failure logs less than starting a new
-     * client would.
+     * Whether to keep this client after an authentication failure, because a new client would log
+     * more.
      */
     boolean isQuietWhenRefused() {
       return false;
@@ -71,7 +71,7 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
 
   private long retryAt;
 
-  /** Creates a holder without a client. The ticker gives monotonic nanoseconds. */
+  /** Creates an empty holder. The ticker gives monotonic nanoseconds. */
   ClientHolder(Factory<C> factory, LongSupplier ticker) {
     this.factory = factory;
     this.ticker = ticker;

@@ -14,9 +14,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 
 /**
- * Removes the {@code bq-sink} header from a retried or redriven record for a compacted topic
- * (RTY-7). With that header, other sinks skip the returned copy while compaction deletes the
- * original, so a slower sink would receive neither. Not thread-safe.
+ * Removes the {@code bq-sink} header from a retry or redrive that returns to a compacted topic
+ * (RTY-7). The header makes other sinks skip the copy. Since compaction deletes the original, a
+ * lagging sink would receive neither. Not thread-safe.
  */
 final class CompactedReturns {
   private static final EscapingLogger LOG = EscapingLogger.of(CompactedReturns.class);

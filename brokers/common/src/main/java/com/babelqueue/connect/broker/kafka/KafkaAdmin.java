@@ -70,8 +70,8 @@ public final class KafkaAdmin implements AutoCloseable {
   private static final int MAX_FETCH_BYTES = 4 * 1024 * 1024;
 
   /**
-   * The fetch wait in ms, kept short since waiting at the end of one partition delays the next
-   * partition's fetch.
+   * The consumer's {@code fetch.max.wait.ms}. It is short, since a fetch that waits at one
+   * partition's end delays reading the next.
    */
   private static final int MAX_FETCH_WAIT_MS = 25;
 
@@ -178,9 +178,9 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Creates a long-lived admin for a task. It connects on demand, even after {@link #close}. Its
-   * retry backoff is long, so that the task does the retrying: with the default backoff, each
-   * failed authentication would leave a pending metadata request that logs its timeout.
+   * Creates a long-lived admin for a task, which connects on demand, even after {@link #close}. A
+   * long retry backoff leaves retrying to the task. With the default backoff, each failed
+   * authentication would also log a metadata timeout.
    */
   public static KafkaAdmin forTask(KafkaSettings settings, String clientId, LongSupplier ticker) {
     return new KafkaAdmin(settings, clientId, KafkaClients.LIMIT, true, ticker);
@@ -218,8 +218,8 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns one broker's settings, or {@code ifHidden} if nobody can read them, as on MSK
-   * Serverless.
+   * Returns one broker's settings, or {@code ifHidden} if the cluster hides them from all users, as
+   * MSK Serverless does.
    */
   private Map<String, String> brokerSettings(Map<String, String> ifHidden)
       throws BrokerException, InterruptedException {
@@ -511,7 +511,10 @@ public final class KafkaAdmin implements AutoCloseable {
     return only(members(List.of(group))).get();
   }
 
-  /** Returns a group's offsets, never null, with the metadata that Connect does not show a task. */
+  /**
+   * Returns a group's committed offsets with their metadata, which Connect hides from tasks. No
+   * value is null.
+   */
   public Map<TopicPartition, OffsetAndMetadata> committed(String group)
       throws BrokerException, InterruptedException {
     return only(committed(List.of(group))).get();
@@ -579,7 +582,7 @@ public final class KafkaAdmin implements AutoCloseable {
     return clients.run(client -> KafkaFailures.await(attempted, sent, timeout));
   }
 
-  /** Waits for a response. The client is kept if the fallback handles the failure. */
+  /** Waits for a response. A failure that the fallback handles does not cause a reconnect. */
   private <T> T await(String attempted, KafkaFuture<T> sent, Fallback<T> fallback)
       throws BrokerException, InterruptedException {
     return clients.run(

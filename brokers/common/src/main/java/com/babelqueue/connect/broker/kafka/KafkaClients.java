@@ -39,9 +39,9 @@ final class KafkaClients {
       Pattern.compile("\\s*+[\\w.$]++\\s++\\w++\\s++\\w[^=/]*+");
 
   /**
-   * Defaults that reduce logging. Kafka's clients log each failed connection and each request for a
-   * missing topic, by default every second, and a rebootstrap more often still. Older clients
-   * ignore unknown settings. Rebootstrap is off, since {@link ClientHolder} replaces the client to
+   * Defaults that reduce logging. Without them, Kafka's clients log a failed connection or a
+   * missing topic every second, and a rebootstrap even more often. Older clients ignore the
+   * settings that they lack. Rebootstrap is off, since {@link ClientHolder} replaces the client to
    * find brokers that have moved.
    */
   private static final Map<String, Object> QUIET =

@@ -29,7 +29,6 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * clients with connectors. Thread-safe.
  */
 public final class KafkaSettings {
-  /** The key of the bootstrap addresses; {@link #addTo} describes their use. */
   public static final String BOOTSTRAP_SERVERS = "kafka.bootstrap.servers";
 
   /** The prefix of settings that pass through to Kafka's clients, such as security and timeouts. */
@@ -60,9 +59,9 @@ public final class KafkaSettings {
   private static final String TOPIC_CREATION = "topic.creation.default.replication.factor";
 
   /**
-   * The producer's {@code max.block.ms}. It is short, since {@code put} must return before the
-   * consumer's poll interval or the task's shutdown times out, however many topics are missing.
-   * Metadata that arrives later is used by the next attempt.
+   * The producer's {@code max.block.ms}. It is short, since each missing topic blocks {@code put}
+   * this long, and {@code put} must return within the consumer's poll interval and the task's
+   * shutdown timeout. Metadata that arrives later is used by the next attempt.
    */
   private static final int MAX_BLOCK_MS = 1_000;
 
@@ -108,7 +107,7 @@ public final class KafkaSettings {
 
   private final AbstractConfig config;
 
-  /** Wraps a config that has the keys of {@link #addTo}. */
+  /** Wraps a config that defines {@link #BOOTSTRAP_SERVERS}. */
   public KafkaSettings(AbstractConfig config) {
     this.config = config;
   }
@@ -123,10 +122,10 @@ public final class KafkaSettings {
   }
 
   /**
-   * Adds the keys to a section.
+   * Adds {@code kafka.bootstrap.servers} to a section.
    *
-   * @param fallback the default; {@code NO_DEFAULT_VALUE} makes the address required, and an empty
-   *     text means that the connector writes nothing itself
+   * @param fallback the default address: {@code NO_DEFAULT_VALUE} makes the setting required, and
+   *     "" makes it optional
    * @param use what the connector needs the address for, as a clause after "The Kafka brokers"
    */
   public static ConfigSection addTo(ConfigSection section, Object fallback, String use) {
@@ -246,8 +245,8 @@ public final class KafkaSettings {
     // Event Hubs refuses lz4, and its Standard tier all compression.
     properties.putIfAbsent(
         ProducerConfig.COMPRESSION_TYPE_CONFIG, isEventHubs() ? "none" : COMPRESSION);
-    // Only one request is in flight: a partition that refuses a producer's first batch but accepts
-    // the second never accepts the retried first batch (KAFKA-15591).
+    // Allow only one request in flight: if a producer's first batch fails and its second succeeds,
+    // the partition refuses every retry of the first (KAFKA-15591).
     properties.putIfAbsent(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
     properties.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
     properties.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);

@@ -29,7 +29,7 @@ import org.apache.kafka.common.errors.TimeoutException;
  * them.
  *
  * <p>The producer is created for the first write, and closed when its authentication or
- * authorization fails. It would otherwise request its producer id in a tight loop, and log each
+ * authorization fails. Left open, it would request its producer id in a tight loop, and log each
  * refusal.
  *
  * <p>Writes to one partition keep their order. One thread calls {@link #write} and {@link #close};
@@ -75,16 +75,16 @@ public final class KafkaWriter implements AutoCloseable {
     /**
      * Whether the producer may have only outdated broker addresses: it received responses earlier,
      * but none in its metrics window (up to a minute). Such a producer finds no topic and never
-     * looks for new brokers. A producer that never got a response still uses the bootstrap
-     * addresses.
+     * looks for new brokers. One that never got a response does not count, since it still uses the
+     * bootstrap addresses.
      */
     boolean mayHaveLostBrokers() {
       return isPositive("response-total") && !isPositive("response-rate");
     }
 
     /**
-     * Counts a finished write. If Kafka has denied this producer access, closes it only after its
-     * last write in flight, so that its replacement never writes to a partition at the same time.
+     * Counts a finished write. If Kafka has denied this producer access, closes the producer after
+     * its last write in flight, so that it never writes concurrently with its replacement.
      */
     void writeEnded() {
       if (inFlight.decrementAndGet() == 0 && refused) {
@@ -159,7 +159,7 @@ public final class KafkaWriter implements AutoCloseable {
 
   /**
    * Returns a usable producer. If the last producer failed to authenticate, discards it and throws,
-   * since a producer never recovers if that happens while it requests its producer id.
+   * since a producer never recovers from failed authentication while requesting its producer id.
    */
   private Connection connection() throws BrokerException {
     Connection last = connections.current();
@@ -247,7 +247,8 @@ public final class KafkaWriter implements AutoCloseable {
   }
 
   private BrokerException classify(Connection connection, String topic, Exception failure) {
-    // If Kafka denied the request for a producer id, that error is only a cause of the exception.
+    // If Kafka denied the request for a producer id, that error is nested among the exception's
+    // causes.
     Optional<Throwable> refusal =
         Causes.of(failure).stream()
             .filter(

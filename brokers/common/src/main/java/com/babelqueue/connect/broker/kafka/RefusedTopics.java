@@ -31,7 +31,7 @@ final class RefusedTopics implements AutoCloseable {
    */
   private record Refusal(BrokerException cause, long writtenAt, long confirmedAt) {}
 
-  /** Creates an empty set. The ticker gives monotonic nanoseconds. */
+  /** Creates an instance without refusals. The ticker gives monotonic nanoseconds. */
   RefusedTopics(KafkaSettings settings, String clientId, LongSupplier ticker) {
     this.settings = settings;
     this.ticker = ticker;

@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The delays after which a failed record is retried, shortest first, and the topics that hold it
- * meanwhile (TIER-1, TIER-2). Tiers are counted from 1. Immutable.
+ * The retry tiers. Each is a delay, and a topic that holds failed records for that delay (TIER-1,
+ * TIER-2). Tier 1 is the shortest. Immutable.
  */
 public final class RetryTiers {
   private static final Map<String, Long> UNIT_MILLIS =
@@ -77,7 +77,6 @@ public final class RetryTiers {
     return millis.longValueExact();
   }
 
-  /** The number of tiers; 0 when retries are not configured. */
   public int count() {
     return delays.size();
   }

@@ -11,15 +11,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The report that a stalled sink task adds to the metadata of its committed offset. Offset metadata
- * can be read from outside, whichever worker runs the task.
+ * The report that a stalled sink task adds to the metadata of its committed offset. The command
+ * line can read that metadata, whichever worker runs the task.
  *
  * @param at when the task wrote the report
  * @param lasting how long the offset had not moved by then
  * @param cause why the task stalls; readers must treat it as untrusted input
  */
 public record StallReport(Instant at, Duration lasting, String cause) {
-  /** The time after which an unchanged offset is reported, and between renewals of the report. */
+  /**
+   * How long an offset must stay unchanged before a report, and how often the report is renewed.
+   */
   public static final Duration INTERVAL = Duration.ofSeconds(20);
 
   /**
@@ -32,8 +34,8 @@ public record StallReport(Instant at, Duration lasting, String cause) {
       Pattern.compile("(?:^| )stalled/1:(\\d{1,12}):(\\d{1,12}):(\\S*)");
 
   /**
-   * Encodes the report as one token without spaces, which other readers of the offset metadata
-   * cannot mistake for their own data.
+   * Encodes the report as one prefixed token without spaces, so that it can share the offset
+   * metadata with other data.
    */
   public String word() {
     StringBuilder encoded = new StringBuilder();

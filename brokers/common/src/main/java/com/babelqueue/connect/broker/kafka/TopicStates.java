@@ -12,9 +12,9 @@ import java.util.function.LongSupplier;
  * Caches the {@link TopicFacts} of topics. A source checks a record's topic here before it passes
  * the record to Connect, since a write that Kafka refuses fails the task.
  *
- * <p>Each topic is looked up once in 30 s. While Kafka is unavailable, topics count as unknown and
- * lookups pause for 30 s, so they never hold up messages for long. Used by the source engine's
- * thread and, for dead letters, by the task's thread.
+ * <p>Results are cached for 30 s. While Kafka is unavailable, topics count as unknown and lookups
+ * pause for 30 s, so they never hold up messages for long. Used by the source engine's thread and,
+ * for dead letters, by the task's thread.
  */
 public final class TopicStates implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(TopicStates.class);

@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.message;
 
 import com.babelqueue.connect.config.EnumSetting;
 
-/** The native kind of a body, on brokers whose bodies can be more than bytes. */
+/** The native kind of a body, on brokers that have typed bodies. */
 public enum BodyKind {
   /** A JMS TextMessage or an AMQP string value, as UTF-8. */
   TEXT,

@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the carrier headers: the {@code mq_} headers that hold message properties and the
- * original types of other headers, in Kafka and on brokers. A producer's header with such a name is
- * escaped with a prefix. Stateless.
+ * Handles carrier headers: the {@code mq_} headers that hold message properties, or other headers'
+ * original types, in Kafka and on brokers. A producer's header with such a name is escaped with a
+ * prefix. Stateless.
  */
 public final class CarrierHeaders {
 
@@ -25,7 +25,7 @@ public final class CarrierHeaders {
 
   private CarrierHeaders() {}
 
-  /** Whether a header of this name carries a property or types. */
+  /** Whether this is {@link #TYPES}, or the header of a message property. */
   public static boolean isCarrier(String name) {
     return name.equals(TYPES) || MessageProperty.withHeader(name) != null;
   }

@@ -15,8 +15,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the setting {@code headers.rename}. Message properties are {@code mq_} headers at this
- * stage, so a rename can also turn a property into a header and back. Immutable.
+ * Applies the setting {@code headers.rename}. Renaming sees message properties as {@code mq_}
+ * headers, so it can also turn a property into a header, or the reverse. Immutable.
  */
 public final class HeaderRenames {
 
@@ -63,8 +63,8 @@ public final class HeaderRenames {
   }
 
   /**
-   * Returns the original header names that result in this name, including the name itself unless a
-   * rule renames it.
+   * Returns the names that the rules turn into {@code name}, and {@code name} itself unless a rule
+   * renames it.
    */
   public List<String> originsOf(String name) {
     Stream<String> renamed =

@@ -95,7 +95,7 @@ public final class KafkaHeaders {
     return new MessageHead(properties.build(), own);
   }
 
-  /** Returns the name of a scalar's type, with which its {@link NativeText} can be restored. */
+  /** Returns the type name that is needed to restore a scalar from its {@link NativeText}. */
   public static String typeOf(Object value) {
     return ValueTypes.of(value, Bytes.TEXT).toString();
   }

@@ -8,7 +8,7 @@ import java.util.Objects;
  *
  * @param label the native type, such as AMQP 1.0's {@code uint}, {@code symbol} or {@code
  *     decimal64}, .NET's {@code timespan}, or SQS's {@code Number} or {@code Binary.png}. A record
- *     may pair any label with any value, so a sink must check that they match
+ *     may pair any label with any value, so a sink must check that the value suits the label
  * @param value the nearest plain value; for an SQS number, its text
  */
 public record LabeledValue(String label, Object value) {

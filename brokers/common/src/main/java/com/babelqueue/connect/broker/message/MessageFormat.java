@@ -123,8 +123,8 @@ public enum MessageFormat {
   }
 
   /**
-   * Whether a body has a URN and a version. The version is required, since plain Laravel jobs have
-   * {@code job} and {@code data} too.
+   * Whether a body has a URN and a version. A URN is not enough, since plain Laravel jobs also have
+   * a {@code job} field.
    */
   private static boolean claimsToBeEnvelope(Envelope scanned) {
     return scanned.urn() != null && scanned.schemaVersion() != 0;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The properties of one message. Priority is an {@code Integer}, the time to live a {@code Long},
  * the timestamp an {@code Instant}, persistence a {@code Boolean} and the body's kind a {@link
  * BodyKind}. Ids, group and partition key are text or any other single header value, such as bytes
- * or a UUID. The rest is text. Immutable.
+ * or a UUID. All other properties are text. Immutable.
  */
 public final class MessageProperties {
 

@@ -35,7 +35,10 @@ public enum MessageProperty {
   /** Service Bus's partition key; Pulsar's ordering key. */
   PARTITION_KEY(Form.IDENTIFIER),
   BODY_KIND(Form.KIND),
-  /** The types in a body that was a map, list or value; see {@link MessageProperties#bodyValue}. */
+  /**
+   * The original types within a map, list or single-value body; see {@link
+   * MessageProperties#bodyValue}.
+   */
   BODY_TYPES(Form.TEXT);
 
   /** The prefix of a template variable that names a property. */
@@ -94,8 +97,8 @@ public enum MessageProperty {
   }
 
   /**
-   * Whether this property is not copied for BabelQueue envelopes, since the envelope determines its
-   * value.
+   * Whether a BabelQueue envelope determines this property, which is then not copied from the
+   * message.
    */
   public boolean isOfEnvelope() {
     return switch (this) {

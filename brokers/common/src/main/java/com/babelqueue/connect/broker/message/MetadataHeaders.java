@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The headers that sources add with {@code headers.metadata}, which a sink leaves out by default. A
- * producer's own header with the same name is recognized by its entry in {@link
- * CarrierHeaders#TYPES}, which a metadata header never has. Stateless.
+ * producer's header may have the same name. Only the producer's header is listed in {@link
+ * CarrierHeaders#TYPES}, which tells the two apart. Stateless.
  */
 public final class MetadataHeaders {
   public static final Set<String> NAMES =

@@ -165,9 +165,8 @@ public final class NativeFields {
   }
 
   /**
-   * Returns the property value that an {@code mq_} header carries. Returns null unless {@link
-   * #write} could have produced this header together with these native fields, so that a header
-   * never overrides a conflicting field.
+   * Returns the property value that an {@code mq_} header carries. Returns null if {@link #write}
+   * could not have produced both this header and these native fields; the native field then wins.
    */
   private @Nullable Object carried(String name, @Nullable Object value, MessageProperties fields) {
     MessageProperty property = MessageProperty.withHeader(name);
@@ -232,9 +231,9 @@ public final class NativeFields {
     }
 
     /**
-     * Declares what to send for a value that {@link #headers} refuses, such as SQS's {@code Number}
-     * for an {@code Integer}; the function returns null for no substitute. A substitute is used
-     * only if its text equals the original's.
+     * Declares what to send for a value that {@link #headers} does not support, such as SQS's
+     * {@code Number} for an {@code Integer}; the function returns null for no substitute. A
+     * substitute is used only if its text equals the original's.
      */
     public Builder substitutes(Function<Object, @Nullable Object> substitute) {
       this.nearest = substitute;

@@ -68,7 +68,7 @@ final class ValueTypes {
     return NAMES.getOrDefault(value.getClass(), STRING);
   }
 
-  /** Returns the type of a value, which for bytes also says how they were written. */
+  /** Returns a value's type. For bytes, the type says whether they were written as Base64. */
   static Object of(@Nullable Object value, KafkaHeaders.Bytes written) {
     if (value instanceof LabeledValue labeled) {
       return of(labeled.value(), written) + ":" + labeled.label();

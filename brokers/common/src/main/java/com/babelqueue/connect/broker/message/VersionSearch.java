@@ -38,13 +38,13 @@ final class VersionSearch {
     return startsBetween(json, at, json.length);
   }
 
-  /** Whether the pair starts in the eight bytes from {@code at} on. */
+  /** Whether the pair starts at one of the eight positions from {@code at}. */
   private static boolean hasPair(byte[] json, int at, char first, char second) {
     long bytes = (long) LONGS.get(json, at);
     long following = (long) LONGS.get(json, at + 1);
     long difference = (bytes ^ (EACH_BYTE * first)) | (following ^ (EACH_BYTE * second));
-    // Tests for a zero byte: only a zero byte starts a borrow, which sets a high bit that was
-    // clear.
+    // A zero byte in difference is a match. Subtracting 1 from each byte sets a clear high bit only
+    // if some byte was zero.
     return ((difference - EACH_BYTE) & ~difference & (EACH_BYTE << 7)) != 0;
   }
 

@@ -1,9 +1,10 @@
 /**
- * The broker-independent form of the properties and typed headers of ordinary messages, which have
- * no BabelQueue envelope (docs/messages.md). Begin with {@link
+ * Broker-independent properties and typed headers for ordinary messages, meaning those without a
+ * BabelQueue envelope (docs/messages.md). Begin with {@link
  * com.babelqueue.connect.broker.message.MessageProperty}. A broker declares in {@link
  * com.babelqueue.connect.broker.message.NativeFields} what it can hold, and the rest travels as
- * headers; {@link com.babelqueue.connect.broker.message.KafkaHeaders} is the form in Kafka.
+ * headers; {@link com.babelqueue.connect.broker.message.KafkaHeaders} converts both to Kafka
+ * headers.
  */
 @NullMarked
 package com.babelqueue.connect.broker.message;

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a task whose transforms have dropped many messages and passed none, as a misconfigured
- * filter does. That is not a stall, since a correct filter may drop most messages. Written by the
- * thread that works for the task, read by any thread.
+ * filter does. That is not a stall, since a correct filter may drop most messages. One thread of
+ * the task writes it, and any thread may read it.
  */
 final class FilterWatch {
   private static final EscapingLogger LOG = EscapingLogger.of(FilterWatch.class);

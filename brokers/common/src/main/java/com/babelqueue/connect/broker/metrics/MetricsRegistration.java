@@ -79,7 +79,7 @@ public final class MetricsRegistration implements AutoCloseable {
   }
 
   /**
-   * Returns the metrics of one type that a connector's tasks have in this plugin, by task number.
+   * Returns a connector's metrics of one type, by task number, as registered through this plugin.
    */
   public static <T> SortedMap<Integer, T> shown(String connector, Class<T> type) {
     String wanted = quoted(PrintableText.of(connector));

@@ -26,7 +26,7 @@ public final class SinkPause {
   private final SinkTaskContext context;
   private final BooleanSupplier status;
 
-  /** Connect's positions when the pause began. */
+  /** The consumer's positions when the pause began. */
   private final Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
 
   private @Nullable TopicPartition rewound;
@@ -81,8 +81,8 @@ public final class SinkPause {
    * Rewinds one partition by one record, so that Connect calls the task on resume. Call it at the
    * end of {@code put} if the connector is paused.
    *
-   * @param holds whether a partition has unfinished records. Other partitions are not kept rewound,
-   *     since a rewind blocks the commit of the last record
+   * @param holds whether a partition has unfinished records. Only such a partition stays rewound,
+   *     since a rewind blocks the commit of its last record
    * @param restored as for {@link #resume}
    */
   public void awaitResume(Predicate<TopicPartition> holds, Consumer<TopicPartition> restored) {
@@ -107,8 +107,8 @@ public final class SinkPause {
   }
 
   /**
-   * Returns Connect's positions for a commit, capped so that records discarded by {@link #resume}
-   * are not committed.
+   * Returns the consumer's positions for a commit, capped so that records discarded by {@link
+   * #resume} are not committed.
    */
   public Map<TopicPartition, OffsetAndMetadata> limit(
       Map<TopicPartition, OffsetAndMetadata> current) {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The queues that a wildcard matches but a source skips for the same reason: their count, and a
- * limited list of names.
+ * The wildcard matches that a source skips for one reason: their count, and some of the queue
+ * names.
  *
  * @param names the first names in sorted order, escaped and shortened
  */

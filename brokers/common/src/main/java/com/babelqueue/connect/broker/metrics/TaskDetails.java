@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * The losses and skipped queues that a task reports to {@code status} beside its {@link
- * TaskReport}, whether or not it stalls. Command lines before 1.6.0 ignore these lines.
+ * TaskReport}, whether or not it stalls. The command line ignored these details before 1.6.0.
  *
  * @param losses the messages lost since the task started, counted by kind; kinds without a loss are
  *     omitted

@@ -22,8 +22,8 @@ import org.apache.kafka.common.config.Config;
 public record TaskReport(int task, Code code, long depth, long age, String text) {
 
   /**
-   * The text for a slow source. It is sent with {@link Code#OK}, since older command lines would
-   * show a new code as "unknown".
+   * The text for a source that Connect's producer slows down. It is sent with {@link Code#OK},
+   * since older command lines show a new code as "unknown".
    */
   public static final String LIMITED = "is limited by Connect's producer";
 

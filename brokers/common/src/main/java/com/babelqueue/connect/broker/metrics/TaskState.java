@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one task, as an operator reads it over JMX. Written by the thread that works for the
- * task, read by any. It stays readable after the task has failed.
+ * The state of one task, as an operator reads it over JMX. One thread of the task writes it, and
+ * any thread may read it. It stays readable after the task has failed.
  */
 public class TaskState implements TaskStateMXBean {
   private static final double NANOS_PER_SECOND = 1e9;
@@ -75,7 +75,7 @@ public class TaskState implements TaskStateMXBean {
 
   private volatile @Nullable LastDeadLetter lastDeadLetter;
 
-  /** The reason and the monotonic time of the latest dead letter. */
+  /** The reason and monotonic time of a dead letter. */
   private record LastDeadLetter(String reason, long at) {}
 
   /** Creates the state of a starting task. The ticker gives monotonic nanoseconds. */
@@ -105,8 +105,8 @@ public class TaskState implements TaskStateMXBean {
   }
 
   /**
-   * How long the task has been unable to use its broker. Zero once a connection has lasted a
-   * second, since a refused first request would have closed the connection by then.
+   * How long the task has been unable to use its broker. Zero once a new connection has lasted a
+   * second: a broker that refuses the first request disconnects sooner.
    */
   private Duration outage() {
     @Nullable Long from = outageFrom;
@@ -233,8 +233,7 @@ public class TaskState implements TaskStateMXBean {
   }
 
   /**
-   * Returns the task's lost messages, and the queues that its wildcards match but skip. Any thread
-   * may call it.
+   * Returns the task's loss counts, and the wildcard matches that it skips. Any thread may call it.
    */
   public TaskDetails details() {
     return TaskDetails.NONE;

@@ -3,8 +3,8 @@ package com.babelqueue.connect.broker.metrics;
 /** The state that every source and sink task shows over JMX, beside its counters. */
 public interface TaskStateMXBean {
   /**
-   * 1 while the broker connection works, else 0. After an outage it is 1 again when a message has
-   * been delivered, or, after most failures, when the new connection has lasted for 10 s.
+   * 1 while the broker connection works, else 0. After an outage, a delivered message restores 1.
+   * So does a connection that lasts 10 s, unless the failure affected only requests with messages.
    */
   int getConnected();
 

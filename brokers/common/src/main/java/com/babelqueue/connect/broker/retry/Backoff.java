@@ -16,8 +16,8 @@ import org.apache.kafka.common.config.AbstractConfig;
  * {@link ConnectionKeys#FATAL_AFTER} without an outage: brokers also refuse a valid password while
  * their authentication backend is down, and report a queue as missing while it is being recreated.
  *
- * <p>Each refusal, meaning a reported misconfiguration, makes the task read its credentials again,
- * so that the next attempt uses a rotated secret.
+ * <p>Each misconfiguration (a "refusal" below) makes the task read its credentials again, so that
+ * the next attempt uses a rotated secret.
  *
  * <p>The delay of attempt n is drawn from the upper half of {@code initial * 2^n}, at most {@code
  * max}. Not thread-safe.
@@ -47,7 +47,7 @@ public final class Backoff {
 
   private int attempt;
 
-  /** The sum of the delays since the first failure, which is about the time that has passed. */
+  /** The sum of the delays since the first failure, used as the elapsed time. */
   private long waitedMillis;
 
   /** The value of {@link #waitedMillis} when the refusals began; negative while there are none. */

@@ -12,9 +12,9 @@ import java.util.function.LongSupplier;
  * beginning, when its cause changes, every minute and at its end.
  *
  * <p>An outage ends when the broker has {@link #works confirmed an operation}, or the connection
- * has stayed open for {@link #LASTING}. Connecting alone is not enough: with many faults the broker
- * closes the connection at the first request, and the task would then reconnect several times a
- * second for ever. Owned by the thread that owns the client.
+ * has stayed open for {@link #LASTING}. Connecting alone does not reset the backoff: a broker may
+ * close each connection at its first request, and the task would reconnect in a tight loop. Owned
+ * by the thread that owns the client.
  */
 public final class Reconnector {
   /** The age at which a connection counts as working, even without a message. */

@@ -16,7 +16,10 @@ public enum BrokerFact {
   SUBSCRIPTION_KEY,
   DEFAULT_SUBSCRIPTION,
   SELECTOR_KEY,
-  /** The source's key that shows whether it reads FIFO groups, sessions or keys in their order. */
+  /**
+   * The key of the setting that shows whether a source reads FIFO groups, sessions or message keys
+   * in order.
+   */
   READS_GROUPS_KEY,
   /**
    * The regular expression that a value of {@link #READS_GROUPS_KEY} matches if the source reads

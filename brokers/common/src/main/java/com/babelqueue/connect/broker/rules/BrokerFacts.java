@@ -68,7 +68,7 @@ public record BrokerFacts(
   public enum Trait {
     /** A URL, an ARN or a namespace may come before a queue's name. */
     QUALIFIED_NAMES,
-    /** Every message has a number, by which a redelivery is recognized. */
+    /** The broker gives every message a unique id or number, which identifies a redelivery. */
     NUMBERED_MESSAGES,
     /**
      * Groups or keys are optional per message, so the settings do not show whether a queue has
@@ -253,8 +253,8 @@ public record BrokerFacts(
       List.of(SQS, RABBITMQ, SERVICE_BUS, PULSAR, REDIS, ARTEMIS);
 
   /**
-   * Finds a connector's broker by the connector's class, or by its keys if no class is set. An
-   * unlisted broker gets conventional key names.
+   * Finds a connector's broker by the connector's class, or by its keys if no class is set. A
+   * broker outside {@link #ALL} gets keys such as {@code <prefix>.queues}.
    */
   static BrokerFacts of(ConnectorSettings settings) {
     String name = settings.text(Keys.CLASS).replaceAll(".*\\.|(Source|Sink)(Connector)?$", "");
@@ -310,7 +310,6 @@ public record BrokerFacts(
     return source ? queuesKey : destinationKey;
   }
 
-  /** Whether a URL, an ARN or a namespace may come before a queue's name. */
   public boolean qualifiesNames() {
     return traits.contains(Trait.QUALIFIED_NAMES);
   }
@@ -321,7 +320,6 @@ public record BrokerFacts(
         : source.has(get(STREAM_KEY));
   }
 
-  /** Returns the key of the setting that shows whether a source reads message groups in order. */
   public String readsGroupsKey() {
     return get(READS_GROUPS_KEY);
   }
@@ -332,10 +330,6 @@ public record BrokerFacts(
         .anyMatch(value -> value.matches(get(READS_GROUPS_VALUE)));
   }
 
-  /**
-   * Whether groups or keys are optional per message, so the settings do not show whether a queue
-   * has grouped messages.
-   */
   public boolean hasOptionalGroups() {
     return traits.contains(Trait.OPTIONAL_GROUPS);
   }
@@ -359,8 +353,8 @@ public record BrokerFacts(
   }
 
   /**
-   * Whether the broker numbers this source's messages, so that a redelivery is recognized
-   * regardless of its content.
+   * Whether the broker gives this source's messages unique ids or numbers, which identify a
+   * redelivery.
    */
   public boolean numbersMessages(ConnectorSettings source) {
     return traits.contains(Trait.NUMBERED_MESSAGES) || readsStreams(source);

@@ -128,8 +128,7 @@ public final class ConnectorSettings {
   }
 
   /**
-   * Whether the connector is a source. If its class name does not tell, a connector that reads no
-   * topics counts as a source.
+   * Whether the connector is a source, judged by its class name, or else by its reading no topics.
    */
   public boolean isSource() {
     String type = text(Keys.CLASS).replaceFirst("Connector$", "");

@@ -13,8 +13,8 @@ import java.util.Map;
  * Kafka. That consumer receives one socket buffer, and at most one fetch, in each round trip.
  * Immutable.
  *
- * <p>The consumer buffers up to two fetches of every partition, so the larger fetch size is divided
- * among a task's partitions.
+ * <p>The consumer buffers up to two fetches of every partition, so a fixed total fetch size is
+ * divided among a task's partitions.
  */
 public final class ConsumerSettings {
   public static final String PREFIX = "consumer.override.";
@@ -23,9 +23,7 @@ public final class ConsumerSettings {
 
   private static final int DEFAULT_FETCH = 1 << 20;
 
-  /**
-   * A task's total fetch size: half the heap that the tuning guide plans for its fetched records.
-   */
+  /** A task's total fetch size: half the heap that docs/tuning.md allows for fetched records. */
   private static final int TASK_FETCH_BYTES = 8 << 20;
 
   private final ConnectorSettings settings;

@@ -26,7 +26,8 @@ public final class ConverterRules {
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
   /**
-   * Converters that produce numbers or booleans, even from text that only resembles such a value.
+   * Converters that produce numbers or booleans; SimpleHeaderConverter does so for any text that
+   * resembles one.
    */
   private static final List<String> NUMBER_CONVERTERS =
       List.of(
@@ -176,8 +177,8 @@ public final class ConverterRules {
    * does.
    */
   public static boolean isTyped(ConnectorSettings settings) {
-    // An unknown converter is assumed to wrap bytes only if transforms change the body. Otherwise
-    // dead letters and ordinary records have the same type.
+    // An unknown converter counts only if transforms change the body. Otherwise it already gets
+    // bytes for every record, as for a dead letter.
     return settings.has(VALUE)
         && !uses(settings, VALUE, BYTE_ARRAY, STRING)
         && (settings.transforms().changesBody()
@@ -366,8 +367,8 @@ public final class ConverterRules {
     Value value = plain(settings, VALUE);
     if (!sink) {
       key = !settings.hasKey() ? Value.NONE : key == Value.BYTES ? key : Value.TEXT;
-      // With StringConverter, a source decodes the Base64 text that a Cast transform makes of
-      // bytes.
+      // A final Cast to string turns bytes into Base64, but a source with StringConverter decodes
+      // it again, so the value counts as text.
       value =
           value == Value.TEXT && (!chain.changesBody() || chain.endsInText()) ? value : Value.BYTES;
     }

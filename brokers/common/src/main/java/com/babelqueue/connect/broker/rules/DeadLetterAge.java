@@ -4,8 +4,8 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import java.time.Duration;
 
 /**
- * Rules that warn when a sink's dead letters would expire too soon. Connect gives a dead letter its
- * record's timestamp, so Kafka deletes an old record's dead letter at the next retention check.
+ * Rules that warn when a sink's dead letters would expire too soon. Connect copies the failed
+ * record's timestamp to its dead letter, so Kafka may delete an old record's dead letter at once.
  * Stateless.
  */
 public final class DeadLetterAge {

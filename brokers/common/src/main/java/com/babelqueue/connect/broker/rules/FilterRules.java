@@ -73,8 +73,8 @@ final class FilterRules {
             .toList();
     boolean fails = predicate.is("missing", "", "fail");
     boolean drops = predicate.is("missing", "", "match") != predicate.is("invert", "", "true");
-    // This is only a warning, since envelopes have the property in their body and can still pass
-    // the filter.
+    // If ordinary messages lack the property, only warn: envelopes have it in their body and can
+    // still pass.
     Optional<Finding> ofOrdinary =
         variables.stream()
             .flatMap(variable -> parts.whyOnlyInEnvelopes(variable).stream())
@@ -97,8 +97,8 @@ final class FilterRules {
     List<String> values = ConnectorSettings.entries(predicate.get("values", ""));
     boolean inverted = predicate.is("invert", "", "true");
     boolean missingMatches = predicate.is("missing", "", "match");
-    // The predicate's "missing" setting matters below: a record that lacks the compared value may
-    // get the opposite outcome.
+    // The checks below include the predicate's "missing" setting, which decides about records that
+    // lack the compared value.
     String setting = predicate.prefix() + "values";
     if (values.contains("*") && (missingMatches || (missingFails && !inverted))) {
       Finding why =

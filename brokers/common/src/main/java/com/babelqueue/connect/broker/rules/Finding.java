@@ -10,7 +10,7 @@ import java.util.Locale;
  *
  * @param setting the key to change
  * @param remedy a sentence, or a lower-case clause that continues the cause; empty if the cause
- *     already includes the remedy, as in a worker's error
+ *     already includes the remedy
  */
 public record Finding(String setting, String cause, String remedy, Severity severity) {
   /** How serious a finding is, which decides who refuses the connector. */

@@ -100,7 +100,7 @@ public final class GroupRules {
   }
 
   /**
-   * Whether sampled records would let {@link #ofSink} predict which messages get no group or
+   * Whether to sample the sink's records, so that {@link #ofSink} can predict which get no group or
    * session.
    *
    * @param sessions whether the broker was seen to refuse messages without a session
@@ -194,8 +194,8 @@ public final class GroupRules {
   }
 
   /**
-   * Returns the sink's lowest-precedence group template. If it has no value for a record, the
-   * message gets no group from the settings.
+   * Returns the sink's last fallback for a group: {@code message.group} if set, otherwise the
+   * broker-specific template.
    */
   private static String template(ConnectorSettings sink) {
     return sink.has(ANY_GROUP) ? sink.text(ANY_GROUP) : sink.text(sink.broker().groupKey());

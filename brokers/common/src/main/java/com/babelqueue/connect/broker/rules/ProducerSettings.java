@@ -18,8 +18,8 @@ import java.util.Optional;
  *
  * <p>A batch must be within every topic's size limit, or a producer before Kafka 4.2 resends it for
  * ever (KAFKA-8350). Each active partition also reserves two full-size batches in the producer's
- * buffer, however little they hold: one in flight, and one being filled. The producer keeps that
- * heap while it is idle.
+ * buffer, however little they hold: one in flight, and one being filled. An idle producer does not
+ * release that memory.
  */
 public final class ProducerSettings {
   public static final String PREFIX = "producer.override.";
@@ -29,8 +29,8 @@ public final class ProducerSettings {
   private static final String SEND_BUFFER = PREFIX + "send.buffer.bytes";
 
   /**
-   * The example configurations' batch size in bytes. It fits a topic limited to 128 KB, and 512
-   * such batches fit the producer's buffer.
+   * The example configurations' batch size in bytes. It is safe for a topic limited to 128 KB, and
+   * the producer's default buffer holds 512 such batches.
    */
   public static final int EXAMPLE_BATCH = 65_536;
 
@@ -40,7 +40,10 @@ public final class ProducerSettings {
   private static final int DEFAULT_BUFFER = 32 << 20;
   private static final int DEFAULT_REQUEST = 1 << 20;
 
-  /** The target total size of all partitions' batches; {@link #EXAMPLE_BATCH} may override it. */
+  /**
+   * The target total size of all partitions' batches, exceeded if a batch would fall below {@link
+   * #EXAMPLE_BATCH}.
+   */
   private static final int ALL_BATCHES = 4 << 20;
 
   /** The minimum of {@code max.record.bytes}. */
@@ -191,7 +194,7 @@ public final class ProducerSettings {
   private boolean addsCodec() {
     return choosesCodec()
         && topicsKeepCodec()
-        // With several partitions and a nearby Kafka, batches are small and compression lowers
+        // With several partitions and low latency, batches are small and compression lowers
         // throughput.
         && partitions == 1
         // Compression puts more records into a batch, and errors.tolerance=all resends a refused

@@ -6,9 +6,9 @@ import java.util.Optional;
  * Decides when Connect's producer may have several requests in flight without risk to a source's
  * order. Shared by the log and the command line. Stateless.
  *
- * <p>A partition that does not know a producer yet accepts whichever batch arrives first, and then
- * refuses the producer's earlier batches for ever (KAFKA-15591). Only version 2 of Kafka's
- * transactions rules that out.
+ * <p>A partition with no state for a producer accepts any sequence number, and then refuses that
+ * producer's earlier batches for ever (KAFKA-15591). Only version 2 of Kafka's transactions rules
+ * that out.
  */
 public final class RequestsInFlight {
   public static final String IN_FLIGHT = "producer.override.max.in.flight.requests.per.connection";

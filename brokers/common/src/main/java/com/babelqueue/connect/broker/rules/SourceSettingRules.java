@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds source settings that are valid, but would mishandle some messages at run time. The command
- * line's {@code check} and a starting task share these rules, and each looks up the broker's
- * details itself. Stateless.
+ * line's {@code check} and a starting task share these rules, and each supplies the facts that need
+ * a broker lookup. Stateless.
  */
 public final class SourceSettingRules {
   /**

@@ -33,8 +33,8 @@ public final class SourceTopics {
   }
 
   /**
-   * Whether {@code poison.policy} makes the source write dead letters; a transform may do so
-   * anyway.
+   * Whether {@code poison.policy} makes the source write dead letters. Transforms are not
+   * considered.
    */
   private boolean deadLettersPoison() {
     return !settings.is(Keys.POISON_POLICY, "reject", "fail");
@@ -73,7 +73,8 @@ public final class SourceTopics {
   }
 
   /**
-   * Returns the topics whose names after routing are certain, each with the setting that names it.
+   * Returns the topics whose final names follow from the settings alone, each mapped to the setting
+   * that names it.
    *
    * @param queues the source's known queues
    */
@@ -207,8 +208,8 @@ public final class SourceTopics {
   }
 
   /**
-   * Finds a dead-letter topic that Connect would create compacted and that is not among the {@link
-   * #named} ones, such as a TimestampRouter's. The returned name uses timestamp 0.
+   * Finds a dead-letter topic that a TimestampRouter names, and that Connect would create
+   * compacted. {@link #named} omits such topics. The returned name uses timestamp 0.
    */
   Optional<String> compactedBehindRouters() {
     Set<String> certain = deadLetters(List.of("QUEUE"));

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class TopicRules {
 
   /**
-   * A topic that the connector writes. {@code severity} applies if the topic accepts no record at
-   * all.
+   * A topic that the connector writes. {@code severity} is that of the finding if the topic is
+   * unwritable.
    */
   private record WrittenTopic(String topic, String setting, Severity severity) {}
 
@@ -114,7 +114,7 @@ public final class TopicRules {
 
   /**
    * Applies the rules in a worker's validation. Severity {@code REFUSAL} fails the validation, and
-   * so does {@code PROBLEM} if the command line asks.
+   * so does {@code PROBLEM} with {@link CheckKey#TOPICS}.
    *
    * @throws BrokerException naming the setting of the first finding
    */

@@ -5,7 +5,10 @@ import com.babelqueue.connect.broker.rules.TransformChain.Value;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A way in which a transform treats a record. {@link #of} is the table of known transforms. */
+/**
+ * What a transform needs, keeps or changes in a record. {@link #of} lists the known transforms'
+ * traits.
+ */
 enum Trait {
   KEEPS_VALUE,
   NEEDS_FIELDS,

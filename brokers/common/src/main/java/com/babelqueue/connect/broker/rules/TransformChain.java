@@ -88,7 +88,10 @@ public final class TransformChain {
         && steps.stream().anyMatch(step -> step.isForeign() && !step.isDebeziumsRouter());
   }
 
-  /** Returns the successive names that the RegexRouters without a predicate give a topic. */
+  /**
+   * Returns a topic's name after each RegexRouter that renames it. Routers with a predicate are
+   * ignored.
+   */
   public List<String> renamesOf(String topic) {
     return renamesBy(topic, Step::renamed);
   }
@@ -277,7 +280,7 @@ public final class TransformChain {
       return new Step("predicates." + get("predicate", "") + ".", settings);
     }
 
-    /** Whether all of this step's settings are known, so none comes from a config provider. */
+    /** Whether none of this step's settings comes from a config provider. */
     boolean isKnown() {
       return !settings.hasUnknownUnder(prefix);
     }
@@ -308,7 +311,7 @@ public final class TransformChain {
       return alwaysRuns("TimestampRouter") ? Optional.of(dated(topic, timestamp)) : renamed(topic);
     }
 
-    /** Returns the name that a TimestampRouter with these settings gives a topic. */
+    /** Returns the topic's name after this TimestampRouter. */
     private String dated(String topic, long timestamp) {
       SimpleDateFormat format = new SimpleDateFormat(get("timestamp.format", "yyyyMMdd"));
       format.setTimeZone(TimeZone.getTimeZone("UTC"));

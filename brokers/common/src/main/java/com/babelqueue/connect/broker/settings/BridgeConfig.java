@@ -41,7 +41,7 @@ public abstract class BridgeConfig extends RotatableConfig {
    */
   private final String connectorName;
 
-  /** The findings that {@link PluginFindings} keeps. Any validation thread may add findings. */
+  /** The findings reported through {@link PluginFindings}, by any validation thread. */
   final Set<Finding> warnings = new CopyOnWriteArraySet<>();
 
   protected BridgeConfig(ConfigDef definition, Map<String, String> props) {

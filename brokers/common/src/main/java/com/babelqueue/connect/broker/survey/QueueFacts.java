@@ -62,7 +62,9 @@ public final class QueueFacts {
 
   public @Nullable Integer consumers;
 
-  /** Whether other consumers might not compete for the source's messages, as with a selector. */
+  /**
+   * Whether other consumers may be reading different messages than the source, as with a selector.
+   */
   public @Nullable Boolean independentConsumers;
 
   public @Nullable Boolean sessions;
@@ -71,7 +73,7 @@ public final class QueueFacts {
 
   public @Nullable List<Subscription> subscriptions;
 
-  /** The number of subscriptions that the list leaves out. */
+  /** How many subscriptions were cut from {@link #subscriptions}. */
   public @Nullable Integer moreSubscriptions;
 
   public QueueFacts(
@@ -134,7 +136,7 @@ public final class QueueFacts {
     /** True if the broker shows that one of this project's sources has used this subscription. */
     public @Nullable Boolean ofSource;
 
-    /** The queue that holds this subscription's messages, if its name differs. */
+    /** The queue that holds this subscription's messages, if not named like the subscription. */
     public @Nullable String queue;
 
     /** The start position of a new or recreated subscription. */

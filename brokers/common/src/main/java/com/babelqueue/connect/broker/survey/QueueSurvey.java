@@ -33,8 +33,8 @@ public final class QueueSurvey {
   public static final int MOST_LISTED = 1_000;
 
   /**
-   * The maximum number of pattern matches or Kafka topics that are described, since each may cost
-   * round trips.
+   * The maximum number of wildcard matches or Kafka topics whose details are looked up, since each
+   * may cost round trips.
    */
   public static final int MOST_DESCRIBED = 100;
 
@@ -184,7 +184,7 @@ public final class QueueSurvey {
   }
 
   private static boolean resembles(String name, String other) {
-    // Job frameworks prefix queue names, so default may mean queue:default.
+    // Job frameworks prefix queue names, so "default" may mean "queue:default".
     return other.equalsIgnoreCase(name)
         || other.endsWith(":" + name)
         || (Math.abs(name.length() - other.length()) <= 2

@@ -24,8 +24,8 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Reads certificates and a private key from one PEM file, as most authorities and Kubernetes
- * provide them. Stateless; errors quote nothing of the file.
+ * Reads certificates and a private key from one PEM file, the format of most certificate
+ * authorities and of Kubernetes. Stateless; errors quote nothing of the file.
  */
 final class PemFile {
   private static final Pattern BLOCK =

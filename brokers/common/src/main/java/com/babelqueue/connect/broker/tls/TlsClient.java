@@ -25,7 +25,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies one broker's TLS settings: says whether TLS is on, builds its context, and names the
+ * Applies one broker's TLS settings: says whether TLS is on, builds the SSL context, and names the
  * setting to change when a handshake fails. Thread-safe.
  */
 public final class TlsClient {
@@ -50,7 +50,7 @@ public final class TlsClient {
   /**
    * Reads the TLS settings.
    *
-   * @param config parsed with a definition that {@link TlsSettings#define} added the keys to
+   * @param config a config that has the keys of {@link TlsSettings#define}
    * @param addressKey the setting with the broker's address
    * @param addressAsks whether the address itself turns on TLS, as {@code amqps://} does
    */
@@ -221,8 +221,8 @@ public final class TlsClient {
 
   /**
    * Makes a diagnostic handshake and waits for the broker's reaction. A broker that requires a
-   * client certificate may send its alert only after the handshake, and then disconnect. The real
-   * client has usually written data by then, and sees only a closed connection.
+   * client certificate may send its alert only after the handshake, and then disconnect. The client
+   * library has usually written data by then, and sees only a closed connection.
    */
   private Optional<TlsFault> handshakeFault(String host, int port) throws BrokerException {
     AtomicBoolean asked = new AtomicBoolean();

@@ -11,8 +11,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TLS handshake failure that a person must fix, read from the exceptions of the JDK's TLS, which
- * all brokers' clients use.
+ * A TLS handshake failure that a person must fix. It is recognized from the JDK's exceptions, since
+ * all client libraries use the JDK's TLS.
  *
  * @param kind the cause
  * @param said the TLS library's message
@@ -40,7 +40,7 @@ public record TlsFault(Kind kind, @Nullable String said) {
    * Finds a TLS fault in a failure, its causes and suppressed exceptions.
    *
    * @param failure what a client threw; may be null
-   * @return empty if nothing points to one, as with a connection that just ended
+   * @return empty if no TLS fault is found, as for a closed connection
    */
   public static Optional<TlsFault> in(@Nullable Throwable failure) {
     return Causes.of(failure).stream().map(TlsFault::of).flatMap(Optional::stream).findFirst();

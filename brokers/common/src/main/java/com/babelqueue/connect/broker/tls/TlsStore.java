@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A trust store or key store, given by two settings: a file and its password.
  *
- * <p>An empty value counts as unset, since browser forms send that. Credential rotation may change
- * both values. Thread-safe.
+ * <p>An empty value counts as unset, since UI forms send blank fields. Credential rotation may
+ * change both values. Thread-safe.
  */
 public final class TlsStore {
   private final AbstractConfig config;
@@ -167,7 +167,7 @@ public final class TlsStore {
 
   /**
    * Describes a load failure. Only {@link PemFile}'s messages are quoted, since others may reveal
-   * the file.
+   * the file's contents.
    */
   private static String cause(Exception e) {
     if (e instanceof InvalidKeySpecException) {

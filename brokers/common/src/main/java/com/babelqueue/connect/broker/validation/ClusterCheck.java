@@ -15,9 +15,9 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 
 /**
- * Tells the command line whether {@code kafka.bootstrap.servers} is a different cluster from the
- * one that Connect uses for the connector. The comparison runs on the worker, which has the
- * connector's secrets and network access. Stateless.
+ * Tells the command line whether {@code kafka.bootstrap.servers} names a different cluster than
+ * Connect uses for the connector. The comparison runs on the worker, which has the connector's
+ * secrets and network access. Stateless.
  */
 public final class ClusterCheck {
 

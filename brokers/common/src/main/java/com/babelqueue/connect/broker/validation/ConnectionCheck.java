@@ -106,8 +106,8 @@ public final class ConnectionCheck {
   /**
    * Like {@link #run}, but repeats an attempt that ended in an outage while the worker was loading
    * classes. Loading a client takes seconds of CPU time, which count against the limit and against
-   * the client's own timeouts. A later check may also load classes, for TLS, a credential chain or
-   * Kafka's client.
+   * the client's own timeouts. Even later validations may load classes, for TLS, a credential chain
+   * or Kafka's client.
    *
    * @param others the servers to try after the broker, in order and within the same time limit
    */

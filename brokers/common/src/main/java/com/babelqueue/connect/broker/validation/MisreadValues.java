@@ -38,8 +38,8 @@ public final class MisreadValues {
   }
 
   /**
-   * Returns a warning for each value that has a shell variable. This connector's own settings are
-   * also checked for quotes and trailing comments.
+   * Returns a warning for each value that has a shell variable. Settings in {@code def} or under
+   * {@code prefixes} are also checked for quotes and trailing comments.
    */
   static Map<String, String> in(Map<String, String> props, ConfigDef def, List<String> prefixes) {
     Map<String, String> found = new TreeMap<>();

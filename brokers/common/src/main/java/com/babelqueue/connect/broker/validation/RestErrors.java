@@ -34,9 +34,9 @@ final class RestErrors {
   private RestErrors() {}
 
   /**
-   * Adds a hint on {@code message.format}, and moves errors to keys that Connect defines. Results
-   * for the command line are unchanged, since it shows errors of any key, and warns about the
-   * format itself.
+   * Adds a hint on {@code message.format}, and moves each error of an undefined key to a defined
+   * key. Results for the command line are unchanged, since it shows errors of any key, and warns
+   * about the format itself.
    */
   static void complete(Config checked, Map<String, String> props, ConfigDef def) {
     List<ConfigValue> wrong = ConfigErrors.in(checked);
@@ -76,8 +76,9 @@ final class RestErrors {
   }
 
   /**
-   * Returns the defined setting under which an undefined key's error is shown: the key's parent
-   * setting, or else the setting that the error names.
+   * Returns the defined setting under which an undefined key's error is shown: {@code transforms}
+   * or {@code kafka.bootstrap.servers} for related keys, else a setting that the error names, else
+   * {@code connector.class}.
    */
   private static String nearest(String key, String error, ConfigDef def) {
     if (key.startsWith("transforms.")) {

@@ -137,7 +137,7 @@ public final class SettingsValidation {
             ConnectionKeys.validateTimeout(parsed))
         .ifPresent(
             failure -> {
-              // Log the failure too, since newer workers hide the error of a setting that comes
+              // Log the failure too, since newer workers hide a setting's error if its value comes
               // from a config provider.
               LOG.info(
                   "The connection check of {} failed: {}",
@@ -182,8 +182,9 @@ public final class SettingsValidation {
   }
 
   /**
-   * Logs the errors and warnings about a starting connector's settings. The connector keeps
-   * running, since its settings may have been accepted before a rule existed.
+   * Logs a starting connector's unknown, misread and ignored settings, and the findings of {@link
+   * SettingRules}. Validation's other checks are not repeated. Even errors are only logged, since
+   * the settings may predate a rule.
    */
   public static void warn(Map<String, String> props, ConfigDef def, Rules<?> rules) {
     warnings(props, def, prefixes(rules)).forEach(warning -> LOG.warn("{}", warning));
@@ -221,8 +222,8 @@ public final class SettingsValidation {
   }
 
   /**
-   * Returns a problem handler that throws a {@link ConfigException} for the first problem. It is
-   * for the start of a connector whose settings were accepted before a rule existed.
+   * Returns a problem handler that throws a {@link ConfigException} for the first problem. A
+   * starting connector uses it, since its settings may predate a rule.
    */
   public static BiConsumer<String, String> failing() {
     return (setting, message) -> {

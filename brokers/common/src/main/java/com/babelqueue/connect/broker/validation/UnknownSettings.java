@@ -79,7 +79,7 @@ public final class UnknownSettings {
           "config.providers.",
           "confluent.");
 
-  /** Maps the key endings of other connectors and clients to the endings of our equivalents. */
+  /** Maps other connectors' and clients' key suffixes to ours, both as regular expressions. */
   private static final Map<String, String> SYNONYMS =
       Map.of(
           "hosts?|hostname|ports?|url|uri|address|servers?",
@@ -92,8 +92,8 @@ public final class UnknownSettings {
   private static final String EXCLUDE = "queues.exclude";
 
   /**
-   * Our keys whose prefix does not make an unknown key an error. Before 1.6.0, Pulsar's source had
-   * no {@code queues.} key, and accepted unknown keys with that prefix.
+   * Keys that {@link #beginsLikeOurs} ignores. Before 1.6.0, Pulsar's source accepted unknown keys
+   * that begin with {@code queues.}, and it must still accept them.
    */
   private static final Set<String> ADDED_IN_1_6 = Set.of(EXCLUDE, "queues.include.dead.letters");
 
@@ -104,7 +104,7 @@ public final class UnknownSettings {
    *
    * @param props the settings as posted
    * @param def the definition that knows the allowed keys
-   * @param allowed further keys, and prefixes that end in a dot, that are fine
+   * @param allowed further allowed keys, or prefixes that end in a dot
    */
   public static List<Unknown> in(
       Map<String, String> props, ConfigDef def, Collection<String> allowed) {
