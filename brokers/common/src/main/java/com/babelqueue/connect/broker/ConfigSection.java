@@ -83,9 +83,9 @@ public final class ConfigSection {
         Setting.list(template + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
             .high(
                 "Allowed names",
-                "The allow-list for dynamic routing: names, or wildcard patterns such as orders-*. Required where "
+                "The allow-list for dynamic routing: names, or wildcard patterns such as orders-*. Required if "
                     + template
-                    + " takes part of the name from a message. Messages for other names are dead-lettered."));
+                    + " is filled in from message data. Messages for other names are dead-lettered."));
   }
 
   /**

@@ -27,8 +27,8 @@ public final class ConnectionKeys {
           .as(Duration::ofMillis)
           .low(
               "Retry time for configuration errors",
-              "How long in ms the broker may keep refusing the configuration (wrong password, "
-                  + "missing queue, topic or permission) before the task stops retrying and fails. An outage never fails a task.");
+              "How long in ms a task retries a configuration error (wrong password, "
+                  + "missing queue, topic or permission) before it fails. An outage never fails a task. A source skips a refused queue while it can read another.");
 
   public static final Setting<Boolean> VALIDATE_CONNECTION =
       Setting.flag("validate.connection", true)

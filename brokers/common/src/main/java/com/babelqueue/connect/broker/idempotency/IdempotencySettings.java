@@ -27,8 +27,8 @@ public final class IdempotencySettings {
       Setting.oneOf("idempotency.store", StoreKind.NONE)
           .medium(
               "Deduplication store",
-              "Where the ids of delivered messages (for envelopes, meta.id) are kept for deduplication. memory is per task and lost when the task stops; redis is shared by all tasks. An id is stored only after successful delivery; messages without an id are never deduplicated. Two tasks "
-                  + "that get the same message at the same moment may both deliver it. While the store "
+              "Where the ids of delivered messages (for envelopes, meta.id) are kept for deduplication. memory is per task and lost when the task stops; redis is shared by all tasks. Messages without an id are never deduplicated. Ids are stored after delivery, so two tasks "
+                  + "that get the same message at once may both deliver it. While the store "
                   + "is unavailable, the task waits.");
 
   private static final Setting<Duration> TTL =

@@ -74,7 +74,7 @@ public final class CarriedRecord {
     throw ConnectErrors.data(
         "The record at "
             + RecordLocation.of(record)
-            + " cannot be carried byte for byte, since "
+            + " cannot be copied byte for byte, since "
             + converter
             + " converted it to "
             + from.getClass().getSimpleName()

@@ -23,7 +23,7 @@ public record RetryTopic(String workTopic, int tier) {
   public RetryTopic {
     if (workTopic.isEmpty() || tier < 1) {
       throw new IllegalArgumentException(
-          "a retry topic needs a non-empty work topic and a tier of at least 1");
+          "internal error: a retry topic needs a non-empty work topic and a tier of at least 1");
     }
   }
 

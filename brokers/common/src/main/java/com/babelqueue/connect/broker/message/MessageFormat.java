@@ -70,10 +70,10 @@ public enum MessageFormat {
       return " is not a message property; use one of " + MessageProperty.keys();
     }
     if (variable.startsWith(BodyPath.VARIABLE) && BodyPath.of(variable).steps().contains("")) {
-      return " has an empty name; write a path such as ${body.customer.id}";
+      return " has an empty name in its path; write a path such as ${body.customer.id}";
     }
     if (variable.startsWith("key.") && MemberPath.steps(variable).contains("")) {
-      return " has an empty name; write a path such as ${key.id}";
+      return " has an empty name in its path; write a path such as ${key.id}";
     }
     return this == RAW && variable.equals("meta.queue")
         ? " is a field of envelopes, which "

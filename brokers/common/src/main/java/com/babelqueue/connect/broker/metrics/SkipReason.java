@@ -9,11 +9,10 @@ import java.util.Locale;
  */
 public enum SkipReason {
   DEAD_LETTERS(
-      "taken for a dead-letter queue, by its name or because another queue dead-letters to it, as a"
-          + " retry queue does; to read it, list it by name or set queues.include.dead.letters=true"),
+      "taken for a dead-letter queue, by its name or because another queue (such as a"
+          + " retry queue) dead-letters to it; to read it, list it by name or set queues.include.dead.letters=true"),
   OWN_REJECTS(
-      "named like the dead-letter topic for the messages that this source rejects; read it with"
-          + " another source"),
+      "its name matches this source's pulsar.dead.letter.topic; read it with another source"),
   UNCHECKED(
       "the broker refused the check for dead letters; grant the permission for that check (on SQS, GetQueueUrl"
           + " and ListDeadLetterSourceQueues), list the queue by name, or set queues.include.dead.letters=true"),

@@ -63,7 +63,7 @@ public final class ProducerSettings {
   private static final int MUCH_FASTER = 3;
 
   private static final String RESENT_ALONE =
-      "with errors.tolerance=all each record of a batch that Kafka refuses is resent alone, so a large batch holds up its queue for a long time";
+      "with errors.tolerance=all each record of a refused batch is resent alone, so a large batch holds up its queue for a long time";
 
   private final ConnectorSettings settings;
   private final List<TopicLimits> topics;
@@ -272,7 +272,7 @@ public final class ProducerSettings {
 
   public String assumptions() {
     if (settings.toleratesErrors() || !fallbackReason.isEmpty()) {
-      return "The batch is at most the example configurations' batch size, since "
+      return "The advised batch.size is at most 64 KiB, since "
           + (settings.toleratesErrors() ? RESENT_ALONE : fallbackReason)
           + ".";
     }

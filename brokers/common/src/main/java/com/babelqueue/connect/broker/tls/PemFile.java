@@ -103,7 +103,8 @@ final class PemFile {
         // The key has another algorithm; try the next.
       }
     }
-    throw new InvalidKeySpecException("a key whose algorithm is not one of " + ALGORITHMS);
+    throw new InvalidKeySpecException(
+        "a key that is damaged, or whose algorithm is not one of " + ALGORITHMS);
   }
 
   private static PKCS8EncodedKeySpec decrypted(byte[] key, char[] password)
