@@ -71,8 +71,8 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   }
 
   /**
-   * Asks the broker whether the destination refuses messages without a session, for the default
-   * {@link #describeQueues}. Any thread.
+   * Asks the broker whether the destination requires a session id on each message. The default
+   * {@link #describeQueues} reports the result. Any thread.
    *
    * @return false by default, and if the broker does not say
    */
@@ -115,8 +115,8 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   @Override
   public final void start(Map<String, String> props) {
     SettingsValidation.warn(props, config(), new Rules());
-    // Check the destination again, since an older release may have validated these settings without
-    // this check.
+    // Check the destination again: the settings may have been stored by an older release that
+    // lacked this check.
     SinkConfig config = configure(props);
     config.checkDestination(SettingsValidation.failing());
     SinkKafkaRules.warnOfTopics(config);

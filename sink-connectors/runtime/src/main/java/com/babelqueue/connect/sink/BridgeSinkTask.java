@@ -22,13 +22,14 @@ import org.apache.kafka.connect.sink.SinkTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base of all brokers' sink tasks. Its lifecycle is final, and delegates to {@link SinkEngine};
- * a subclass only parses the settings and supplies the sender. All methods run on the task thread.
+ * The base of all brokers' sink tasks. Its lifecycle methods are final, and delegate to {@link
+ * SinkEngine}; a subclass only parses the settings and supplies the sender. All methods run on the
+ * task thread.
  */
 public abstract class BridgeSinkTask extends SinkTask {
   private static final EscapingLogger LOG = EscapingLogger.of(BridgeSinkTask.class);
 
-  /** The engine; null until {@code start}, like the fields below. */
+  /** Null until {@code start}, like the fields below. */
   private SinkEngine engine;
 
   /** The producer, or null if the connector itself writes nothing to Kafka. */

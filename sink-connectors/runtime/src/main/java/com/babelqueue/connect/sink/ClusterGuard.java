@@ -31,8 +31,8 @@ final class ClusterGuard {
    * Compares the ids of the consumed cluster and of {@code kafka.bootstrap.servers}, once, before
    * the first send. Fails the task only if both ids are known and differ.
    *
-   * @throws BrokerException if Kafka is unavailable or authentication fails, which would also fail
-   *     the topic id lookup
+   * @throws BrokerException if Kafka is unavailable or authentication fails; the sender's lookup of
+   *     topic ids would then fail too
    */
   void check() throws BrokerException {
     if (!due) {

@@ -64,7 +64,7 @@ final class DeliveryRules {
   }
 
   /**
-   * Checks an operator's change of offsets.
+   * Checks a request to alter or reset the connector's offsets.
    *
    * @param offsets the new offsets; a null value resets its partition
    * @throws org.apache.kafka.connect.errors.ConnectException if records would be read again and

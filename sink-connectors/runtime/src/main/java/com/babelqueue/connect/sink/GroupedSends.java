@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>This class resends nothing. After a failure, the messages behind the failed message return to
  * the engine, which resends them in order.
  *
- * <p>Thread-safe. Failures are reported under the lock, so the engine makes at most one more {@link
- * Sender#send} call before it sees a failure. A <em>fence</em> returns that call's messages to the
- * engine too, if they would overtake the failed message.
+ * <p>Thread-safe. The engine may make one more {@link Sender#send} call before it sees a failure,
+ * but no more, since failures are reported under the lock. A {@link Fence} returns that call's
+ * messages to the engine if they would overtake the failed message.
  *
  * @param <M> the broker-specific message type
  */
@@ -53,7 +53,7 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   /** Appends the sends of one {@link Sender#send} call to their groups. */
   public synchronized void add(List<M> entries) {
     // Once this call has returned a group's message to the engine, it must return the group's later
-    // messages too, even if the fence is lifted meanwhile.
+    // messages too, even if their fence is removed during the loop.
     Set<Fence> stopped = new HashSet<>();
     for (M entry : entries) {
       if (isFenced(entry, stopped)) {

@@ -27,8 +27,8 @@ public interface LossDetection {
    * after each {@link Sender#open} before anything is sent, and then on each put unless the
    * connector is paused.
    *
-   * @return the offset to rewind to for each partition that lost messages, reported once; it may
-   *     exceed the committed offset only if this task has sent the record at that offset
+   * @return the offset to rewind to for each partition that lost messages, reported once. The
+   *     offset may be above the committed offset only if this task has sent that record
    * @throws BrokerException on an outage or a misconfiguration
    * @throws InterruptedException if the task is being stopped
    */
@@ -38,8 +38,8 @@ public interface LossDetection {
    * Returns the state that a partition's next owner needs to detect a loss. It is stored with the
    * committed offset.
    *
-   * @return null until the previous owner's checkpoint is read; null prevents the commit, which
-   *     would overwrite that checkpoint
+   * @return null until the previous owner's checkpoint is read; nothing is committed meanwhile, so
+   *     that it is not overwritten
    */
   @Nullable String checkpoint(TopicPartition partition);
 }

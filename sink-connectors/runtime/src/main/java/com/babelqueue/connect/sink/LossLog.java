@@ -7,8 +7,8 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Logs the counts of lost messages that the {@code status} command shows, at most once a minute.
- * Owned by the task's thread.
+ * Logs, at most once a minute, how many messages were lost. The {@code status} command shows the
+ * same counts. Owned by the task's thread.
  */
 final class LossLog {
   private static final EscapingLogger LOG = EscapingLogger.of(LossLog.class);

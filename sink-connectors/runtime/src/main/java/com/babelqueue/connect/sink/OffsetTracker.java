@@ -33,9 +33,8 @@ public final class OffsetTracker {
   }
 
   /**
-   * Starts tracking a record, even if its offset was seen before. The task never asks Connect to
-   * redeliver a tracked record (CONNECT-7), so a repeated offset means a new record: the log was
-   * truncated or the topic recreated.
+   * Starts tracking a record. A repeated offset is treated as a new record from a truncated log or
+   * a recreated topic, since the task never asks Connect to redeliver a tracked record (CONNECT-7).
    */
   Entry take(RecordOrigin origin) {
     Partition partition = partitions.computeIfAbsent(origin.partition(), name -> new Partition());
@@ -145,9 +144,9 @@ public final class OffsetTracker {
   }
 
   /**
-   * Returns the partitions whose first unfinished record has not changed for at least this long,
-   * with the duration. A record that awaits its first send does not count as stalled while older
-   * records complete, since records are sent oldest first.
+   * Returns the stalled partitions, and how long each has stalled. A partition stalls if its first
+   * unfinished record stays the same for {@code atLeast}. Waiting for a first send is no stall
+   * while older records of other partitions complete.
    */
   Map<TopicPartition, Duration> stalled(Duration atLeast) {
     Map<TopicPartition, Duration> stalled = new HashMap<>();
@@ -188,7 +187,7 @@ public final class OffsetTracker {
     /** How many records are not done. */
     private long buffered;
 
-    /** The lowest sequence number of the records done since {@link #stalled} last checked. */
+    /** The lowest {@link Entry#number} of the records done since {@link #stalled} last checked. */
     private long oldestDone = Long.MAX_VALUE;
 
     /** The highest offset accepted; -1 before the first. */
@@ -231,7 +230,6 @@ public final class OffsetTracker {
     }
   }
 
-  /** One tracked record. */
   public static final class Entry {
     private final Partition partition;
     private final long offset;

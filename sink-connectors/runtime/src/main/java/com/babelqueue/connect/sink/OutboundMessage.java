@@ -70,7 +70,10 @@ public final class OutboundMessage {
     return new Builder(destination, body, location);
   }
 
-  /** Returns {@link SinkConfig#destination()} rendered for this record. */
+  /**
+   * Returns the name of the queue, topic or exchange, rendered from {@link
+   * SinkConfig#destination()}.
+   */
   public String destination() {
     return destination;
   }
@@ -100,18 +103,18 @@ public final class OutboundMessage {
   }
 
   /**
-   * Returns the attempts count that {@link #body()} holds, reconciled from the record's header and
-   * value (KFK-4); 0 for a raw body.
+   * Returns the attempts count in {@link #body()}, derived from the record's attempts header and
+   * its envelope (KFK-4); 0 for a raw body.
    */
   public int attempts() {
     return attempts;
   }
 
   /**
-   * Returns the headers to copy to the message, sorted by name. Omitted are blank headers and the
-   * Kafka headers that the BabelQueue contract defines (HDR-2, HDR-5, HDR-6). Values are Strings,
-   * {@code byte[]} if they are not UTF-8, or typed by {@code headers.types}. A header that the
-   * sender derives from the envelope overrides a copied header of the same name (HDR-3).
+   * Returns the headers to copy to the message, sorted by name. Blank headers and the Kafka headers
+   * of the BabelQueue contract are omitted (HDR-2, HDR-5, HDR-6). Values are Strings, {@code
+   * byte[]} if they are not UTF-8, or typed by {@code headers.types}. A header that the sender
+   * derives from the envelope overrides a copied header of the same name (HDR-3).
    *
    * <p>With {@code message.format} raw or auto, values are text or whatever {@link
    * SinkConfig#nativeFields} declares, and the headers of a {@linkplain #isRaw raw} message may be
@@ -123,8 +126,9 @@ public final class OutboundMessage {
 
   /**
    * Whether this is an ordinary message of {@code message.format} raw or auto, or a tombstone. Such
-   * a message gets none of an envelope's defaults. False for an invalid envelope that {@code
-   * poison.policy=forward} sends under {@code message.format=babelqueue}.
+   * a message gets none of the default properties of an envelope, such as its content type. False
+   * for an invalid envelope that {@code poison.policy=forward} sends under {@code
+   * message.format=babelqueue}.
    */
   public boolean isRaw() {
     return raw;
@@ -195,8 +199,8 @@ public final class OutboundMessage {
   }
 
   /**
-   * Renders an id template in such a way that its topic, partition and offset variables identify
-   * exactly one record (SINK-7).
+   * Renders a template for an id, keeping the topic, partition and offset unique even if transforms
+   * merge topics (SINK-7).
    */
   public @Nullable String renderId(NameTemplate template) {
     return ids == null ? render(template) : ids.apply(template);
@@ -326,7 +330,9 @@ public final class OutboundMessage {
       return this;
     }
 
-    /** Sets the callback for a group template that has no value. */
+    /**
+     * Sets the callback that {@link OutboundMessage#renderGroup} calls if a variable has no value.
+     */
     public Builder onMissingGroup(Consumer<NameTemplate> warn) {
       this.onMissingGroup = warn;
       return this;

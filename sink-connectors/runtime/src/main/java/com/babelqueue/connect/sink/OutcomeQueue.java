@@ -57,7 +57,6 @@ public class OutcomeQueue {
     return reported.poll(wait.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** The effect of one reported outcome. */
   @FunctionalInterface
   public interface Outcome {
     /**

@@ -19,8 +19,8 @@ final class PartitionPauser {
   private static final int BLOCKED_FACTOR = 10;
 
   /**
-   * The limit of messages that wait for blocked destinations. Each uses about 1 KB of heap beyond
-   * its counted size.
+   * The limit of messages that wait for blocked destinations. Each uses about 1 KB more heap than
+   * {@link OutboundMessage#size} counts.
    */
   private static final int MAX_BLOCKED = 20_000;
 
@@ -136,7 +136,8 @@ final class PartitionPauser {
   }
 
   /**
-   * Reapplies the backlog's pause state to a partition that was resumed during a connector pause.
+   * Pauses or resumes a partition according to the backlog, after {@code SinkPause} has changed its
+   * state.
    */
   void restore(TopicPartition partition) {
     opened(List.of(partition));

@@ -38,7 +38,7 @@ final class RecordProcessor {
   private final ErrantRecords errant;
   private final SinkMetrics metrics;
 
-  /** The sink's own retry or dead-letter topics for which the skip warning was logged. */
+  /** The topics for which the task has warned that it skips its own retries or dead letters. */
   private final Set<String> loggedOwnTopics = new HashSet<>();
 
   /** The accepted records that await {@link #admit}. */

@@ -43,8 +43,9 @@ public interface Send {
 
   /**
    * Reports a refusal that may be temporary: a negative confirm, a full queue. With retry tiers it
-   * counts as a failed attempt (RTY-1). Otherwise the message is resent. If the record's content
-   * chose the destination, resending stops after {@link SinkConfig#REFUSED_TIMEOUT}.
+   * counts as a failed attempt (RTY-1), unless the destination accepted a message recently.
+   * Otherwise the message is resent. If the record's content chose the destination, resending stops
+   * after {@link SinkConfig#REFUSED_TIMEOUT}.
    *
    * @param reason a short stable code, such as {@code queue_full}
    * @param detail readable text, without any payload
@@ -53,8 +54,9 @@ public interface Send {
 
   /**
    * Reports a missing destination, route or permission, which an operator may fix. It is handled
-   * like {@link #refused}, but {@link SinkConfig#REFUSED_TIMEOUT} applies however the destination
-   * was chosen. With a fixed destination and no retry tiers, the task fails after the timeout.
+   * like {@link #refused}, but {@link SinkConfig#REFUSED_TIMEOUT} also applies to a fixed or
+   * topic-based destination. With a fixed destination and no retry tiers, the task fails after the
+   * timeout.
    *
    * @param reason a short stable code, such as {@code no_route}
    * @param detail readable text, without any payload

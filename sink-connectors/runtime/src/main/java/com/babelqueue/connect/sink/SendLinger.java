@@ -8,17 +8,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Postpones reading a send's responses ({@link Sender#readAnswers}) while they are probably in
- * transit. Records for the next send are gathered meanwhile, which hides the round trip. After an
- * idle period, the response to a single message is read immediately. Owned by the task thread.
+ * Postpones {@link Sender#readAnswers} while the responses are probably still in transit, so that
+ * the task can fetch more records during the round trip. After an idle period, the response to a
+ * single message is read immediately. Owned by the task thread.
  */
 final class SendLinger {
 
   private static final long MAX_NANOS = NextCall.SOON.toNanos();
 
   /**
-   * The fraction of the measured round trip to wait next time. The measurement may be too long,
-   * since a response can arrive before it is read.
+   * The fraction of the measured round trip to wait next time. It is below 1 because the
+   * measurement includes any time that the response waited to be read.
    */
   private static final double SHRINK_FACTOR = 7.0 / 8;
 

@@ -67,9 +67,9 @@ public interface Sender extends AutoCloseable {
   }
 
   /**
-   * Whether heartbeats or similar signs show that the broker is alive, even if it confirms nothing.
-   * The engine then waits much longer, since resending over a new connection only creates
-   * duplicates.
+   * Whether the client knows, for example from heartbeats, that the broker is alive, even if it
+   * confirms nothing. The engine then waits much longer, since resending over a new connection only
+   * creates duplicates.
    */
   default boolean isAlive() {
     return false;
@@ -77,8 +77,8 @@ public interface Sender extends AutoCloseable {
 
   /**
    * Whether a message may have caused the failure that was just thrown. If not, as when the broker
-   * is no longer the master, the engine does not search for a faulty message, and the order is
-   * kept.
+   * is no longer the master, the engine neither blames a message nor lets later messages overtake
+   * it.
    */
   default boolean mayHaveFailedByMessage() {
     return true;

@@ -41,7 +41,6 @@ public abstract class SinkConfig extends BridgeConfig {
   /** The template variable for the record's topic after all transforms. */
   public static final String VARIABLE_TOPIC = TemplateVariables.TOPIC;
 
-  /** The variables that the dead-letter topic's template may use. */
   static final Set<String> DEAD_LETTER_VARIABLES = Set.of(VARIABLE_TOPIC);
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
@@ -184,15 +183,14 @@ public abstract class SinkConfig extends BridgeConfig {
   /** The template variable for the record's key as text. */
   public static final String VARIABLE_KEY = TemplateVariables.KEY;
 
-  /** All variables that a sink's templates may use. */
   public static final Set<String> VARIABLES = TemplateVariables.ALL;
 
   /** The variables that depend only on a record's topic, not on its content. */
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_TOPIC);
 
   /**
-   * The minimum of each byte limit derived from {@code max.in.flight.bytes}. This size is harmless
-   * for the heap, and less would allow too few messages.
+   * The minimum of each byte limit derived from {@code max.in.flight.bytes}, unless that setting is
+   * lower. Less would hold too few messages and save little heap.
    */
   private static final long MIN_PART_BYTES = 4L << 20;
 
@@ -219,8 +217,8 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /**
-   * Adds the common keys with another in-flight default, for fast brokers, where network latency
-   * would otherwise limit throughput.
+   * Adds the common keys with a higher in-flight default, for brokers where network latency would
+   * otherwise limit throughput.
    *
    * @param inFlight the default of {@code max.in.flight.messages}
    */
@@ -241,7 +239,10 @@ public abstract class SinkConfig extends BridgeConfig {
     return IdempotencySettings.define(def);
   }
 
-  /** Refuses illegal names, and retry or dead-letter topics, in which a record would loop. */
+  /**
+   * Refuses work topics that have illegal names, or that are retry or dead-letter topics, where a
+   * record would loop.
+   */
   private static void checkWorkTopics(String setting, List<String> topics) {
     for (String topic : topics) {
       if (!TopicTemplate.isLegal(topic) || RetryTopic.isParked(topic)) {
@@ -271,7 +272,7 @@ public abstract class SinkConfig extends BridgeConfig {
    */
   public abstract NameTemplate destination();
 
-  /** Returns the key that {@link #destination()} comes from, for errors. */
+  /** Returns the key of the setting that holds {@link #destination()}, for error messages. */
   public abstract String destinationSetting();
 
   /**
@@ -414,8 +415,8 @@ public abstract class SinkConfig extends BridgeConfig {
 
   /** Whether a retried or redriven record is addressed to another sink, and so must be skipped. */
   public final boolean leavesTo(ReturnAddress owner, String consumed) {
-    // A sink that subscribes to another sink's return topic has taken that topic over, as after a
-    // rename.
+    // A sink that lists another sink's return topic in its topics takes over those records, as
+    // after renaming a connector.
     return owner.appliesTo(consumed)
         && !owner.group().equals(group)
         && !(consumed.contains(ReturnAddress.INFIX) && topics.contains(consumed));
@@ -436,7 +437,7 @@ public abstract class SinkConfig extends BridgeConfig {
     EXACTLY_ONCE
   }
 
-  /** The policy for records without a value. */
+  /** The values of {@code null.values}. */
   public enum NullValues {
     SKIP,
     DEAD_LETTER,

@@ -114,7 +114,8 @@ final class SinkEngine {
     this.outcomes = outcomes;
     this.ticker = ticker;
     int tasks = Integer.parseInt(config.originalsStrings().getOrDefault("tasks.max", "1").strip());
-    // A commit waits for messages in flight, so more frequent commits would halve the throughput.
+    // Commit at most once per max.in.flight.messages records: a commit waits for messages in
+    // flight, so committing more often would halve the throughput.
     this.recordsPerCommit =
         Math.max(RECORDS_PER_COMMIT / tasks, SinkConfig.MAX_IN_FLIGHT_MESSAGES.of(config));
 
@@ -155,8 +156,8 @@ final class SinkEngine {
 
   /**
    * Accepts records and sends what the limits allow. While the broker is unavailable the records
-   * wait, and a full backlog pauses the partitions. Throwing instead would only make Connect
-   * redeliver the records and log each exception (CONNECT-18). A paused connector sends nothing.
+   * wait, and a full backlog pauses the partitions; a RetriableException would only make Connect
+   * redeliver the records and log it each time (CONNECT-18). A paused connector sends nothing.
    *
    * @throws ConnectException if an earlier call found that the task must fail. It is thrown one
    *     call late, since Connect commits nothing of a batch whose put threw
@@ -196,7 +197,8 @@ final class SinkEngine {
     partitionPauser.update(flowing(), pipeline.blocked(), pipeline::isBlocked);
     if (paused) {
       connection.returnUnsent();
-      // While paused, no confirmation can end an outage, so check the idle connection instead.
+      // A paused task gets no confirmations, so end an outage once the connection has stayed open
+      // long enough.
       connection.isProvenIdle();
       pause.awaitResume(offsets::hasOpen, partitionPauser::restore);
     }
@@ -226,7 +228,7 @@ final class SinkEngine {
       } catch (BrokerException e) {
         disconnect(e);
       } catch (RuntimeException e) {
-        // The other messages in flight are still worth waiting for.
+        // Keep waiting for the other messages in flight, so that their offsets are committed.
         failure.add(e);
       }
     }
@@ -369,7 +371,6 @@ final class SinkEngine {
         : "the idempotency store is unavailable; see the worker's log";
   }
 
-  /** Whether the task may accept more records. */
   private boolean hasCapacity() {
     return partitionPauser.hasCapacityFor(flowing(), pipeline.blocked());
   }
@@ -425,7 +426,8 @@ final class SinkEngine {
   }
 
   private void disconnect(BrokerException cause) {
-    // Start at 1: connectionLost throws only while dead-lettering the single unconfirmed message.
+    // The count stays 1 if connectionLost throws, which happens only when exactly one message was
+    // unconfirmed.
     int unconfirmed = 1;
     try {
       unconfirmed = pipeline.connectionLost(cause);

@@ -68,8 +68,8 @@ final class SinkKafkaRules {
           .equals(TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)) {
         needing.add(SinkConfig.DEAD_LETTER_TOPIC.key());
       }
-      // Refuse kafka.bootstrap.servers if dead letters are its only use, or if dynamic routing
-      // relies on those dead letters.
+      // Without Connect's dead-letter queue, refuse kafka.bootstrap.servers if it is set only for
+      // dead letters, or if dynamic routing needs dead letters.
       if (needing.isEmpty()
           && (parsed.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE
               || parsed.chooser() == Chooser.RECORD)
@@ -109,8 +109,8 @@ final class SinkKafkaRules {
   /**
    * Connects to Kafka and checks the topics, if {@code kafka.bootstrap.servers} is set.
    *
-   * @throws BrokerException naming the setting at fault, which is never a setting of the target
-   *     broker
+   * @throws BrokerException naming the setting at fault, never one of the destination broker's
+   *     settings
    * @throws InterruptedException at the timeout
    */
   static void tryConnection(SinkConfig parsed) throws BrokerException, InterruptedException {

@@ -43,7 +43,7 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   /** Why the task is stalled, as {@link StallReports} last found. */
   volatile Stall blocked = Stall.NONE;
 
-  /** Why a record last had to wait for another attempt. */
+  /** The broker's latest refusal, as text for status reports; empty if there was none. */
   private volatile String obstacle = "";
 
   /** The monotonic time in ns when the obstacle was recorded. */
@@ -169,7 +169,7 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
     return new TaskDetails(losses, List.of());
   }
 
-  /** Passes the count of each kind of loss to a consumer, even if it is zero. */
+  /** Passes each kind of loss and its count, even zero, to the callback. */
   void forEachLoss(ObjLongConsumer<Loss> counts) {
     counts.accept(Loss.UNROUTED, getUnrouted());
     counts.accept(Loss.SKIPPED, skippedAfterErrors);

@@ -25,7 +25,9 @@ public class SinkPreview {
     send.as(message.properties(), message.headers(), message.body());
   }
 
-  /** Returns a sentence that says what the preview cannot know without the broker. */
+  /**
+   * Returns the note that tells the user what the preview assumes or omits, since it has no broker.
+   */
   protected String unknown() {
     return "This plugin has no broker-specific preview, so the broker's own fields,"
         + " an envelope's headers and the broker's limits are left out.";
@@ -35,7 +37,7 @@ public class SinkPreview {
    * Returns the function from a converted and transformed record to its outcome. The outcome {@code
    * refused} means that Connect's error reporter would get the record.
    *
-   * @param unknown takes a sentence for each thing that a preview cannot know
+   * @param unknown receives the note from {@link #unknown()}
    */
   public final Function<SinkRecord, Map<String, Object>> open(
       Connector connector, Map<String, String> settings, Consumer<String> unknown) {

@@ -25,7 +25,6 @@ final class TaskFailure {
     }
   }
 
-  /** Adds a failure unless it is retriable. */
   void addIfFatal(BrokerException failure) {
     if (!failure.isRetriable()) {
       add(ConnectErrors.fatal("Task " + task + " cannot go on: " + failure.getMessage(), failure));

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * for at most {@code send.timeout.ms} times the {@link #patience} multiplier; that message and
  * later ones to its destination are then retried. Other destinations have separate credit.
  *
- * <p><b>Failover.</b> The configured nodes are tried in turn when connecting. The client does not
- * reconnect, since it would resend its current message ahead of all unconfirmed ones. A lost
- * connection is an outage, and the engine reconnects.
+ * <p><b>Failover.</b> The configured nodes are tried in turn when connecting. The client's own
+ * reconnection is not used, since it would resend its current message ahead of all unconfirmed
+ * ones. A lost connection is an outage, and the engine reconnects.
  *
  * <p>All JMS calls except the final {@code close} run on the task thread; see {@link Sender}.
  */
@@ -89,7 +89,8 @@ final class ArtemisSender implements Sender {
     }
     if (connection.isClassic() && !warnedOfClassic) {
       warnedOfClassic = true;
-      // Always warn: the sink can neither read nor override the broker's transport.transformer.
+      // Warn on every Classic broker: the sink can neither read nor override the broker's
+      // transport.transformer.
       LOG.warn(
           "The broker is ActiveMQ Classic, which by default gives OpenWire and STOMP consumers the"
               + " AMQP encoding of a message instead of its body. Unless all consumers use AMQP,"

@@ -79,7 +79,6 @@ public final class ArtemisSinkConfig extends SinkConfig {
   /** The maximum time to live. The client adds it to the current time, which must not overflow. */
   private static final long MAX_TIME_TO_LIVE = Long.MAX_VALUE / 2;
 
-  /** All settings, for validation and for the generated reference. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private final ArtemisSettings broker;
@@ -167,7 +166,10 @@ public final class ArtemisSinkConfig extends SinkConfig {
     return ROUTING_TYPE.of(this);
   }
 
-  /** Whether a name is internal to the broker; always false for a fixed destination. */
+  /**
+   * Whether a name from a template is one of the {@link #reservedNames}. A fixed destination is
+   * never checked.
+   */
   boolean isReserved(String name) {
     return !destination.isFixed() && !AllowedNames.allBut(reservedNames()).allow(name);
   }

@@ -6,7 +6,6 @@ import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Clock;
 import java.util.Map;
 
-/** The task of {@link ArtemisSinkConnector}. */
 public final class ArtemisSinkTask extends BridgeSinkTask {
   @Override
   protected SinkConfig configure(Map<String, String> props) {

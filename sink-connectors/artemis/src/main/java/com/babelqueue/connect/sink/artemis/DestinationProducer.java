@@ -236,7 +236,10 @@ final class DestinationProducer {
       }
     }
 
-    /** Handles a destination that was deleted or forbidden after the producer attached. */
+    /**
+     * Handles a destination that was deleted, or whose permission was revoked, after the producer
+     * attached.
+     */
     private void destinationFailed(Exception failure) {
       if (config.destination().isFixed()) {
         losses.report(failures.queue(name, ArtemisSinkConfig.QUEUE.key(), failure));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Chooses the route to a destination from the broker's addresses and queues. A producer sends to an
  * address with a routing type, and Artemis confirms a message even if that address has no queue of
  * that type. The configured name is used unchanged if messages sent to it can reach a queue. Used
- * on the lookup's thread.
+ * by the thread that owns the {@link ManagementLookup}.
  */
 final class RouteRules {
   private static final String SETTING = ArtemisSinkConfig.QUEUE.key();
@@ -36,7 +36,7 @@ final class RouteRules {
   }
 
   /**
-   * Returns the route to a destination, named as in the settings or a record.
+   * Returns the route to a destination name from the settings or a record.
    *
    * @throws BrokerException if no message would arrive; retriable if that may be temporary
    */
@@ -94,8 +94,8 @@ final class RouteRules {
       throws JMSException, BrokerException {
     if (named != null && named.routingType() == ANYCAST) {
       Route direct = toQueues(named.qualifiedName(), List.of(named));
-      // Prefer the address if it has no other anycast queue: address::queue bypasses diverts and
-      // the cluster's other nodes.
+      // Send to the queue's address if this is its only anycast queue, since address::queue
+      // bypasses diverts and the cluster's other nodes.
       return lookup.queuesOf(named.address()).stream()
               .allMatch(
                   queue -> queue.routingType() != ANYCAST || queue.name().equals(named.name()))

@@ -79,8 +79,7 @@ final class Routes {
     if (route == null) {
       route = before == null ? guess(written) : before.route();
     }
-    // The lookup changed the name, and the engine checked only the original against the reserved
-    // names.
+    // Check a changed name against the reserved names, since the engine checked only the original.
     if (!route.name().equals(written) && config.isReserved(route.name())) {
       throw BrokerException.unusable(SETTING, route.name() + " is reserved by the broker", null);
     }

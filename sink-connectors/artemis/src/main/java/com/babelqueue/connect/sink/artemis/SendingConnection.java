@@ -363,8 +363,8 @@ final class SendingConnection {
     if (ArtemisSinkConfig.CORE_IDS.of(config)) {
       head = ArtemisProperties.withCoreId(head);
     }
-    // A body kind header shows that the message came over AMQP 1.0. Its consumers therefore support
-    // all AMQP types, so skip the conversion for Core consumers.
+    // A record with the body kind header came from an AMQP 1.0 message, so its consumers support
+    // all AMQP types. Convert only other messages for Core consumers.
     return message.header(MessageProperty.BODY_KIND.header()) == null
         ? ArtemisProperties.forCore(head)
         : head;

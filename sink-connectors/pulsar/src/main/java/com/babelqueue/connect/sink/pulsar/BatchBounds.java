@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.pulsar;
 
 /**
- * Predicts where the client starts a new batch; it may predict a boundary too early, but never too
- * late.
+ * Predicts which message makes the Pulsar client start a new batch. A prediction may be early, but
+ * never late.
  */
 final class BatchBounds {
   /**
@@ -25,7 +25,7 @@ final class BatchBounds {
       messages = 0;
       bytes = 0;
     }
-    // An unbatched message counts as a full batch.
+    // Count an unbatched message as a full batch, so that the next message starts a new one.
     messages = alone ? PulsarSinkConfig.BATCH_MESSAGES : messages + 1;
     bytes += size;
     return over;

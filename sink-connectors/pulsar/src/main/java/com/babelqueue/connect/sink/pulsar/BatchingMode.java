@@ -8,6 +8,5 @@ enum BatchingMode {
   /** Messages with the same key, as key-shared subscriptions need. */
   KEY,
 
-  /** No batching. */
   NONE
 }

@@ -39,8 +39,8 @@ final class PulsarMessages {
     TypedMessageBuilder<byte[]> message =
         schema == null ? producer.newMessage() : producer.newMessage(schema);
     message.properties(properties(from, schema != null));
-    // Omit the record's key if the schema is a separated KeyValue: consumers would decode it as the
-    // pair's key.
+    // Omit the record's key if the schema is KeyValue with SEPARATED encoding: consumers would
+    // decode it as the pair's key.
     PulsarProperties.write(
         message, from.body(), from.properties(), choice.isKeyInMessageKey() ? null : from.key());
     PulsarProjection.delay(message, from.delay());

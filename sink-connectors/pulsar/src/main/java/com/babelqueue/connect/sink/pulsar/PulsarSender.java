@@ -12,13 +12,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to Pulsar asynchronously. Each call ends with a flush, so batches never linger.
- * Each message is confirmed separately, on the client's thread, once the cluster has stored it.
+ * Sends messages to Pulsar asynchronously. Each {@link #send} ends with a flush, so batches never
+ * linger. Each message is confirmed separately, on the client's thread, once the cluster has stored
+ * it.
  *
  * <p><b>Order.</b> Each topic has one producer (with exactly-once, one per Kafka partition), whose
  * messages Pulsar stores in sequence order. The client restores a dropped connection and resends
- * unconfirmed messages in that order. After a failure that affects more than one message, the call
- * sends nothing more to that producer, and the engine resumes after the confirmed messages.
+ * unconfirmed messages in that order. After a failure that affects more than one message, nothing
+ * more is sent through that producer, and the engine resends the unconfirmed messages.
  *
  * <p><b>Failures.</b> A {@link com.babelqueue.connect.broker.pulsar.SendRefusal} concerns one
  * message or topic. Any other failure is an outage or a misconfiguration of the whole sender. That

@@ -92,7 +92,6 @@ public final class PulsarSinkConfig extends SinkConfig {
 
   private static final String ROUTING_MODE = "messageRoutingMode";
 
-  /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
   /** Matches a template whose tenant and namespace are the same for every record. */
@@ -208,8 +207,8 @@ public final class PulsarSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns a new client factory, with no record of earlier successful connections to influence its
-   * failure classification.
+   * Returns a new client factory. It is not shared, since a factory classifies failures differently
+   * once it has connected.
    */
   PulsarClients clients() {
     return new PulsarClients(settings, TOPIC.key(), null);

@@ -6,7 +6,6 @@ import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Clock;
 import java.util.Map;
 
-/** The task of {@link PulsarSinkConnector}. */
 public final class PulsarSinkTask extends BridgeSinkTask {
   @Override
   protected SinkConfig configure(Map<String, String> props) {

@@ -58,7 +58,7 @@ final class SendingSession {
   /** The failure that ended the session, or null. Set by the reporting thread. */
   private final AtomicReference<BrokerException> loss = new AtomicReference<>();
 
-  /** Whether the session is closed. Set by the closing thread. */
+  /** Set by the closing thread. */
   private volatile boolean closed;
 
   private SendingSession(

@@ -52,7 +52,8 @@ final class TopicProducer {
   private final BatchBounds batch = new BatchBounds();
 
   /**
-   * The previous message's schema, tracked for named producers; null means the producer's schema.
+   * The previous message's schema, or null for the producer's default schema. Tracked only with
+   * exactly-once.
    */
   private @Nullable EncodedSchema lastSchema;
 
@@ -127,7 +128,7 @@ final class TopicProducer {
     return unusable;
   }
 
-  /** Whether this producer's replacement may batch messages. */
+  /** Whether the next producer for this topic may batch messages. */
   boolean mayBatch() {
     return batched && !batchRefused;
   }

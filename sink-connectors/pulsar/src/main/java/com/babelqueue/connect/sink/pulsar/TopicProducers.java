@@ -21,7 +21,7 @@ final class TopicProducers {
   private final SendingSession session;
   private final Clock clock;
 
-  /** The producers, least recently used first. */
+  /** Least recently used first. */
   private final Map<ProducerKey, TopicProducer> producers = new LinkedHashMap<>(16, 0.75f, true);
 
   TopicProducers(SendingSession session, Clock clock) {
@@ -36,7 +36,8 @@ final class TopicProducers {
       boolean batched =
           PulsarSinkConfig.BATCHING.of(session.config()) != BatchingMode.NONE
               && (producer == null || producer.mayBatch());
-      // A producer name is free once the previous producer has closed.
+      // The new producer must wait for the previous one to close, since both may have the same
+      // name.
       CompletableFuture<Void> free =
           producer == null ? CompletableFuture.completedFuture(null) : producer.retire();
       producer = TopicProducer.begin(session, key, batched, free);

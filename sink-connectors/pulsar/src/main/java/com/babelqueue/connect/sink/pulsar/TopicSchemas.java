@@ -34,8 +34,8 @@ final class TopicSchemas {
   private static final String PAIR_ENCODING = "kv.encoding.type";
 
   /**
-   * The schema properties that change what the bytes mean. The sink compares them itself, since the
-   * broker's schema comparison ignores properties.
+   * The schema properties that affect how a body is decoded. The sink compares them itself, since
+   * the broker's schema comparison ignores properties.
    */
   private static final List<String> ENCODING_PROPERTIES =
       List.of(PAIR_ENCODING, "key.schema.type", "value.schema.type");

@@ -18,10 +18,10 @@ import java.util.concurrent.TimeoutException;
  * queue (DLY-3).
  *
  * <p>A delay queue with {@code x-expires} has to be classic, because redeclaring restarts the
- * expiry timer only of a classic queue. A quorum queue's timer is restarted only by a fetch, which
- * lets later messages overtake the fetched one. Releases up to 1.4.0 left the type to the virtual
- * host, so an existing delay queue may be a quorum queue. New messages then go to a
- * <em>substitute</em>: a classic queue with another name. Owned by the task's thread.
+ * expiry timer only of a classic queue. A quorum queue's timer is restarted only by a fetch
+ * (basic.get), which lets later messages overtake the fetched one. Releases up to 1.4.0 left the
+ * type to the virtual host, so an existing delay queue may be a quorum queue. New messages then go
+ * to a <em>substitute</em>: a classic queue with another name. Owned by the task's thread.
  */
 final class DelayQueueDeclaration {
   private static final EscapingLogger LOG = EscapingLogger.of(DelayQueueDeclaration.class);
@@ -85,8 +85,8 @@ final class DelayQueueDeclaration {
     if (RabbitMqProjection.isTooLong(substitute)) {
       return keepQuorumQueue(name, false, "the name " + substitute + " is too long");
     }
-    // Renew the quorum queue once, so that it lasts until its messages are due. If the substitute
-    // exists, an earlier task has done that renewal.
+    // Restart the quorum queue's expiry timer once, so that the queue lasts until its messages are
+    // due. If the substitute exists, an earlier task has done so.
     boolean isFirstTask = !exists(substitute);
     if (isFirstTask) {
       renewByFetch(name);
@@ -158,8 +158,8 @@ final class DelayQueueDeclaration {
   }
 
   /**
-   * Whether a queue exists. Any failure counts as false; after an outage, the following renewal
-   * throws.
+   * Whether a queue exists. Any failure gives false; an outage is then reported by the caller's
+   * next request.
    */
   private boolean exists(String name) throws BrokerException {
     try (Channel channel = channels.open()) {

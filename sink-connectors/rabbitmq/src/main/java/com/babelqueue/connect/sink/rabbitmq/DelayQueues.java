@@ -55,8 +55,8 @@ final class DelayQueues {
   }
 
   /**
-   * Whether the queue was found to be classic on this connection. The broker logs the type check as
-   * an error, so the hourly declaration skips the check.
+   * Whether the queue was found to be classic on this connection. The hourly redeclaration then
+   * skips the type check, which the broker would log as an error.
    */
   boolean isKnownAsClassic(String name) {
     Declared last = declared.get(name);

@@ -23,7 +23,6 @@ final class PropertySettings {
   /** The time-to-live property. In a delay queue it would end the delay early. */
   static final String EXPIRATION = "expiration";
 
-  /** The setters of the configurable properties. */
   private static final Map<String, Property> KNOWN =
       new TreeMap<>(
           Map.of(

@@ -202,8 +202,8 @@ final class PublishSession {
     sizes.learn(failure);
     Optional<String> refusal = failures.forbidden(failure).filter(this::isChosenByRecords);
     refusal.ifPresent(forbidden::add);
-    // The task thread and the client's thread may both see the shutdown, but only the first finds
-    // the forbidden messages, so never clear the flag.
+    // Never clear the flag: the task thread and the client's thread may both handle the shutdown,
+    // and only the first finds the forbidden messages.
     closedByForbiddenRoute |= refusal.isPresent() && channel.unconfirmed().forbidden(refusal.get());
     if (closedByForbiddenRoute) {
       return failures.inUse(
@@ -213,7 +213,9 @@ final class PublishSession {
         config.destinationSetting(), config.destination().isFixed(), failure);
   }
 
-  /** Whether the refused exchange or routing key came from a record. */
+  /**
+   * Whether a template, rather than a fixed setting, produced the refused exchange or routing key.
+   */
   private boolean isChosenByRecords(String refusal) {
     return !config.destination().isFixed()
         || (config.routingKey() != null

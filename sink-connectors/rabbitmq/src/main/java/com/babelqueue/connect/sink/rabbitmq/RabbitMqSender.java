@@ -30,7 +30,7 @@ final class RabbitMqSender implements Sender {
   private final DelayQueues delayQueues;
   private final ForbiddenRoutes forbidden;
 
-  /** The current connection, or null while closed. */
+  /** Null while closed. */
   private @Nullable Connection connection;
 
   private @Nullable PublishSession session;

@@ -92,10 +92,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
                   + "is dead-lettered with the reason delay. An unused queue deletes itself after"
                   + " its delay plus about two hours, except with rabbitmq.delay=quorum.");
 
-  /**
-   * The largest body to send. The default is the limit before RabbitMQ 4; later versions default to
-   * 16 MiB.
-   */
+  /** The default is RabbitMQ's own default limit before version 4, which lowered it to 16 MiB. */
   private static final Setting<Integer> MAX_MESSAGE_BYTES =
       Setting.integer(
               "rabbitmq.max.message.bytes",
@@ -107,7 +104,6 @@ public final class RabbitMqSinkConfig extends SinkConfig {
                   + " too_large. If the broker's max_message_size is smaller, the first oversized"
                   + " message causes a reconnect, and the sink learns that limit from the error.");
 
-  /** All settings, for validation and for the generated reference. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private static final String NO_DESTINATION =
@@ -333,12 +329,12 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     /** Messages wait in an exchange of the delayed-message plugin. */
     EXCHANGE,
 
-    /** Messages wait in a queue, from which they expire into the work queue. */
+    /** Messages wait in a queue, from which they expire into the destination queue. */
     QUEUE,
 
     /**
-     * Messages wait in a quorum queue, which keeps an expired message until the work queue confirms
-     * it.
+     * Messages wait in a quorum queue, which keeps an expired message until the destination queue
+     * confirms it.
      */
     QUORUM;
 

@@ -6,7 +6,6 @@ import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Clock;
 import java.util.Map;
 
-/** The task of {@link RabbitMqSinkConnector}. */
 public final class RabbitMqSinkTask extends BridgeSinkTask {
   @Override
   protected SinkConfig configure(Map<String, String> props) {

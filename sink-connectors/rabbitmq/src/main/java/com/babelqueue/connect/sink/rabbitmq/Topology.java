@@ -98,7 +98,8 @@ final class Topology {
     }
     if (config.delayMode() == DelayMode.EXCHANGE) {
       checkExchange(config.delayExchange(), RabbitMqSinkConfig.DELAY_EXCHANGE.key());
-      // Status checks skip the exchange type check, which the broker logs as an error.
+      // The status command skips checking the exchange's type, since the broker logs that check as
+      // an error.
       if (config.declaration().asks() && !ConnectionKeys.isStatusCheck(config)) {
         requireDelayed(config.delayExchange());
       }
@@ -247,7 +248,7 @@ final class Topology {
   }
 
   /**
-   * Converts a failure that names the given setting into the record's failure.
+   * Rejects the record, instead of failing the task, if the failure concerns the given setting.
    *
    * @param setting the setting whose failures are blamed on the record
    * @return the failure, if it names another setting or none

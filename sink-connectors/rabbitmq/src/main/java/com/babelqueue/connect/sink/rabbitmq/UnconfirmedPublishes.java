@@ -48,7 +48,7 @@ final class UnconfirmedPublishes {
   }
 
   /**
-   * Marks the publish that matches an unroutable message.
+   * Finds the publish of a returned (unroutable) message, and marks it as returned.
    *
    * @return false if no unconfirmed publish matches
    */

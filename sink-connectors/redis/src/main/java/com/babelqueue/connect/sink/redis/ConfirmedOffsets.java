@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * stores for a queue is lower than the confirmed offset, Redis has lost messages. Owned by the task
  * thread.
  *
- * <p>There is no stored offset to rewind to if Redis has none for the queue, or if this class no
- * longer tracks the queue. Then only the <i>recent</i> records are resent, those of the last one or
- * two {@link #WINDOW}s. A failover loses only recent writes. If older offsets are missing too, the
- * server was emptied or replaced, and the whole topic must not be resent.
+ * <p>If Redis has no offset for a queue, or this class no longer tracks the queue, the rewind
+ * position is unknown. Then only the <i>recent</i> records are resent, those of the last one or two
+ * {@link #WINDOW}s, since a failover loses only recent writes. If older offsets are missing too, no
+ * failover is the cause, and nothing is resent.
  *
  * <p>A checkpoint, stored in the committed offset's metadata, is {@code redis/1 <partition id>
  * <recent from> <forgotten up to>}, then {@code <queue>:<first>:<last>} for the most recently
@@ -175,7 +175,6 @@ final class ConfirmedOffsets {
     return id;
   }
 
-  /** Returns a copy of the queue names. */
   Set<String> queues() {
     return Set.copyOf(queues.keySet());
   }
@@ -205,6 +204,6 @@ final class ConfirmedOffsets {
     return OptionalLong.of(forgottenUpTo >= recentFrom ? Math.min(from, recentFrom) : from);
   }
 
-  /** The first and the last offset that were confirmed for a queue. */
+  /** A queue's first and last confirmed offset. */
   private record Range(long first, long last) {}
 }

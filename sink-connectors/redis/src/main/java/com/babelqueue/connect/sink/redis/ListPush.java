@@ -76,8 +76,9 @@ class ListPush {
   }
 
   /**
-   * Returns the push to write after the reply: the next push, or this push if it must be sent again
-   * in another form. After a refusal, returns empty and marks the later pushes' messages for retry.
+   * Returns the push to write after this reply: the next push, or this one again if its transaction
+   * must be replaced by a script. After a refusal, returns empty and marks the later pushes'
+   * messages for retry.
    */
   Optional<ListPush> following() {
     if (accepted) {
@@ -106,12 +107,14 @@ class ListPush {
     to.sendCommand(command());
   }
 
-  /** Returns the highest number of message arguments in any written command. */
+  /**
+   * Returns the argument count of the largest command written, counting only the messages'
+   * arguments.
+   */
   int largestCommand() {
     return arguments();
   }
 
-  /** Returns the command that pushes all added elements. */
   CommandArguments command() {
     return UncopiedArgument.addAll(new CommandArguments(push).add(list.getBytes(UTF_8)), elements);
   }

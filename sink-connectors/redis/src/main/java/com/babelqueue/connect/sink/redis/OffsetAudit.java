@@ -40,8 +40,8 @@ final class OffsetAudit implements LossDetection {
   private static final EscapingLogger LOG = EscapingLogger.of(OffsetAudit.class);
 
   /**
-   * The limit of stored offsets read per {@link #INTERVAL}, on average. Larger audits run less
-   * often.
+   * The limit of stored offsets read per {@link #INTERVAL}, on average. An audit that reads more
+   * offsets runs less often.
    */
   private static final int OFFSETS_PER_INTERVAL = 100;
 

@@ -154,8 +154,8 @@ class OncePush extends ListPush {
 
   @Override
   boolean read(Connection from) {
-    // Any other reply means that the script did not run, such as QUEUED after a proxy refused an
-    // EXEC.
+    // The script returns a number. Any other reply, such as QUEUED after a proxy refused an EXEC,
+    // means that it did not run.
     if (!(from.getOne() instanceof Long skipped)) {
       throw new JedisConnectionException("the server did not run the script");
     }

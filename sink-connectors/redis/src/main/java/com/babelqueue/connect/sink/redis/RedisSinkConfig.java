@@ -41,7 +41,7 @@ public final class RedisSinkConfig extends SinkConfig {
                   + "out is not the same as setting true: if unset, envelopes are framed, and "
                   + "ordinary messages (message.format raw or auto) are not.");
 
-  /** The largest element. The default is that of the server's {@code proto-max-bulk-len}. */
+  /** The default is that of the server's {@code proto-max-bulk-len}. */
   static final Setting<Integer> MAX_ELEMENT_BYTES =
       Setting.integer("redis.max.element.bytes", 512 * 1024 * 1024, Range.atLeast(1024))
           .low(
@@ -72,7 +72,6 @@ public final class RedisSinkConfig extends SinkConfig {
    */
   private static final int IN_FLIGHT = 10_000;
 
-  /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private final RedisSettings redis;

@@ -6,7 +6,6 @@ import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Clock;
 import java.util.Map;
 
-/** The task of {@link RedisSinkConnector}. */
 public final class RedisSinkTask extends BridgeSinkTask {
   @Override
   protected SinkConfig configure(Map<String, String> props) {

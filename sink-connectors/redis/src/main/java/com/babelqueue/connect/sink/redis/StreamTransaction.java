@@ -20,7 +20,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
  *
  * <p>The server discards all entries if it refuses an XADD or the EXEC (for memory, permission,
  * role or hash slot), or if the connection ends before EXEC. An error within EXEC rolls nothing
- * back, but XADD errors concern the key, so every later entry fails too. Used by the task's thread.
+ * back. The order is still kept, since an XADD error concerns the key and so fails every later
+ * entry too. Used by the task's thread.
  */
 final class StreamTransaction {
   private static final byte[] QUEUED = "QUEUED".getBytes(UTF_8);
@@ -60,7 +61,7 @@ final class StreamTransaction {
     return bytes;
   }
 
-  /** Returns the argument count of the largest entry. */
+  /** Returns the largest entry's argument count. */
   int largestCommand() {
     return largestCommand;
   }

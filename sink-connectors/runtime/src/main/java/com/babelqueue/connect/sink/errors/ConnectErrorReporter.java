@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The reporter returns a completed future both when there is nothing to write and when its
  * producer refused the record (CONNECT-17). With a dead-letter topic, Connect's JMX failure counter
- * shows whether the record was refused. Without JMX, a completed future counts as a refusal. So a
- * write that succeeds immediately is repeated, duplicating the dead letter; if that happens again,
- * the task fails.
+ * tells a refusal from a success. Without JMX, an already completed future counts as a refusal, and
+ * the record is reported again, which may duplicate its dead letter. A second refusal fails the
+ * task.
  */
 final class ConnectErrorReporter implements ErrantRecordHandler {
 
@@ -45,7 +45,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
 
   private final boolean hasTopic;
 
-  /** The error text that tells which settings would let the task continue. */
+  /** The end of the error message, naming the settings that would let the task continue. */
   private final String remedy;
 
   private final ErrorCounter unwritten;
@@ -136,7 +136,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     // The stack trace says nothing about the record, and could make the dead letter too large.
     reason.setStackTrace(new StackTraceElement[0]);
     try {
-      // take has already checked that there is a reporter.
+      // take() has already checked that there is a reporter.
       return Objects.requireNonNull(reporter).report(errant.record(), reason);
     } catch (RuntimeException e) {
       // Connect's reporter throws where errors.tolerance=none.

@@ -14,9 +14,9 @@ import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Passes each record to a retry or dead-letter topic as it was before the transforms. A retried or
- * redriven record passes the transforms again, which could otherwise filter it or change it twice.
- * Owned by the task thread.
+ * Writes the original record, as consumed before any transforms, to the retry or dead-letter topic.
+ * A retried or redriven record passes the transforms again, which could otherwise filter it or
+ * change it twice. Owned by the task thread.
  */
 final class ConsumedRecords implements ErrantRecordHandler {
   private final ErrantRecordHandler topic;

@@ -28,8 +28,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  */
 final class DeadLetterTopic implements ErrantRecordHandler {
   /**
-   * Headers that a dead letter drops: a redrive starts a new trace, and sets the replay bypass
-   * header only if configured (HDR-9).
+   * The headers removed from an envelope's dead letter. A redrive starts a new trace, and sets the
+   * replay bypass header only if configured (HDR-9).
    */
   private static final Set<String> DROPPED_HEADERS =
       Set.of(
@@ -82,8 +82,8 @@ final class DeadLetterTopic implements ErrantRecordHandler {
   }
 
   /**
-   * Adds the header that addresses a retry or redrive to this sink. It is omitted if the record
-   * will return to another work topic, which this sink might not read.
+   * Adds the header that addresses a retry or redrive to this sink. The header is omitted if the
+   * record will return to a topic other than the consumed one, which this sink might not read.
    */
   void nameOwner(ProducerRecord<byte[], byte[]> record, WorkTopic work) {
     record.headers().remove(ContractHeaders.SINK);

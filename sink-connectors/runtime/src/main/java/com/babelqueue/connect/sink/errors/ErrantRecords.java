@@ -46,7 +46,7 @@ public final class ErrantRecords {
   private final SinkMetrics metrics;
   private final RepeatedWarnings warnings;
 
-  /** The unconfirmed records, in the order in which they were reported. */
+  /** The records whose retry or dead letter is not yet written, oldest first. */
   private final Deque<Reported> reported = new ArrayDeque<>();
 
   public ErrantRecords(
@@ -130,12 +130,11 @@ public final class ErrantRecords {
     reported.addLast(new Reported(errant.origin(), entry, handler.take(errant)));
   }
 
-  /** Whether refused deliveries go to retry topics. */
   public boolean haveRetryTopics() {
     return retries != null;
   }
 
-  /** Gives a record whose delivery was refused to the retry topics, if {@link #haveRetryTopics}. */
+  /** Writes a refused record to its retry topic. Requires {@link #haveRetryTopics}. */
   public void addRefused(ErrantRecord refused, OffsetTracker.Entry entry) {
     reported.addLast(
         new Reported(refused.origin(), entry, Objects.requireNonNull(retries).take(refused)));
@@ -168,7 +167,7 @@ public final class ErrantRecords {
     return head != null && handler.isCompletedByOthers() && await(head, wait);
   }
 
-  /** Logs the remaining warning summaries. */
+  /** Logs the counts of suppressed warnings. */
   public void close() {
     warnings.close();
   }
@@ -203,6 +202,5 @@ public final class ErrantRecords {
     }
   }
 
-  /** A record whose write is pending. */
   private record Reported(RecordOrigin origin, OffsetTracker.Entry entry, Future<?> outcome) {}
 }

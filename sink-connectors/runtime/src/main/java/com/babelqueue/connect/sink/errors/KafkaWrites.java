@@ -35,7 +35,7 @@ public final class KafkaWrites {
 
   private final String task;
 
-  /** The writer, or null if the connector itself writes nothing to Kafka. */
+  /** Null if the connector itself writes nothing to Kafka. */
   private final @Nullable RecordWriter writer;
 
   private final OutcomeQueue outcomes;
@@ -160,7 +160,7 @@ public final class KafkaWrites {
   private void begin(TopicWrites topic, Write write) {
     inFlight++;
     try {
-      // The writer is not null, since callers add records only if arePossible().
+      // The writer is not null: callers check arePossible() before they add records.
       Objects.requireNonNull(writer)
           .write(write.record(), failure -> outcomes.add(() -> end(topic, write, failure)));
     } catch (BrokerException e) {
@@ -196,8 +196,8 @@ public final class KafkaWrites {
   }
 
   /**
-   * Fails a write. If the record is too large, it first tries the original record without the error
-   * details.
+   * Handles a write that cannot be retried. An oversized record is written again without the error
+   * details; otherwise the write fails.
    */
   private void giveUp(Write write, BrokerException failure) {
     ProducerRecord<byte[], byte[]> smaller = write.smaller();

@@ -69,7 +69,8 @@ public final class OwnTopics {
   }
 
   /**
-   * Returns an example of a retry or dead-letter topic that the connector would read too.
+   * Returns one of the connector's own retry or dead-letter topics that {@code topics.regex} also
+   * matches.
    *
    * @param topics the cluster's topics
    * @return empty if {@code topics.regex} matches no retry or dead-letter topic of a consumed topic

@@ -61,7 +61,6 @@ final class RepublishedRecord {
             record.headers()));
   }
 
-  /** Appends a BabelQueue contract header. */
   RepublishedRecord with(String name, String text) {
     headers.add(CarriedRecord.header(name, text.getBytes(UTF_8)));
     return this;

@@ -76,7 +76,8 @@ final class TopicWrites {
   }
 
   /**
-   * Records a failed write that will be retried. Writes that were in flight together count once.
+   * Records a failed write that will be retried. Writes that were in flight together advance the
+   * backoff only once.
    */
   void failed(long now, BrokerException failure) {
     inFlight--;

@@ -32,8 +32,8 @@ public record WorkTopic(String name, String consumed) {
   }
 
   /**
-   * Returns a tier's retry topic. It may be the consumed topic: the attempt limit prevents an
-   * endless loop.
+   * Returns a tier's retry topic. That may be the consumed topic, since {@code max.attempts}
+   * prevents an endless loop.
    */
   String retryTopic(int tier, RecordOrigin origin) {
     String named = new RetryTopic(name, tier).name();

@@ -1,6 +1,6 @@
 /**
- * Reads private members of Connect and of Kafka's consumer. Check this package when you upgrade
- * Kafka.
+ * Reads private fields of Connect and of Kafka's consumer by reflection. Check this package when
+ * you upgrade Kafka.
  */
 @NullMarked
 package com.babelqueue.connect.sink.internal;

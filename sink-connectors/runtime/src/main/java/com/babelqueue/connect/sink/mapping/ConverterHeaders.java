@@ -32,8 +32,8 @@ final class ConverterHeaders {
   }
 
   /**
-   * Whether a header names the schema of decoded data, and is not explicitly included. A worker's
-   * default converter can be detected only from the record's types (CONNECT-11).
+   * Whether a header names the schema of decoded data, and is not explicitly included. The record's
+   * types are checked too, since a task cannot see the worker's default converter (CONNECT-11).
    */
   boolean isStale(String name, SinkRecord record) {
     boolean stale =

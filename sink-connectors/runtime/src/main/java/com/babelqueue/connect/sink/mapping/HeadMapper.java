@@ -117,8 +117,8 @@ final class HeadMapper {
   }
 
   /**
-   * Builds the properties and headers for the format babelqueue, which never adapts the record's
-   * headers to the broker.
+   * Builds the properties and headers for {@code message.format=babelqueue}, which copies the
+   * record's headers without converting them for the broker.
    */
   private MessageHead withUnchangedHeaders(MessageProperties properties, List<NativeHeader> own) {
     if (overrides.isEmpty()) {

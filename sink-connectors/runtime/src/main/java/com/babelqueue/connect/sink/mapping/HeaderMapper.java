@@ -65,12 +65,11 @@ public final class HeaderMapper {
     this.renames = new HeaderRenames(config);
   }
 
-  /** Whether the BabelQueue contract defines this Kafka header. */
   public static boolean isOfContract(String name) {
     return OWNED.contains(name);
   }
 
-  /** The headers of a record in the format babelqueue, which are text or bytes. */
+  /** Returns a record's headers as text or bytes, for {@code message.format=babelqueue}. */
   List<NativeHeader> of(SinkRecord record) {
     Map<String, NativeHeader> last = new TreeMap<>();
     for (Header header : record.headers()) {
@@ -119,8 +118,8 @@ public final class HeaderMapper {
     for (Header header : record.headers()) {
       String name = header.key();
       if (bookkeeping.contains(name) && filter.carries(name) && isOfSender(name, record)) {
-        // The producer set this header, so keep the first value: the source appends its metadata
-        // header after the producer's.
+        // The original producer set a header with the name of a source's metadata header. Keep the
+        // first value, since the source appends its own after the producer's.
         last.putIfAbsent(name, new NativeHeader(name, plain(header.value(), false)));
         continue;
       }

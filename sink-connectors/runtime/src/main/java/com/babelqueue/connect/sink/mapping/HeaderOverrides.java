@@ -25,7 +25,7 @@ final class HeaderOverrides {
   }
 
   /**
-   * Changes a message's headers, which stay sorted.
+   * Applies the entries to a message's headers, keeping them sorted by name.
    *
    * @param typed whether header values may have types besides text and bytes
    */
@@ -46,7 +46,7 @@ final class HeaderOverrides {
     }
   }
 
-  /** Sets a header, and keeps the list sorted by name. */
+  /** Sets a header, keeping the list sorted. */
   static void put(List<NativeHeader> headers, String name, Object value) {
     headers.removeIf(header -> header.name().equals(name));
     headers.add(new NativeHeader(name, value));

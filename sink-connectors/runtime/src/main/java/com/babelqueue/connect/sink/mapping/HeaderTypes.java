@@ -91,7 +91,7 @@ public final class HeaderTypes {
     DOUBLE,
     BOOLEAN;
 
-    /** Parses a text, or returns null if it is not of this type. */
+    /** Returns null if the text is not of this type. */
     @Nullable Object read(String text) {
       try {
         return switch (this) {

@@ -169,7 +169,10 @@ public final class MessageMapper {
     return format == MessageFormat.BABELQUEUE ? RecordBody.of(record).bytes() : RawBody.of(record);
   }
 
-  /** Whether a tombstone stands for a message without a body, rather than a deletion. */
+  /**
+   * Whether a source created this null-valued record from a message without a body, so that it is
+   * no deletion.
+   */
   private boolean hadNoBody(SinkRecord record) {
     return format != MessageFormat.BABELQUEUE
         && BodyKind.NULL

@@ -16,15 +16,16 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders the templates of ids, properties and headers so that two records never render the same
- * topic, partition and offset (SINK-7). In a template with {@code ${offset}}, {@code ${topic}} is
- * the consumed topic. But if a transform renamed the topic and the new name is unambiguous, the new
- * name is used, since consumers have already stored ids that contain it. Immutable.
+ * Renders the templates of ids, properties and headers, keeping {@code
+ * ${topic}-${partition}-${offset}} unique when transforms merge topics (SINK-7). If a template has
+ * {@code ${offset}}, its {@code ${topic}} is the name before the transforms. The transformed name
+ * is kept where it is unambiguous, since consumers have already stored ids that contain it.
+ * Immutable.
  */
 final class PositionTemplates {
   /**
-   * The listed topics without return topics; empty with {@code topics.regex}, which may match any
-   * topic.
+   * The entries of {@code topics}, except return topics; empty with {@code topics.regex}, which may
+   * match any topic.
    */
   private final List<String> workTopics;
 
@@ -47,7 +48,7 @@ final class PositionTemplates {
     try {
       return transforms.renamesOf(topic);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      // Connect reports a router's bad replacement for the records that reach it.
+      // A router's replacement is invalid. Connect reports that when a record reaches the router.
       return List.of();
     }
   }

@@ -27,7 +27,10 @@ public final class RawBody {
 
   private RawBody() {}
 
-  /** Whether the value is Connect data, which is sent as JSON. */
+  /**
+   * Whether the value is Connect data, meaning anything but null, bytes or a string. Such values
+   * are sent as JSON.
+   */
   static boolean isData(@Nullable Object value) {
     return !(value == null
         || value instanceof byte[]

@@ -7,7 +7,9 @@ import com.babelqueue.connect.envelope.PayloadText;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a record's key like its value, so Connect data becomes JSON. Stateless. */
+/**
+ * Converts a record's key to text or bytes. Structured keys become JSON, as values do. Stateless.
+ */
 public final class RecordKey {
 
   private RecordKey() {}

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.sending;
 
 /**
- * The size of a backlog.
+ * The number and size of waiting messages.
  *
  * @param messages the number of messages
  * @param bytes their approximate size

@@ -10,9 +10,9 @@ import java.util.function.Predicate;
  * The messages of one destination, in the order in which they were accepted.
  *
  * <p>After a failure the queue is held (sends nothing) until its sends in flight have ended. Then
- * one message is resent, and more with each success. An exponential backoff applies only if nothing
- * was confirmed since sending last resumed. New messages follow once all earlier ones are
- * confirmed, so that nothing overtakes a message that is known to have failed.
+ * one message is resent, and the send window grows with each confirmation. An exponential backoff
+ * applies only if nothing was confirmed since sending last resumed. New messages follow once all
+ * earlier ones are confirmed, so that nothing overtakes a message that is known to have failed.
  *
  * <p>Owned by the task thread.
  */
@@ -33,10 +33,7 @@ final class DestinationQueue {
 
   private final Backoff backoff;
 
-  /**
-   * Whether the sender keeps later messages from overtaking a failed message; see {@link
-   * Sender#holdsBack}.
-   */
+  /** See {@link Sender#holdsBack}. */
   private final boolean holdsBack;
 
   private final SendOrder waiting = new SendOrder();
@@ -60,7 +57,10 @@ final class DestinationQueue {
    */
   private long heldUntil;
 
-  /** The sequence number up to which messages must be confirmed before new messages are sent. */
+  /**
+   * The highest sequence number sent before the last failure. Later messages wait until all up to
+   * it are confirmed.
+   */
   private long recoverUpTo = NOT_RECOVERING;
 
   /** The highest sequence number ever sent. */
@@ -118,7 +118,7 @@ final class DestinationQueue {
     return inFlightBytes;
   }
 
-  /** Takes the oldest message for an attempt. */
+  /** Removes the oldest waiting message, and counts it as in flight. */
   PendingMessage send(long now) {
     sentAt = now;
     PendingMessage head = waiting.remove();
@@ -201,10 +201,7 @@ final class DestinationQueue {
         || (inFlight > 0 && now - sentAt >= SILENCE);
   }
 
-  /**
-   * Releases the queue after a failed message is abandoned, since later messages need not wait for
-   * it.
-   */
+  /** Resumes sending at once, after the failed message has gone to a retry or dead-letter topic. */
   void gaveUp() {
     held = false;
     recoverUpTo = NOT_RECOVERING;

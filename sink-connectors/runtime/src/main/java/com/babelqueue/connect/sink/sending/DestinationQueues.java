@@ -29,8 +29,8 @@ final class DestinationQueues {
   private static final int MAX_IDLE_HISTORIES = 1_000;
 
   /**
-   * The initial send window in messages. It is small, since a full destination refuses the whole
-   * window.
+   * The initial send window in messages. It is small, since all messages in flight to a full
+   * destination must be resent.
    */
   private static final int FIRST_WINDOW = 32;
 
@@ -59,8 +59,8 @@ final class DestinationQueues {
    * @param backoffs creates each queue's backoff
    * @param holdsBack see {@link Sender#holdsBack}
    * @param dynamicRouting whether the destination or route varies by record. Send windows are then
-   *     unlimited until a refusal, since small windows would reorder messages whose routing keys
-   *     lead to one queue
+   *     unlimited until a refusal: different routing keys may lead to the same broker queue, and
+   *     separate small windows would reorder its messages
    */
   DestinationQueues(
       String task,
@@ -76,7 +76,6 @@ final class DestinationQueues {
     this.warnings = new RepeatedWarnings(LOG, ticker);
   }
 
-  /** The messages that wait to be sent. */
   Backlog backlog() {
     return new Backlog(messages, bytes);
   }
@@ -211,7 +210,7 @@ final class DestinationQueues {
     return accepted && now - acceptedAt < nanos;
   }
 
-  /** Logs the warning summaries that are due. */
+  /** Logs the counts of suppressed warnings, if due. */
   void logSums() {
     warnings.logSums();
   }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class DuplicateDetection {
   private static final EscapingLogger LOG = EscapingLogger.of(DuplicateDetection.class);
 
-  /** The deduplicator, or null without an idempotency store. */
+  /** Null without an idempotency store. */
   private final @Nullable Deduplicator<PendingMessage> deduplicator;
 
   private final StoreRetries store;
@@ -79,8 +79,8 @@ public final class DuplicateDetection {
   /**
    * Checks an accepted message for duplicates.
    *
-   * @return whether to send it now. Otherwise it is a skipped duplicate, or waits behind an earlier
-   *     message with the same id; {@link #succeeded} or {@link #failed} returns a waiting message
+   * @return true to send it now; false if it is a duplicate, or must wait for an unconfirmed
+   *     message with the same id, until {@link #succeeded} or {@link #failed} returns it
    */
   boolean admit(PendingMessage pending) {
     String id = pending.message.idempotencyKey();
@@ -159,7 +159,7 @@ public final class DuplicateDetection {
     return true;
   }
 
-  /** Returns how many messages wait for another with the same id. */
+  /** Counts the messages waiting behind one with the same id. */
   int waitingMessages() {
     return deduplicator == null ? 0 : deduplicator.waiting();
   }

@@ -38,7 +38,8 @@ final class InFlightSends {
   private long bytes;
 
   /**
-   * The monotonic time in ns since which the broker has been silent while messages were in flight.
+   * The monotonic time in ns of the last response or, if later, of the send that ended an idle
+   * period.
    */
   private long silentSince;
 
@@ -129,9 +130,9 @@ final class InFlightSends {
   }
 
   /**
-   * Returns the oldest attempt if its response is overdue, or null. While other attempts get
-   * responses the connection is alive, and resending over a new connection would only create
-   * duplicates.
+   * Returns the oldest attempt if its response is overdue, or null. The timeout is ten times longer
+   * while the connection is alive or other attempts get responses, since resending would then only
+   * create duplicates.
    *
    * @param alive whether the connection is otherwise known to be alive
    * @param timeoutFactor the multiplier of the timeout

@@ -33,10 +33,7 @@ public final class PendingMessage {
    */
   @Nullable Long failingSince;
 
-  /**
-   * How many messages {@link Suspects} last skipped to test whether this message breaks the
-   * connection.
-   */
+  /** How many messages, starting with this one, the last {@link Suspects} trial skipped. */
   int skippedInTrial;
 
   /**
@@ -59,7 +56,7 @@ public final class PendingMessage {
     this.entry = entry;
     this.message = message;
     this.sequence = sequence;
-    // Count the body twice if it is a copy of the record's value, as for text, a structure or an
+    // Count the body twice if the record holds a separate copy, as for a string, a struct or an
     // edited envelope.
     this.size =
         message.size() + (record.value() == (Object) message.body() ? 0 : message.body().length);

@@ -58,8 +58,8 @@ final class RefusedDeliveries {
   }
 
   /**
-   * Handles throttling. Throttling may affect the whole broker, so resending stops only while other
-   * destinations accept messages.
+   * Handles throttling. A dynamically routed record is given up only if other destinations accept
+   * messages meanwhile, since the whole broker may be throttled.
    */
   void busy(PendingMessage pending, String reason) {
     metrics.retried.increment();
@@ -113,7 +113,10 @@ final class RefusedDeliveries {
     }
   }
 
-  /** Moves a refused message to a retry topic, or else treats it like any failed send. */
+  /**
+   * Moves a refused message to a retry topic if {@code toTier}, and otherwise calls {@link
+   * #resendOrGiveUp}.
+   */
   private void refused(
       PendingMessage pending, RecordError error, boolean mayBlame, boolean toTier) {
     metrics.refused.increment();

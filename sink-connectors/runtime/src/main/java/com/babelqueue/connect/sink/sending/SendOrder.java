@@ -45,7 +45,6 @@ final class SendOrder {
         || (!fresh.isEmpty() && fresh.peekFirst().sequence < returned.peek().sequence);
   }
 
-  /** Removes a message, and returns whether it was there. */
   boolean remove(PendingMessage pending) {
     return returned.remove(pending) || fresh.remove(pending);
   }

@@ -55,7 +55,9 @@ public final class SendPipeline {
 
   private long sequence;
 
-  /** Whether the connection ends because the client threw an unexpected exception. */
+  /**
+   * Whether an unexpected exception from the broker's client caused the current connection loss.
+   */
   private boolean clientFailed;
 
   public SendPipeline(
@@ -154,12 +156,11 @@ public final class SendPipeline {
     return !inFlight.isEmpty();
   }
 
-  /** Returns the backlog that waits to be sent. */
   public Backlog waiting() {
     return queues.backlog().plus(duplicates.waitingMessages(), duplicates.waitingBytes());
   }
 
-  /** The backlog of the destinations that refuse messages or do not respond. */
+  /** See {@link DestinationQueues#blocked}. */
   public Backlog blocked() {
     return queues.blocked(ticker.getAsLong());
   }
@@ -271,7 +272,9 @@ public final class SendPipeline {
     }
   }
 
-  /** Replaces an abandoned message with its next waiting duplicate, if any. */
+  /**
+   * Queues the next waiting message with the same id, if any, since this message will not be sent.
+   */
   private void sendNextCopy(PendingMessage pending) {
     PendingMessage next = duplicates.failed(pending);
     if (next != null) {

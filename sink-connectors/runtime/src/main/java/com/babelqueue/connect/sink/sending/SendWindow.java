@@ -13,10 +13,9 @@ final class SendWindow {
   static final int WIDE = 1 << 20;
 
   /**
-   * The size below which the window counts as narrow. Above the threshold, a narrow window grows by
-   * half a message per round trip, and a larger window by one message per hundred confirmations. A
-   * full queue refuses about one window of messages, so this growth rate resends about 1% of
-   * messages.
+   * The size below which the window counts as narrow. Once doubling has ended, a narrow window
+   * grows by half a message per round trip, and a wider one by one message per hundred
+   * confirmations. So a queue that keeps filling up causes about 1% of messages to be resent.
    */
   private static final int NARROW = 50;
 
@@ -63,7 +62,7 @@ final class SendWindow {
     size = 1;
   }
 
-  /** Removes the limit. Called once refused messages are no longer resent. */
+  /** Removes the limit. Called when the refusal timeout has expired. */
   void widen() {
     size = WIDE;
   }

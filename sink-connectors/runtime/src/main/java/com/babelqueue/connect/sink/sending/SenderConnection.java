@@ -27,7 +27,7 @@ public final class SenderConnection {
   private static final EscapingLogger LOG = EscapingLogger.of(SenderConnection.class);
 
   /**
-   * How long a stop waits for the client to close. Together with the last commit's wait, it stays
+   * How long a stop waits for the client to close. This wait plus that of the last commit stays
    * under Connect's 5 s shutdown timeout.
    */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);

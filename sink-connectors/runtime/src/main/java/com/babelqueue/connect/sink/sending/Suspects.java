@@ -24,8 +24,8 @@ final class Suspects {
   private static final int MAX_ENDINGS = 2;
 
   /**
-   * The higher limit of connection losses after a trial, since a flapping broker may let a trial
-   * succeed by chance.
+   * The limit of connection losses after a successful trial. It is higher, since a flapping broker
+   * may let a trial succeed by chance.
    */
   private static final int MAX_ENDINGS_AFTER_TRIAL = 5;
 
@@ -77,8 +77,8 @@ final class Suspects {
           first.origin);
       return;
     }
-    // Count a trial only if a later message exists. Otherwise skipping just lets other destinations
-    // go first.
+    // Without a later message to this destination, skipping tests nothing and only lets other
+    // destinations go first, so do not record a trial.
     if (waiting.size() > 1) {
       first.failingSince = now;
       first.skippedInTrial = count;

@@ -26,7 +26,6 @@ public final class PropertyTemplates {
 
   private PropertyTemplates() {}
 
-  /** Returns the templates of the configured properties. */
   public static Map<MessageProperty, NameTemplate> of(AbstractConfig config) {
     Map<MessageProperty, NameTemplate> templates = new EnumMap<>(MessageProperty.class);
     for (MessageProperty property : SETTABLE) {

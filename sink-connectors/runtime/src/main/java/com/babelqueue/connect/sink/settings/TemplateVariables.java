@@ -7,7 +7,7 @@ import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.jspecify.annotations.Nullable;
 
-/** The variables of the templates in a sink's settings. */
+/** The names of the variables, such as {@code ${topic}}, that a sink's templates may use. */
 public final class TemplateVariables {
   public static final String TOPIC = "topic";
   public static final String QUEUE = "meta.queue";
@@ -39,7 +39,7 @@ public final class TemplateVariables {
 
   private TemplateVariables() {}
 
-  /** The template in a setting; null if it is not set. */
+  /** Parses a setting's template; null if unset. */
   public static @Nullable NameTemplate in(AbstractConfig config, String key) {
     String text = config.getString(key);
     return text == null ? null : NameTemplate.parse(key, text, ALL);

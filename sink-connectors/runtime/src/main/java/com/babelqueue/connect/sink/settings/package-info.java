@@ -1,6 +1,6 @@
 /**
- * The settings that have a syntax of their own. {@code SinkConfig} defines them and the runtime's
- * other packages apply them; this package depends on neither.
+ * Defines and parses the sink settings with their own syntax, such as templates. {@code SinkConfig}
+ * registers them and other packages apply them; this package depends on neither.
  */
 @NullMarked
 package com.babelqueue.connect.sink.settings;

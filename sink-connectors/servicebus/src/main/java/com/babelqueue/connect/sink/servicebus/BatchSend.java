@@ -34,7 +34,7 @@ final class BatchSend {
   private static final Duration THROTTLED_PAUSE = Duration.ofMillis(500);
 
   /**
-   * How often a throttled batch is retried before the engine backs off and restarts with one
+   * How many times a throttled batch is retried before the engine backs off and restarts with one
    * message.
    */
   private static final int THROTTLED_REPEATS = 6;

@@ -4,8 +4,8 @@ import com.azure.messaging.servicebus.ServiceBusSenderAsyncClient;
 import reactor.core.publisher.Mono;
 
 /**
- * The sender client of one queue or topic, and whether that entity uses sessions or partitions by
- * id. Owned by the session's thread.
+ * The sender client of one queue or topic, and whether that entity uses sessions or assigns
+ * partitions by message id. Owned by the session's thread.
  */
 final class EntityLink {
   final String name;

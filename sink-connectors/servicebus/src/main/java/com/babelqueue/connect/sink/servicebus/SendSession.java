@@ -27,8 +27,8 @@ import reactor.core.publisher.Mono;
  * from a different group, and turns the responses into outcomes.
  *
  * <p>The session's thread owns all state that is not marked as shared. The first outage or
- * misconfiguration ends the session: nothing more is sent, so that nothing overtakes, and the
- * engine resends the unconfirmed messages.
+ * misconfiguration ends the session: nothing more is sent, to keep the order, and the engine
+ * resends the unconfirmed messages.
  */
 final class SendSession implements AutoCloseable {
   /** The limit of open sender links. It is exceeded only while all links have messages to send. */

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceBusSender implements Sender {
   /**
-   * The cap on the send timeout. Multiplied by the maximum factor, it still fits an AMQP link's
-   * 32-bit timeout in ms.
+   * The cap on the send timeout, so that {@link #MAX_TIMEOUT_FACTOR} times as many ms still fit an
+   * AMQP link's 32-bit timeout.
    */
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 

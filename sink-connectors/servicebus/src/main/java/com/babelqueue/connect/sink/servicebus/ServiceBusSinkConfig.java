@@ -76,8 +76,8 @@ public final class ServiceBusSinkConfig extends SinkConfig {
           .low("Reply to", "The ReplyTo field of each message: the address for replies.");
 
   /**
-   * The batch size in bytes. The maximum is a Premium namespace's batch limit, even if single
-   * messages may be larger.
+   * The maximum is the Premium tier's batch limit, which is lower than its limit for a single
+   * message.
    */
   static final Setting<Integer> BATCH_BYTES =
       Setting.integer("servicebus.batch.bytes", 1024 * 1024, Range.between(1024, 1024 * 1024))
@@ -87,8 +87,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                   + " KB on the Standard tier). A larger message is sent alone.");
 
   /**
-   * The limit of concurrent batches. The default sustains throughput at about 20 ms latency when
-   * every message has its own session.
+   * The default sustains throughput at about 20 ms latency when every message has its own session.
    */
   static final Setting<Integer> SEND_CONCURRENCY =
       Setting.integer("servicebus.send.concurrency", 64, Range.between(1, 1_000))
@@ -104,7 +103,6 @@ public final class ServiceBusSinkConfig extends SinkConfig {
    */
   private static final int IN_FLIGHT = 10_000;
 
-  /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private final ServiceBusSettings settings;

@@ -6,7 +6,6 @@ import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Clock;
 import java.util.Map;
 
-/** The task of {@link ServiceBusSinkConnector}. */
 public final class ServiceBusSinkTask extends BridgeSinkTask {
   @Override
   protected SinkConfig configure(Map<String, String> props) {

@@ -14,8 +14,8 @@ final class SplitBatch {
   }
 
   /**
-   * Counts an accepted message. If all messages are accepted singly, batching caused the refusal,
-   * which may show that the entity partitions by message id.
+   * Counts an accepted message. If all are accepted singly and {@code mayPartitionById} is set, the
+   * entity is assumed to partition by message id.
    */
   void sentTo(EntityLink entity) {
     unsent--;

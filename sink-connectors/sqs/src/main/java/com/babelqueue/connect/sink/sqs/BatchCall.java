@@ -28,7 +28,7 @@ import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
  * content.
  */
 final class BatchCall {
-  /** This connector's reason codes for some of SQS's error codes. */
+  /** The dead-letter reasons, by SQS error code. Any other code is used as the reason itself. */
   private static final Map<String, String> REASONS =
       Map.of(
           "MessageTooLong", "too_large",

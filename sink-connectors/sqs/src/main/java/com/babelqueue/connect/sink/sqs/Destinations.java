@@ -117,8 +117,8 @@ final class Destinations implements AutoCloseable {
   }
 
   /**
-   * Whether a record's queue, which SQS no longer finds, is certainly missing and not just
-   * forbidden.
+   * Whether a record's queue, which SQS no longer finds, is certainly missing, rather than hidden
+   * by a missing permission.
    */
   boolean isSurelyMissing(Send send) throws BrokerException {
     return clients.isSurelyMissing(

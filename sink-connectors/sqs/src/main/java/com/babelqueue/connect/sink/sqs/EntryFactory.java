@@ -128,8 +128,8 @@ final class EntryFactory {
           : SqsProjection.of(message.envelope(), headers);
     }
     SqsProjection plain = SqsProjection.ofRaw(headers);
-    // Do not pack just to keep the original message id: with ten attributes, the packed attribute
-    // would displace one that the consumer needs.
+    // Do not pack if only the original message id was dropped: SQS allows ten attributes, so
+    // bq-packed would displace one that the consumer needs.
     boolean suffices =
         plain.dropped().isEmpty() || (config.packsRawByDefault() && plain.dropsOnlyTheId());
     return !packs || (suffices && encoded == null)
@@ -176,8 +176,8 @@ final class EntryFactory {
   }
 
   /**
-   * Returns the configured deduplication id, or the record's unique default id if the template has
-   * no value.
+   * Returns the configured deduplication id, or {@link OutboundMessage#deduplicationId} if the
+   * template has no value.
    */
   private String deduplicationId(OutboundMessage message) {
     String id =

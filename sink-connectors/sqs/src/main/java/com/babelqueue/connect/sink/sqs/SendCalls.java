@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * thread fills a batch only when it is free to send it, so batches are as full as the load allows
  * and none waits for a timer.
  *
- * <p>The first {@link BatchCall} that throws counts as a lost connection: nothing more is sent, so
- * that nothing overtakes, and the engine resends the unconfirmed messages. The failure is reported
- * once the other calls have ended, since the engine would otherwise abandon those calls and send
- * their messages twice. The task thread adds messages; the pool's threads report outcomes.
+ * <p>The first {@link BatchCall} that throws counts as a lost connection: nothing more is sent, to
+ * keep the order, and the engine resends the unconfirmed messages. The failure is reported once the
+ * other calls have ended, since the engine would otherwise abandon those calls and send their
+ * messages twice. The task thread adds messages; the pool's threads report outcomes.
  */
 final class SendCalls implements AutoCloseable {
   /** The initial backoff before a throttled message is resent; it doubles each time. */
@@ -53,7 +53,7 @@ final class SendCalls implements AutoCloseable {
   /** How many of the running threads are in a call. Guarded by lock. */
   private int sending;
 
-  /** Whether {@link #close} was called. Guarded by lock. */
+  /** Guarded by lock. */
   private boolean closed;
 
   /** The failure that ended the session, or null. Guarded by lock. */
@@ -129,8 +129,8 @@ final class SendCalls implements AutoCloseable {
   }
 
   /**
-   * Resends throttled messages while their groups wait. Returning them to the engine would stall
-   * the whole queue each time, and SQS may throttle a tenth of all messages.
+   * Resends throttled messages, while later messages of their groups wait. Returning them to the
+   * engine would stall the whole queue each time, and SQS may throttle a tenth of all messages.
    *
    * @return the messages that still failed
    */
@@ -152,7 +152,7 @@ final class SendCalls implements AutoCloseable {
   }
 
   /**
-   * Starts the next batch, or returns null if this thread is not needed. The last thread to leave
+   * Starts the next batch, or returns null if this thread is not needed. The last running thread
    * reports any failure.
    */
   private @Nullable Started next() {

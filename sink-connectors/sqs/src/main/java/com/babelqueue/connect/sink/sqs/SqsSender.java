@@ -47,7 +47,7 @@ final class SqsSender implements Sender {
 
   private int timeoutFactor = 1;
 
-  /** The current session, or null while closed. */
+  /** Null while closed. */
   private @Nullable Session session;
 
   SqsSender(SqsSinkConfig config, Clock clock) {
@@ -147,6 +147,5 @@ final class SqsSender implements Sender {
     }
   }
 
-  /** The resources of one connection. */
   private record Session(SqsClients clients, Destinations destinations, SendCalls calls) {}
 }

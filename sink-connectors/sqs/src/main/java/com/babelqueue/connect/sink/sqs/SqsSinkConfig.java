@@ -78,7 +78,7 @@ public final class SqsSinkConfig extends SinkConfig {
                   + "same as setting false: if unset, ordinary messages (message.format raw or "
                   + "auto) are packed where needed, and envelopes are not.");
 
-  /** The batch size, whose maximum is SQS's limit for all messages of a batch together. */
+  /** The maximum is SQS's limit for all messages of a batch together. */
   static final Setting<Integer> BATCH_BYTES =
       Setting.integer("sqs.batch.bytes", QUEUE_DECIDES, Range.between(0, 1024 * 1024))
           .low(
@@ -86,10 +86,7 @@ public final class SqsSinkConfig extends SinkConfig {
               "The byte limit of a batch of up to ten messages, attributes included; 0 "
                   + "means the queue's MaximumMessageSize. A larger message is sent alone.");
 
-  /**
-   * The limit of concurrent batches. The default allows about 30,000 messages a second at 20 ms a
-   * call.
-   */
+  /** The default allows about 30,000 messages a second at 20 ms a call. */
   static final Setting<Integer> SEND_THREADS =
       Setting.integer("sqs.send.threads", 64, Range.between(1, 256))
           .low(
@@ -97,7 +94,6 @@ public final class SqsSinkConfig extends SinkConfig {
               "The limit of concurrent batches. A low sqs.max.connections reduces it, but "
                   + "not below 16. A FIFO message group is in only one batch at a time.");
 
-  /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private final SqsSettings settings;
