@@ -20,17 +20,14 @@ public final class ArtemisSourceConfig extends SourceConfig {
       Setting.list("artemis.queues", NO_DEFAULT_VALUE, new QueueNames())
           .high(
               "Queues",
-              "The anycast queues to read, or fully qualified queues as address::queue. The queues are assigned to "
-                  + "at most tasks.max tasks. A wildcard such as orders-* also matches queues created "
-                  + "later, but by default not the broker's dead-letter or expiry queues. With auto-create-queues, the broker's "
-                  + "default, a mistyped name creates a queue. A redelivery-delay on the address also delays messages that a paused or stopped connector releases, so later messages overtake them.");
+              "The anycast queues to read, or any queue as address::queue, assigned to at most tasks.max tasks. A wildcard such as orders-* also matches queues created "
+                  + "later, but by default not the broker's dead-letter or expiry queues. By default the broker creates a queue for a mistyped name (auto-create-queues). If the address has a redelivery-delay, later messages overtake those that a paused or stopped connector requeues.");
 
   static final Setting<String> SUBSCRIPTION =
       Setting.text("artemis.subscription", null, new NonEmptyString())
           .medium(
               "Subscription",
-              "The shared durable subscription for reading the topics (multicast addresses) in artemis.queues. Its queue is named SUBSCRIPTION.TOPIC:global. Other consumers of "
-                  + "the subscription share its messages. The subscription is created at the first start and outlives the connector: delete its queue when you delete the connector, or the queue keeps growing.");
+              "The name of a shared durable subscription. If set, artemis.queues lists topics (multicast addresses). The first start creates the queue SUBSCRIPTION.TOPIC:global for each topic. Other consumers of the subscription share its messages. When you delete the connector, delete these queues too, or they keep growing.");
 
   static final Setting<String> SELECTOR =
       Setting.text("artemis.selector", null, new NonEmptyString())

@@ -34,7 +34,7 @@ final class BrokerManagement implements AutoCloseable {
       ArtemisConnections.needArtemis(
           connection,
           ArtemisSourceConfig.QUEUES.key(),
-          "lists no queues: name the queues one by one");
+          "cannot list its queues; name the queues one by one");
       try (BrokerManagement management = new BrokerManagement(connection)) {
         return query.ask(management);
       }

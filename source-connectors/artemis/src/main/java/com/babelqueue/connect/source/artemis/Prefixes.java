@@ -33,7 +33,9 @@ final class Prefixes {
     Attachment attachment = config.attachment();
     if (attachment.toTopics()) {
       ArtemisConnections.needArtemis(
-          connection, ArtemisSourceConfig.SUBSCRIPTION.key(), "shares no subscriptions over AMQP");
+          connection,
+          ArtemisSourceConfig.SUBSCRIPTION.key(),
+          "has no shared subscriptions over AMQP; remove this setting and read queues instead");
     }
     List<String> prefixed =
         config.queues().stream()
@@ -42,7 +44,9 @@ final class Prefixes {
     for (String name : prefixed) {
       if (DestinationName.parse(name).type() == RoutingType.MULTICAST) {
         ArtemisConnections.needArtemis(
-            connection, SETTING, "shares no subscriptions over AMQP, so name a queue for " + name);
+            connection,
+            SETTING,
+            "has no shared subscriptions over AMQP; name a queue instead of " + name);
       }
     }
     // ActiveMQ Classic interprets these prefixes itself.

@@ -45,10 +45,7 @@ public final class PulsarSourceConfig extends SourceConfig {
       Setting.list("pulsar.topics", List.of(), PulsarTopic.LIST)
           .high(
               "Topics",
-              "The topics to read, partitioned or not, as orders, tenant/namespace/orders or "
-                  + "persistent://tenant/namespace/orders. The topics are assigned to at most tasks.max tasks. In "
-                  + "templates, ${queue} is the last part of the name. max.in.flight.messages must allow three messages per partition. A task with ten or more topics may exceed that limit by two messages per topic and three per partition. Set this or "
-                  + "pulsar.topics.pattern.");
+              "The topics to read, assigned to at most tasks.max tasks; set this or pulsar.topics.pattern. Write orders, tenant/namespace/orders or persistent://tenant/namespace/orders; in each case ${queue} is orders. max.in.flight.messages must be at least three times the number of partitions. A task with ten or more topics may exceed that limit by two messages per topic and three per partition.");
 
   private static final StrictValidator PATTERN =
       ValueCheck.ofText("a regular expression", PulsarSourceConfig::compile)
@@ -76,8 +73,7 @@ public final class PulsarSourceConfig extends SourceConfig {
           .medium(
               "Subscription type",
               "How consumers share the subscription: Shared (round-robin), Key_Shared (one consumer per key), "
-                  + "Failover (one active, others stand by) or Exclusive (only one). Only Shared and Key_Shared let several tasks share a partition or unpartitioned topic, "
-                  + "but their redeliveries are out of order. With exactly.once.support=required, only Exclusive (then the default) and Failover are allowed.");
+                  + "Failover (one active, others stand by) or Exclusive (only one). Only Shared and Key_Shared let several tasks share a partition or unpartitioned topic; both redeliver out of order. With exactly.once.support=required, the default is Exclusive, and the only alternative is Failover.");
 
   private static final Setting<String> INITIAL_POSITION =
       Setting.text("pulsar.subscription.initial.position", "earliest", POSITIONS)
@@ -91,8 +87,7 @@ public final class PulsarSourceConfig extends SourceConfig {
       Setting.integer("pulsar.max.unacked.messages", 50_000, Range.atLeast(0))
           .low(
               "Broker's unacknowledged limit",
-              "The cluster's maxUnackedMessagesPerConsumer; 0 is unlimited. "
-                  + "max.in.flight.messages must be lower, or the cluster would stop delivering before the connector reaches its limit. "
+              "Set this to the cluster's maxUnackedMessagesPerConsumer; 0 is unlimited. Validation requires max.in.flight.messages to be lower, since the cluster stops delivering at this limit. "
                   + "Prefetched messages count towards both limits. A producer's batch arrives whole, and may exceed the limits.");
 
   /**

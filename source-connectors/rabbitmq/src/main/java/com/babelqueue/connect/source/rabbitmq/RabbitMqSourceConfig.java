@@ -26,8 +26,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
           .high(
               "Queues",
               "The queues to read, assigned to at most tasks.max tasks. A wildcard such as "
-                  + "orders-* matches the queues of the virtual host, including those created later, "
-                  + "but by default not the broker's dead-letter queues. A wildcard needs rabbitmq.management.url.");
+                  + "orders-* needs rabbitmq.management.url, and also matches queues created later in the virtual host. Wildcards skip exclusive, auto-delete and delay queues, and by default dead-letter queues.");
 
   static final Setting<String> MANAGEMENT_URL =
       Setting.text("rabbitmq.management.url", null, new HttpAddress())
@@ -46,13 +45,13 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.flag("rabbitmq.dead.letters.by.policy", false)
           .low(
               "Dead letters by policy",
-              "Declares that a RabbitMQ policy, which clients cannot see, gives the queues a dead-letter exchange. Without such an exchange, RabbitMQ drops rejected messages. If false and "
+              "Set to true if a RabbitMQ policy gives the queues a dead-letter exchange; clients cannot see policies. Without that exchange, RabbitMQ drops rejected messages. If this is false and "
                   + POISON_POLICY
                   + ", "
                   + OVERSIZE_POLICY
                   + " or "
                   + DROPPED_RECORDS
-                  + " is reject, each queue needs the argument x-dead-letter-exchange. True also silences the warning that quorum queues drop messages at their delivery limit.");
+                  + " is reject, each queue needs the argument x-dead-letter-exchange. True also silences the warning about quorum queues' delivery limit.");
 
   static final Setting<String> DELIVERY_LIMIT_BY_POLICY =
       Setting.text("rabbitmq.delivery.limit.by.policy", "", DeliveryLimit.VALIDATOR)

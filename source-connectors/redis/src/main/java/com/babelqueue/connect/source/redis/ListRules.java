@@ -56,7 +56,7 @@ final class ListRules {
             RedisSourceConfig.DEAD_LETTER_LIST.key(),
             "List "
                 + lists.deadLetter()
-                + " is read by this connector; dead letters would circle back into the connector; choose another list");
+                + " is read by this connector, so dead letters would be read again; choose another list");
         return;
       }
     }

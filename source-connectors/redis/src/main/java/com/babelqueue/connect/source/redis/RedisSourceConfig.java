@@ -43,16 +43,14 @@ public final class RedisSourceConfig extends SourceConfig {
               ListTemplate.VALIDATOR)
           .low(
               "Processing list",
-              "The list that holds a queue's messages in flight; ${reader} numbers the tasks that read the queue, from 0. Nobody else may use the list: a starting task requeues everything in it and in removed tasks' lists. In a cluster the list must share the queue's hash slot, as in "
+              "The list that holds a queue's messages in flight; ${reader} numbers the tasks that read the queue, from 0. Nobody else may use the list: a starting task recovers everything in it, and in the lists of removed tasks. In a cluster the list must share the queue's hash slot, as in "
                   + "{${queue}}:processing:${connector}-${reader}.");
 
   static final Setting<String> DEAD_LETTER_LIST =
       Setting.text("redis.dead.letter.list", ListTemplate.QUEUE + ".dlq", ListTemplate.VALIDATOR)
           .low(
               "Dead-letter list",
-              "The list (for streams, the stream) for messages that poison.policy, oversize.policy or dropped.records "
-                  + "rejects. Elements are moved "
-                  + "unchanged. In a cluster the list must share the queue's hash slot, as in {${queue}}.dlq.");
+              "The list or stream that receives the messages rejected by poison.policy, oversize.policy or dropped.records. Messages are moved unchanged. In a cluster the list must share the queue's hash slot, as in {${queue}}.dlq.");
 
   private static final Setting<String> STREAM_GROUP =
       Setting.text("redis.stream.group", "")
@@ -90,7 +88,7 @@ public final class RedisSourceConfig extends SourceConfig {
       Setting.flag(LaravelQueue.SETTING, false)
           .medium(
               "Laravel",
-              "Whether the queues belong to Laravel's Redis driver. The key of Laravel's queue orders is queues:orders, preceded by the application's key prefix. The source reads a delayed job when it is due, and Laravel's workers may read the same queue.");
+              "Whether the queues belong to Laravel's Redis driver. For a Laravel queue named orders, the key is the application's prefix plus queues:orders. The source reads a delayed job when it is due, and Laravel's workers may read the same queue.");
 
   /**
    * The default of {@code max.in.flight.messages}. Each message stays in flight for at least two

@@ -223,9 +223,11 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
     if (rejectionExplained.compareAndSet(false, true)) {
       ResolvedQueue queue = Receipt.of(deliveries.get(0)).queue();
       LOG.warn(
-          "Rejected messages stay in queue {} until its redrive policy moves them{}",
+          "Rejected messages stay in queue {}{}",
           queue.name(),
-          queue.redrives() ? "" : "; it has no redrive policy, so they are redelivered for ever");
+          queue.redrives()
+              ? " until its redrive policy moves them"
+              : " and are redelivered for ever, since it has no redrive policy; add one");
     }
     return List.of();
   }

@@ -34,8 +34,7 @@ public final class SqsSourceConfig extends SourceConfig {
           .as(Duration::ofSeconds)
           .low(
               "Long polling",
-              "The longest wait of a long poll, in seconds. AWS charges for empty polls too. The wait starts at one second and doubles while responses stay empty, unless a task reads more than 16 queues. A message delivered to the open long poll of a"
-                  + " stopped task stays invisible for the visibility timeout; a value of 1 avoids that.");
+              "The longest wait of a long poll, in seconds. AWS charges for empty polls too. The wait starts at one second and doubles while responses stay empty; a task with over 16 queues starts at this value. A message that SQS gives to a stopped task's open poll is delayed by the visibility timeout; a value of 1 avoids that.");
 
   /** The visibility timeout, up to SQS's 12-hour limit. */
   static final Setting<Duration> VISIBILITY_TIMEOUT =
