@@ -34,7 +34,7 @@ final class LossLog {
       logged.put(loss, count);
       warnings.warn(
           loss.name(),
-          "Task {}: messages were {}, {} since the task started; {}",
+          "Task {}: messages were {} ({} since the task started); {}",
           task,
           loss.event(),
           count,

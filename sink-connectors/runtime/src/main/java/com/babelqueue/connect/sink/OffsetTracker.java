@@ -40,7 +40,7 @@ public final class OffsetTracker {
     Partition partition = partitions.computeIfAbsent(origin.partition(), name -> new Partition());
     if (origin.offset() <= partition.highest) {
       LOG.warn(
-          "The record at {} arrived after offset {}: the consumer has rewound, so the "
+          "The record at {} arrived after offset {}: the consumer has rewound, as when a topic is truncated or recreated. The "
               + "task continues from that record",
           origin,
           partition.highest);

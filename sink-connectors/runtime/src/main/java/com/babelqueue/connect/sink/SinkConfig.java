@@ -52,9 +52,9 @@ public abstract class SinkConfig extends BridgeConfig {
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
       inFlightBytesSetting(
-          "The limit in bytes of one task's messages. Unconfirmed messages may use an "
-              + "eighth, queued messages a quarter, and messages for blocked destinations "
-              + "half. Each share is at least 4 MiB, but never above this limit. A single "
+          "The limit in bytes of the messages that a task holds. Unconfirmed ones may use an "
+              + "eighth, unsent ones a quarter, and those waiting for a full or unresponsive destination "
+              + "half. Each share is at least 4 MiB if this limit allows. A single "
               + "larger message is sent alone.");
 
   public static final Setting<Integer> MAX_RATE =
@@ -68,34 +68,32 @@ public abstract class SinkConfig extends BridgeConfig {
           .as(Duration::ofMillis)
           .low(
               "Confirmation timeout",
-              "How long in ms the task waits for a confirmation before it reconnects and resends "
-                  + "the unconfirmed messages, one at a time at first and with a longer timeout. While "
-                  + "heartbeats or other confirmations arrive, the task waits ten times as long.");
+              "How long in ms the task waits for a confirmation before it reconnects and"
+                  + " resends the unconfirmed messages. While heartbeats or other confirmations"
+                  + " show that the broker is alive, the task waits ten times as long.");
 
   public static final Setting<Duration> REFUSED_TIMEOUT =
       Setting.number("refused.timeout.ms", 300_000, Range.atLeast(0))
           .as(Duration::ofMillis)
           .medium(
               "Refusal timeout",
-              "How long in ms a queue, exchange or topic may keep refusing all messages. "
-                  + "After that, each dynamically routed record gets one more attempt and is then"
-                  + " dead-lettered. A destination that is fixed or depends only on the topic may"
-                  + " stay full or busy indefinitely; a missing fixed destination fails the task "
-                  + "after this time. Other destinations continue until the backlog is full "
-                  + "(20000 records by default); then the partition waits. A message that keeps "
-                  + "breaking the connection for this long may be overtaken by a later one; see "
-                  + "docs/delivery.md.");
+              "How long in ms the task keeps resending to a queue, exchange or topic that"
+                  + " accepts nothing. After that, a missing route or permission fails the task,"
+                  + " or dead-letters the record if the destination or routing key is a template."
+                  + " A full or throttled destination is retried indefinitely, unless the record's"
+                  + " content chose it. With retry.tiers, refused records go to retry topics"
+                  + " instead. See docs/delivery.md.");
 
   public static final Setting<Delivery> DELIVERY =
       Setting.oneOf(Keys.DELIVERY, Delivery.AT_LEAST_ONCE)
           .medium(
               "Delivery guarantee",
-              "How often a record may arrive. at-least-once allows duplicates after a crash or a lost"
-                  + " connection; effectively-once prevents them within the broker's deduplication window. Support"
-                  + " varies by broker; see docs/exactly-once.md. effectively-once and exactly-once need "
-                  + "consumer.override.isolation.level=read_committed, and on Redis, Pulsar and Artemis also "
-                  + KafkaSettings.BOOTSTRAP_SERVERS
-                  + ".");
+              "Whether a record may arrive twice. at-least-once allows duplicates after a"
+                  + " crash or a lost connection. effectively-once (SQS, Service Bus, Artemis)"
+                  + " prevents them within the broker's deduplication window; Redis and Pulsar"
+                  + " need exactly-once instead. These two guarantees require"
+                  + " consumer.override.isolation.level=read_committed, and on Redis, Pulsar and"
+                  + " Artemis also kafka.bootstrap.servers. See docs/exactly-once.md.");
 
   public static final Setting<NullValues> NULL_VALUES =
       Setting.oneOf(Keys.NULL_VALUES, NullValues.SKIP)
@@ -156,7 +154,9 @@ public abstract class SinkConfig extends BridgeConfig {
                   SinkConfig::checkWorkTopics))
           .low(
               "Work topics",
-              "The topics that a record may name as its origin in the header bq-original-topic. Retry and dead-letter topics are named after that origin if it is listed, and otherwise after the consumed topic.");
+              "The topics that a record's header bq-original-topic may name. If the header"
+                  + " names one of them, the record's retry and dead-letter topics are named after"
+                  + " that topic instead of the consumed topic.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(

@@ -73,8 +73,9 @@ public final class ArtemisSinkConfig extends SinkConfig {
       Setting.flag("artemis.core.message.ids", true)
           .low(
               "Ids for Core consumers",
-              "Whether a message id that came from an Artemis Core producer is sent as an AMQP uuid, which Core consumers"
-                  + " need to see the same JMSMessageID. Set false for AMQP consumers, which see the original id only if it is sent as text.");
+              "Whether a message id from an Artemis Core producer is sent as an AMQP uuid,"
+                  + " so that Core consumers see the original JMSMessageID. Set false for AMQP"
+                  + " consumers, which see the original id only if it is sent as text.");
 
   /** The maximum time to live. The client adds it to the current time, which must not overflow. */
   private static final long MAX_TIME_TO_LIVE = Long.MAX_VALUE / 2;

@@ -60,10 +60,10 @@ public final class PulsarSinkConfig extends SinkConfig {
       Setting.flag("pulsar.schema.validation", false)
           .medium(
               "Write under the topic's schema",
-              "Whether each body is validated against its Pulsar schema. A schema in the "
-                  + "header pulsar.schema is always used; if true, other records get the topic's "
-                  + "latest schema. Bodies are sent unchanged. Needed where the namespace "
-                  + "enforces schema validation. A record that does not match is dead-lettered.");
+              "Whether each body is checked against the schema in its header pulsar.schema,"
+                  + " or else the topic's latest schema. A record that does not match is"
+                  + " dead-lettered; other bodies are sent unchanged. Set true if the namespace"
+                  + " enforces schema validation.");
 
   static final Setting<BatchingMode> BATCHING =
       Setting.oneOf("pulsar.batching", BatchingMode.TOPIC)

@@ -82,7 +82,7 @@ final class TopicSchemas {
         && !message.isRaw()
         && message.properties().get(MessageProperty.GROUP) == null) {
       return Choice.refused(
-          "the message's KeyValue schema needs the message's key; set message.format=raw on source and sink");
+          "the KeyValue schema keeps part of the data in the message key, which this envelope lacks; set message.format=raw on source and sink");
     }
     if (message.properties().bodyKind() == BodyKind.NULL
         || choice.check().accepts(message.body())) {

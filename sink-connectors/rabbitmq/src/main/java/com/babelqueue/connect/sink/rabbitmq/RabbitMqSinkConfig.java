@@ -72,11 +72,11 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.oneOf("rabbitmq.delay", DelayMode.NONE)
           .medium(
               "Delays",
-              "How messages are delayed. none dead-letters a delayed record with the reason"
-                  + " delay. exchange uses the x-delayed-message plugin. queue uses a durable "
-                  + "queue <queue>.delay.<ms> whose messages expire into the destination. quorum "
-                  + "uses a quorum queue <queue>.quorum.delay.<ms>, which also keeps messages "
-                  + "while the destination is full or missing.");
+              "How messages are delayed. With none, a record that asks for a delay is"
+                  + " dead-lettered. exchange uses the x-delayed-message plugin. queue uses a"
+                  + " durable queue <queue>.delay.<ms> whose messages expire into the destination."
+                  + " quorum uses a quorum queue <queue>.quorum.delay.<ms>, which also keeps"
+                  + " messages while the destination is full or missing.");
 
   static final Setting<String> DELAY_EXCHANGE =
       Setting.text("rabbitmq.delay.exchange", null, new ConfigDef.NonEmptyString())

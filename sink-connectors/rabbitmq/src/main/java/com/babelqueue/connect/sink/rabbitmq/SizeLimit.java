@@ -40,7 +40,11 @@ final class SizeLimit {
     if (body.length > largest) {
       throw new UnfitMessageException(
           TOO_LARGE,
-          "the body has " + body.length + " bytes, more than the " + largest + " allowed");
+          "the body has "
+              + body.length
+              + " bytes, more than the "
+              + largest
+              + " allowed by rabbitmq.max.message.bytes or the broker's max_message_size");
     }
     if (frameMax > 0 && HeaderFrame.size(properties) > frameMax) {
       throw new UnfitMessageException(

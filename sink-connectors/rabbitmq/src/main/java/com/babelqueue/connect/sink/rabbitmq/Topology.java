@@ -171,7 +171,8 @@ final class Topology {
     }
     if (!queues.hasCapacityFor(name)) {
       throw new UnfitMessageException(
-          Routing.DELAY, "queue " + name + " would exceed " + RabbitMqSinkConfig.DELAY_QUEUES_MAX);
+          Routing.DELAY,
+          "declaring delay queue " + name + " would exceed " + RabbitMqSinkConfig.DELAY_QUEUES_MAX);
     }
     try {
       // Check the destination first: a message that expires into a missing queue is lost.

@@ -249,8 +249,9 @@ final class ListSender implements Sender {
     } else if (element.length > maxElementBytes) {
       send.rejected(
           "too_large",
-          element.length
-              + " bytes are more than "
+          "the message has "
+              + element.length
+              + " bytes, more than "
               + RedisSinkConfig.MAX_ELEMENT_BYTES
               + " allows ("
               + maxElementBytes

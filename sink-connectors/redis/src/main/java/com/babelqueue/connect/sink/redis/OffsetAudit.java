@@ -118,7 +118,7 @@ final class OffsetAudit implements LossDetection {
       if (!warnedOfPermission) {
         warnedOfPermission = true;
         LOG.warn(
-            "Kafka does not let the user of kafka.client.* read the offsets of group {}, so messages that Redis loses in a failover during a restart of this task are not sent again."
+            "The Kafka user in kafka.client.* may not read the offsets of group {}. If Redis loses messages in a failover while this task restarts, they are not sent again."
                 + " Grant Describe on the group",
             config.group());
       }
@@ -226,8 +226,8 @@ final class OffsetAudit implements LossDetection {
     OptionalLong from = query.confirmed.lost(query.queue, gap.stored);
     if (from.isEmpty()) {
       LOG.warn(
-          "Redis no longer has the offsets of {} for queue {}: Redis was emptied or replaced. Nothing"
-              + " is sent again; to replay records, reset the connector's offsets",
+          "Redis no longer has the offsets of {} for queue {}: their key was deleted or evicted, or Redis was emptied or replaced. Nothing"
+              + " is sent again. If the queue has lost messages too, reset the connector's offsets to replay the records",
           query.partition,
           query.queue);
     }

@@ -139,7 +139,10 @@ public final class MessageMapper {
           record,
           origin,
           new RecordError(
-              RecordError.GATE, "a header " + ContractHeaders.SCHEMA_VERSION + " is not 1"));
+              RecordError.GATE,
+              "the header "
+                  + ContractHeaders.SCHEMA_VERSION
+                  + " is not 1, the only supported version"));
     }
     byte[] body;
     try {

@@ -80,7 +80,8 @@ final class PropertyOverrides {
           }
           if (value == BodyKind.TEXT && !Utf8.isValid(body)) {
             throw new IllegalArgumentException(
-                PropertyTemplates.key(property) + " is text, and the body is not UTF-8; use bytes");
+                PropertyTemplates.key(property)
+                    + " is set to text, but the body is not valid UTF-8; set it to bytes");
           }
           changed.set(property, value);
           if (property == MessageProperty.BODY_KIND) {

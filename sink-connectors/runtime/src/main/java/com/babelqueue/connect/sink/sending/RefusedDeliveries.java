@@ -109,7 +109,12 @@ final class RefusedDeliveries {
     refused(pending, error, !fixed, errant.haveRetryTopics());
     if (fixed && !pending.settled && hasTimedOut(pending, ticker.getAsLong())) {
       throw ConnectErrors.fatal(
-          "The destination of " + destinationSetting + " accepts no message: " + error);
+          "The destination in "
+              + destinationSetting
+              + " has accepted no message within "
+              + SinkConfig.REFUSED_TIMEOUT
+              + ": "
+              + error);
     }
   }
 

@@ -54,10 +54,10 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       Setting.text("servicebus.partition.key", null, new NameTemplate.Validator(VARIABLES))
           .low(
               "Partition key",
-              "The partition key of each message. A partitioned entity keeps the order only"
-                  + " within a key. With duplicate detection, only messages with a key are "
-                  + "batched. Ignored for a message with a session id, also from mq_group; if "
-                  + "servicebus.session.id is set, both settings must be equal.");
+              "The partition key of each message that has no session id. A partitioned"
+                  + " entity keeps the order only within a key. If it also detects duplicates,"
+                  + " messages without a key are sent one at a time. Must equal"
+                  + " servicebus.session.id if both are set.");
 
   static final Setting<String> TIME_TO_LIVE =
       Setting.text("servicebus.time.to.live.ms", null, new NameTemplate.Validator(VARIABLES))

@@ -42,10 +42,11 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.text("sqs.message.group.id", null, new NameTemplate.Validator(VARIABLES))
           .medium(
               "Message group",
-              "A template for the message group. A FIFO queue keeps the order within a group, so ${key} keeps the order of "
-                  + "each key. If the template has no value, the message keeps its own group (message.group), or else gets the FIFO queue's name as its group. "
-                  + "On a standard queue, groups only keep one tenant from delaying the others (fair queues). A group id that SQS "
-                  + "refuses, such as one with a space, is replaced by its SHA-256 digest.");
+              "A template for the message group. A FIFO queue keeps the order within a"
+                  + " group, so ${key} keeps the order of each key. If a variable has no value,"
+                  + " the message keeps its own group; without one, a FIFO queue's name is used."
+                  + " On a standard queue, groups give no order, but keep one tenant from delaying"
+                  + " the others (fair queues).");
 
   static final Setting<String> DEDUPLICATION_ID =
       Setting.text(
@@ -54,10 +55,11 @@ public final class SqsSinkConfig extends SinkConfig {
               ValueCheck.ofText("a template with a variable", SqsSinkConfig::checkDeduplicationId))
           .medium(
               "Deduplication id",
-              "On FIFO queues, a template for the deduplication id, such as ${header.event-id}. SQS drops a message whose id "
-                  + "it has seen in the last five minutes, so different messages need different ids. If the template has no value, the id is an "
-                  + "envelope's meta.id, or else a digest of the body and the record's offset. An id that SQS refuses is replaced "
-                  + "by its SHA-256 digest.");
+              "On FIFO queues, a template for the deduplication id, such as"
+                  + " ${header.event-id}. SQS drops a message whose id it has seen in the last"
+                  + " five minutes, so different messages need different ids. If this is unset or"
+                  + " a variable has no value, the id is an envelope's meta.id, or else a digest"
+                  + " of the body and the record's position.");
 
   static final Setting<Boolean> CONTENT_DEDUPLICATION =
       Setting.flag("sqs.content.based.deduplication", false)
@@ -70,13 +72,12 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.flag("sqs.pack", false)
           .low(
               "Pack what does not fit",
-              "Whether to encode data that SQS would refuse: more than ten attributes, "
-                  + "empty values, illegal names and characters, and binary bodies, which are "
-                  + "sent as Base64. The attribute bq-packed describes the packed data, which "
-                  + "only this project's SQS source restores. If false, refused headers are "
-                  + "dropped and refused bodies become dead letters. Leaving it out is not the "
-                  + "same as setting false: if unset, ordinary messages (message.format raw or "
-                  + "auto) are packed where needed, and envelopes are not.");
+              "Whether to encode what SQS would refuse: a binary body as Base64, and excess"
+                  + " or illegal headers in the attribute bq-packed. Only this project's SQS"
+                  + " source decodes them. If false, such headers are dropped and such bodies are"
+                  + " dead-lettered. Leaving it out is not the same as setting false: if unset,"
+                  + " ordinary messages (message.format raw or auto) are packed where needed, and"
+                  + " envelopes are not.");
 
   /** The maximum is SQS's limit for all messages of a batch together. */
   static final Setting<Integer> BATCH_BYTES =
@@ -91,8 +92,9 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.integer("sqs.send.threads", 64, Range.between(1, 256))
           .low(
               "Send threads",
-              "The limit of concurrent batches. A low sqs.max.connections reduces it, but "
-                  + "not below 16. A FIFO message group is in only one batch at a time.");
+              "The limit of concurrent batches per task, capped at sqs.max.connections or"
+                  + " 16, whichever is higher. A FIFO message group is in only one batch at a"
+                  + " time.");
 
   public static final ConfigDef CONFIG_DEF = define();
 
