@@ -217,7 +217,7 @@ class BridgeSinkConnectorTest {
         errors(withKafka(converter, "com.example.AvroConverter", setting, value));
 
     assertThat(errors).containsOnlyKeys(converter);
-    assertThat(errors.get(converter)).singleElement().asString().startsWith(setting + " has ");
+    assertThat(errors.get(converter)).singleElement().asString().startsWith(setting + " needs ");
   }
 
   @Test
