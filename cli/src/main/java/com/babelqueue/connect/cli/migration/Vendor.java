@@ -5,7 +5,10 @@ interface Vendor {
   /** A regular expression for this vendor's values of {@code connector.class}. */
   String classes();
 
-  /** Translates the old settings that this vendor knows, and preserves the old record format. */
+  /**
+   * Translates the old settings that this vendor knows, and keeps the old record format or reports
+   * the difference.
+   */
   void convert(Conversion conversion);
 
   /**

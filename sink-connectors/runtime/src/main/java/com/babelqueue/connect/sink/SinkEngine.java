@@ -83,10 +83,10 @@ final class SinkEngine {
    * Creates an engine.
    *
    * @param context Connect's task context
-   * @param sender not opened yet
+   * @param sender the broker's sender, not yet opened
    * @param kafka writes retries and dead letters; null if the connector writes none itself
-   * @param deduplicator closed with the engine; null to send every message
-   * @param outcomes a new queue
+   * @param deduplicator skips duplicates, and is closed with the engine; null to send every message
+   * @param outcomes an empty queue for the results of sends
    * @param clock gives the time of dead-lettering
    * @param ticker a monotonic clock in nanoseconds
    * @param random yields values in [0, 1), for the jitter of backoffs

@@ -37,8 +37,7 @@ class AtLeastOnceTracking implements DeliveryTracking {
   }
 
   /**
-   * An offset that computes the digest of its identity only when it is read, since few offsets are
-   * ever read.
+   * A source offset that hashes the message's identity only when the offset is read, since few are.
    */
   private static final class Named extends AbstractMap<String, Object> {
     private final String identity;
