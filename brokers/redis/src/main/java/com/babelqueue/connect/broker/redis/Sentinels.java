@@ -101,7 +101,7 @@ final class Sentinels {
     if (responded) {
       throw BrokerException.misconfigured(
           settings.keys().sentinelMaster.key(),
-          "no sentinel knows a master of this name; use the name from the sentinels' configuration",
+          "no reachable sentinel knows a master of this name; use the name from the sentinels' configuration",
           null);
     }
     throw failure == null ? new AllPaused() : failure;

@@ -157,7 +157,8 @@ class OncePush extends ListPush {
     // The script returns a number. Any other reply, such as QUEUED after a proxy refused an EXEC,
     // means that it did not run.
     if (!(from.getOne() instanceof Long skipped)) {
-      throw new JedisConnectionException("the server did not run the script");
+      throw new JedisConnectionException(
+          "Redis did not run the exactly-once script; check whether a proxy refuses EXEC");
     }
     if (skipped > 0) {
       LOG.info("Skipped {} records as already sent to queue {}", skipped, list());

@@ -39,14 +39,14 @@ class PulsarSourceConnectorTest {
     "pulsar.topics,             non-persistent://a/b/c, pulsar.topics,            persistent",
     "pulsar.topics.pattern,     x.*,                    pulsar.topics.pattern,    Only one",
     "pulsar.topics.pattern,     '(',                    pulsar.topics.pattern,    expression",
-    "pulsar.service.url,        pulsar://127.0.0.1:1,   pulsar.service.url,       connections",
+    "pulsar.service.url,        pulsar://127.0.0.1:1,   pulsar.service.url,       cannot connect",
     "pulsar.service.url,        127.0.0.1,              pulsar.service.url,       pulsar://",
     "pulsar.subscription.type,  some,                   pulsar.subscription.type, shared",
     "max.in.flight.messages,    50000,                  max.in.flight.messages,   unacked",
-    "pulsar.consumer.nameless,  x,                      pulsar.consumer.nameless, none of",
+    "pulsar.consumer.nameless,  x,                      pulsar.consumer.nameless, not a supported",
     "pulsar.consumer.priorityLevel, x,                  pulsar.consumer.priorityLevel, value",
     "pulsar.decryption.keys,    orders.pem,             pulsar.decryption.keys,   name",
-    "pulsar.decryption.keys,    orders=/nowhere.pem,    pulsar.decryption.keys,   file of orders",
+    "pulsar.decryption.keys,    orders=/nowhere.pem,    pulsar.decryption.keys,   file of key orders",
     "value.converter, org.apache.kafka.connect.json.JsonConverter, value.converter, ByteArray"
   })
   void validationNamesTheKeyAtFault(String key, String value, String fault, String word) {
