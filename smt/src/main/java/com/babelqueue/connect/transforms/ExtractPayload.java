@@ -63,23 +63,32 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<Format> FORMAT =
       Setting.oneOf("format", Format.TEXT)
           .high(
-              "What the value becomes: text and bytes are the envelope's data as unchanged JSON; map is a schemaless map; struct is a Struct with the URN's schema.");
+              "The type of the new value, which holds the envelope's data. text and bytes"
+                  + " keep the JSON unchanged. map gives a schemaless map. struct gives a Struct"
+                  + " whose schema comes from schemas.directory.");
 
   private static final Setting<Boolean> HEADERS =
       Setting.flag("headers", true)
           .medium(
-              "Whether to set the six bq- headers, such as bq-job, from the envelope. An existing bq-attempts is kept if it is a non-negative integer. meta.queue has no header. To keep meta.created_at as the record's timestamp, run ProjectHeaders first.");
+              "Whether to copy envelope fields to the six bq- headers, such as bq-job. An"
+                  + " existing bq-attempts header is kept if it is a non-negative integer."
+                  + " meta.queue is not copied. To keep meta.created_at as the record's"
+                  + " timestamp, run ProjectHeaders first.");
 
   private static final Setting<String> DIRECTORY =
       Setting.text(PayloadSchemas.DIRECTORY, null, new PayloadSchemas.Validator())
           .high(
-              "The directory of payload schemas for format=struct, as for ValidatePayload. Each property becomes a field, which is optional if nullable or not required. Untyped properties become JSON text, and encrypted ones (x-gdpr-sensitive) become strings.");
+              "The directory of JSON Schemas for format=struct, with one *.json file per"
+                  + " message type (URN). Each property becomes a Struct field. Nullable or"
+                  + " non-required properties become optional fields. Untyped properties become"
+                  + " JSON text. Encrypted properties (x-gdpr-sensitive) become strings.");
 
   private static final Setting<NoSchema> NO_SCHEMA =
       Setting.oneOf("no.schema", NoSchema.FAIL)
           .medium(
-              "With format=struct, what happens if a URN has no schema with properties:"
-                  + " fail raises an error, pass leaves the record as it is.");
+              "What happens with format=struct if the envelope's URN has no schema, or a"
+                  + " schema without properties. fail raises an error. pass leaves the record"
+                  + " unchanged.");
 
   private static final Setting<UnknownMembers> UNKNOWN_MEMBERS =
       Setting.oneOf("unknown.members", UnknownMembers.DROP)
@@ -90,7 +99,10 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<InexactNumbers> INEXACT_NUMBERS =
       Setting.oneOf("inexact.numbers", InexactNumbers.FAIL)
           .medium(
-              "What happens to a number that neither a 64-bit integer nor a double holds exactly: fail raises an error; text keeps it as a string, and makes all of a Struct's number fields strings; round uses the nearest double, except in an integer field, which fails. Applies only to format=map and struct.");
+              "What happens with format=map or struct to a number that neither a 64-bit"
+                  + " integer nor a double holds exactly. fail raises an error. text keeps the"
+                  + " number as a string; in a Struct, all number fields become strings. round"
+                  + " uses the nearest double, but raises an error in an integer field.");
 
   public static final ConfigDef CONFIG_DEF =
       Setting.define(

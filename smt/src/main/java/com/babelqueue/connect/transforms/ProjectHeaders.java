@@ -44,7 +44,10 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
   private static final Setting<String> TIMESTAMP =
       Setting.text("timestamp", "created_at", TIMESTAMP_SETTING)
           .medium(
-              "The record's timestamp: created_at uses meta.created_at if it is present and at most 59 minutes ahead, since Kafka 4 by default refuses more than an hour; keep leaves the timestamp unchanged.");
+              "The record's timestamp. created_at uses the envelope's meta.created_at, if"
+                  + " present. A time over 59 minutes in the future is ignored, since Kafka 4 by"
+                  + " default refuses timestamps over an hour ahead. keep leaves the timestamp"
+                  + " unchanged.");
 
   private static final Setting<AttemptsFrom> ATTEMPTS =
       Setting.oneOf("attempts", AttemptsFrom.BODY)

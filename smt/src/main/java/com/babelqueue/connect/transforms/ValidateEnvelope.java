@@ -30,8 +30,10 @@ public final class ValidateEnvelope<R extends ConnectRecord<R>> extends Validati
   private static final Setting<EnvelopeSchema> SCHEMA =
       Setting.oneOf("schema", EnvelopeSchema.NONE)
           .medium(
-              "Extra checks on an acceptable envelope: none, or producer to apply BabelQueue's producer schema. That requires job (urn alone is not enough), attempts, all five meta keys, UUIDs as"
-                  + " trace_id and meta.id, and a known meta.lang. A dead_letter block must be complete.");
+              "Whether envelopes must also match BabelQueue's stricter producer schema"
+                  + " (producer) or not (none). That schema requires job (not just urn),"
+                  + " attempts and all five meta keys. trace_id and meta.id must be UUIDs, and"
+                  + " meta.lang a known language. A dead_letter block must be complete.");
 
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(Setting.define(new ConfigDef(), SCHEMA));

@@ -77,12 +77,12 @@ public abstract class SinkConfig extends BridgeConfig {
           .as(Duration::ofMillis)
           .medium(
               "Refusal timeout",
-              "How long in ms the task keeps resending to a queue, exchange or topic that"
-                  + " accepts nothing. After that, a missing route or permission fails the task,"
-                  + " or dead-letters the record if the destination or routing key is a template."
-                  + " A full or throttled destination is retried indefinitely, unless the record's"
-                  + " content chose it. With retry.tiers, refused records go to retry topics"
-                  + " instead. See docs/delivery.md.");
+              "How long in ms the task resends to a queue, exchange or topic that accepts"
+                  + " nothing. After that, a missing route or permission fails the task. If the"
+                  + " destination or routing key is a template, the record is dead-lettered"
+                  + " instead. A full or throttled destination is retried indefinitely, unless"
+                  + " that template uses record content. With retry.tiers, refused records go to"
+                  + " retry topics.");
 
   public static final Setting<Delivery> DELIVERY =
       Setting.oneOf(Keys.DELIVERY, Delivery.AT_LEAST_ONCE)
@@ -90,19 +90,21 @@ public abstract class SinkConfig extends BridgeConfig {
               "Delivery guarantee",
               "Whether a record may arrive twice. at-least-once allows duplicates after a"
                   + " crash or a lost connection. effectively-once (SQS, Service Bus, Artemis)"
-                  + " prevents them within the broker's deduplication window; Redis and Pulsar"
-                  + " need exactly-once instead. These two guarantees require"
-                  + " consumer.override.isolation.level=read_committed, and on Redis, Pulsar and"
-                  + " Artemis also kafka.bootstrap.servers. See docs/exactly-once.md.");
+                  + " prevents duplicates within the broker's deduplication window. exactly-once"
+                  + " (Redis, Pulsar) prevents them by tracking Kafka offsets. Both"
+                  + " effectively-once and exactly-once require"
+                  + " consumer.override.isolation.level=read_committed. On Redis, Pulsar and"
+                  + " Artemis they also require kafka.bootstrap.servers. See"
+                  + " docs/exactly-once.md.");
 
   public static final Setting<NullValues> NULL_VALUES =
       Setting.oneOf(Keys.NULL_VALUES, NullValues.SKIP)
           .medium(
               "Records without a value",
               "What happens to a record with a null value (a tombstone). send delivers a"
-                  + " message without a body, with the record's key in the header mq_key."
-                  + " With message.format raw or auto, a record created from a broker message without a"
-                  + " body (header mq_body_kind=null) is always sent.");
+                  + " message without a body, with the record's key in the header mq_key. The"
+                  + " header mq_body_kind=null marks a bodiless message, not a tombstone. With"
+                  + " message.format raw or auto, such a message is always sent.");
 
   public static final Setting<Boolean> SKIP_EMPTY =
       Setting.flag("skip.empty.values", false)
@@ -117,18 +119,22 @@ public abstract class SinkConfig extends BridgeConfig {
               Map.of("dead-letter-topic", PoisonPolicy.DEAD_LETTER))
           .high(
               "Poison records",
-              "What happens to a record that should be a BabelQueue envelope but is invalid, or whose header bq-schema-version is not 1: dead-letter (alias dead-letter-topic), fail (stop the task) or forward (send only the value and headers). For ordinary messages "
-                  + "set message.format instead.");
+              "What happens to an invalid BabelQueue envelope, or a record whose header"
+                  + " bq-schema-version is not 1: dead-letter (alias dead-letter-topic), fail"
+                  + " (stop the task) or forward. forward sends the value and headers, but sets"
+                  + " no broker properties from the envelope. For ordinary messages set"
+                  + " message.format instead.");
 
   public static final Setting<List<String>> RETRY_TIERS =
       Setting.list(Keys.RETRY_TIERS, List.of(), new RetryTiers.Validator())
           .medium(
               "Retry tiers",
-              "The delays before retrying a message that the broker refused, such as "
-                  + "5s,30s,5m,30m. The record waits in <topic>.retry.<n>, where n=1 is the "
-                  + "shortest delay. A re-injection connector with the same tiers returns the "
-                  + "record to its topic. If empty, the task itself resends the message, before "
-                  + "anything else to its destination. Needs kafka.bootstrap.servers.");
+              "The delays before retrying a message that the broker refused, such as"
+                  + " 5s,30s,5m,30m. The record waits in <topic>.retry.<n>, where n=1 is the"
+                  + " shortest delay. A re-injection connector with the same tiers must return"
+                  + " the record to its topic. Tiers need kafka.bootstrap.servers. Without"
+                  + " tiers, the task resends the message itself, and later messages to that"
+                  + " destination wait.");
 
   public static final Setting<Integer> MAX_ATTEMPTS =
       Setting.integer("max.attempts", 3, Range.atLeast(1))
@@ -154,9 +160,9 @@ public abstract class SinkConfig extends BridgeConfig {
                   SinkConfig::checkWorkTopics))
           .low(
               "Work topics",
-              "The topics that a record's header bq-original-topic may name. If the header"
-                  + " names one of them, the record's retry and dead-letter topics are named after"
-                  + " that topic instead of the consumed topic.");
+              "The topics that the sink accepts as a record's origin in the header"
+                  + " bq-original-topic. Retry and dead-letter topics are named after an"
+                  + " accepted origin, and otherwise after the consumed topic.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(

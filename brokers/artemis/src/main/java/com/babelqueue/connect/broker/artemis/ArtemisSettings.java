@@ -51,7 +51,10 @@ public final class ArtemisSettings {
 
   static final Setting<String> USERNAME =
       Setting.optionalText("artemis.username")
-          .high("User", "The user name. Defaults to the user in artemis.uri, or else anonymous.");
+          .high(
+              "User",
+              "The user name. Defaults to the user in artemis.uri. If neither is set, the"
+                  + " connection is anonymous.");
 
   static final Setting<Password> PASSWORD =
       Setting.secret("artemis.password")

@@ -27,9 +27,11 @@ public final class IdempotencySettings {
       Setting.oneOf("idempotency.store", StoreKind.NONE)
           .medium(
               "Deduplication store",
-              "Where the ids of delivered messages (for envelopes, meta.id) are kept for deduplication. memory is per task and lost when the task stops; redis is shared by all tasks. Messages without an id are never deduplicated. Ids are stored after delivery, so two tasks "
-                  + "that get the same message at once may both deliver it. While the store "
-                  + "is unavailable, the task waits.");
+              "Where the ids of delivered messages are stored, so that later duplicates"
+                  + " are dropped. A memory store belongs to one task, and is lost when the task"
+                  + " stops. All tasks share a redis store. Messages without an id are never"
+                  + " deduplicated. Two tasks that get the same message at once may both deliver"
+                  + " it. While the store is unavailable, the task waits.");
 
   private static final Setting<Duration> TTL =
       Setting.number(

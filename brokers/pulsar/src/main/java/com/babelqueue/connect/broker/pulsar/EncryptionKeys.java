@@ -43,14 +43,19 @@ public final class EncryptionKeys implements CryptoKeyReader {
       files("pulsar.decryption.keys")
           .medium(
               "Private keys",
-              "The private keys that decrypt messages, each under the key name that producers use: orders=/etc/keys/orders.pem. A message that no key decrypts is handled"
-                  + " according to poison.policy, with the headers needed to decrypt it elsewhere.");
+              "The private keys that decrypt messages, as name=file, such as"
+                  + " orders=/etc/keys/orders.pem. Use the producers' key names. A message that"
+                  + " no key decrypts is handled according to poison.policy. It keeps the"
+                  + " headers needed to decrypt it elsewhere.");
 
   public static final Setting<List<String>> PUBLIC =
       files("pulsar.encryption.keys")
           .medium(
               "Public keys",
-              "The public keys that encrypt messages, each under the key name that consumers use: orders=/etc/keys/orders-public.pem. A consumer needs only one of the private keys. A replaced file takes effect within four hours, or after a restart.");
+              "The public keys that encrypt messages, as name=file, such as"
+                  + " orders=/etc/keys/orders-public.pem. Use the consumers' key names. A"
+                  + " consumer needs only one matching private key. A replaced file takes effect"
+                  + " within four hours, or after a restart.");
 
   private static final byte[] NONE = {};
 

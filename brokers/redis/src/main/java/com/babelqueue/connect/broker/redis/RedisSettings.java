@@ -344,7 +344,8 @@ public final class RedisSettings {
           Setting.optionalText(prefix + "redis.username")
               .high(
                   "User",
-                  "The ACL user name. Defaults to the URI's user, or the server's default user.");
+                  "The ACL user name. Defaults to the URI's user if there is one, and"
+                      + " otherwise to Redis's default user.");
       password =
           Setting.secret(prefix + "redis.password")
               .high("Password", "The password. Defaults to the password in the URI, if any.");
@@ -365,7 +366,8 @@ public final class RedisSettings {
           Setting.integer(prefix + "redis.database", URI_DECIDES, Range.atLeast(URI_DECIDES))
               .medium(
                   "Database",
-                  "The database number; -1 uses the URI's database, or 0. A cluster has database 0 only.");
+                  "The database number. -1 uses the URI's database, or 0 if the URI has none."
+                      + " A cluster has database 0 only.");
       sentinelMaster =
           Setting.text(prefix + "redis.sentinel.master")
               .medium(

@@ -91,7 +91,11 @@ public final class SqsSettings {
       Setting.integer("sqs.request.timeout.ms", 5_000, Range.atLeast(100))
           .low(
               "Request timeout",
-              "The timeout of one call in ms, including retries but not a long poll's wait. Since timeouts can duplicate messages, deletes wait up to 4 times as long and receives up to 8 times. Sends initially wait up to 8 times as long, depending on send.timeout.ms.");
+              "The timeout in ms of one call, including retries but excluding a long"
+                  + " poll's wait. Some calls wait longer, because a timeout can duplicate"
+                  + " messages. Deletes wait up to 4 times as long, and receives up to 8 times."
+                  + " Sends initially wait up to 8 times as long, less if send.timeout.ms is"
+                  + " low.");
 
   private static final Setting<Integer> MAX_CONNECTIONS =
       Setting.integer(

@@ -35,11 +35,11 @@ public final class RedisSinkConfig extends SinkConfig {
       Setting.flag("redis.frame.enabled", true)
           .medium(
               "Write frames",
-              "Whether a message with headers is wrapped in a __bq_frame object, the only "
-                  + "way a list can carry headers; otherwise the headers are dropped. A message "
-                  + "without headers is framed only if its body looks like a frame. Leaving it "
-                  + "out is not the same as setting true: if unset, envelopes are framed, and "
-                  + "ordinary messages (message.format raw or auto) are not.");
+              "Whether a message with headers is wrapped in a JSON frame (__bq_frame),"
+                  + " which consumers must unwrap. Without a frame, a list loses the headers. A"
+                  + " message without headers is framed only if its body looks like a frame."
+                  + " Leaving it out is not the same as setting true: if unset, only BabelQueue"
+                  + " envelopes are framed.");
 
   /** The default is that of the server's {@code proto-max-bulk-len}. */
   static final Setting<Integer> MAX_ELEMENT_BYTES =

@@ -11,9 +11,8 @@ public enum JsonStyle {
       Setting.oneOf("json.style", CONNECT)
           .medium(
               "JSON style",
-              "How Connect data, such as from Avro, is written as JSON in values and keys. "
-                  + "connect gives timestamps, dates and times as numbers, and a union as an "
-                  + "object with a field per branch. plain gives ISO 8601 text and the union's "
-                  + "value, and restores the JSON that the transform ParseJson read. See "
-                  + "docs/messages.md.");
+              "How structured keys and values, such as Avro records, are written as JSON."
+                  + " connect writes timestamps, dates and times as numbers, and a union as an"
+                  + " object with a field per branch. plain writes ISO 8601 text instead, and"
+                  + " only the union's value. See docs/messages.md.");
 }

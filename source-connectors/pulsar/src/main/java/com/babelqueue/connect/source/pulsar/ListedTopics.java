@@ -30,7 +30,10 @@ final class ListedTopics {
       Setting.oneOf("pulsar.missing.topics", Missing.FAIL)
           .medium(
               "Missing topics",
-              "What happens when a topic of pulsar.topics does not exist: fail (validation fails), await (the other topics are read; the missing topic is read once it exists) or create (if the cluster auto-creates topics).");
+              "What happens when a topic in pulsar.topics does not exist. fail makes"
+                  + " validation fail. await reads the other topics, and adds the missing topic"
+                  + " once it exists. With create, the topic is created if the cluster allows"
+                  + " auto-creation.");
 
   static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 

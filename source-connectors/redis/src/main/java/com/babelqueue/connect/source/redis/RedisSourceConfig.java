@@ -28,9 +28,9 @@ public final class RedisSourceConfig extends SourceConfig {
       Setting.list("redis.queues", NO_DEFAULT_VALUE, new QueueNames())
           .high(
               "Queues",
-              "The keys of the lists or streams to read, assigned to at most tasks.max tasks. A "
-                  + "wildcard such as orders:* also matches keys created later, but no processing lists, and by default no "
-                  + "dead-letter lists.");
+              "The keys of the lists or streams to read. A wildcard such as orders:* also"
+                  + " matches keys created later. Wildcards skip lists of in-flight messages"
+                  + " (redis.processing.list). By default they also skip dead-letter lists.");
 
   static final Setting<String> PROCESSING_LIST =
       Setting.text(
@@ -43,8 +43,11 @@ public final class RedisSourceConfig extends SourceConfig {
               ListTemplate.VALIDATOR)
           .low(
               "Processing list",
-              "The list that holds a queue's messages in flight; ${reader} numbers the tasks that read the queue, from 0. Nobody else may use the list: a starting task recovers everything in it, and in the lists of removed tasks. In a cluster the list must share the queue's hash slot, as in "
-                  + "{${queue}}:processing:${connector}-${reader}.");
+              "The list that holds a queue's in-flight messages. ${reader} is the task's"
+                  + " number among the queue's readers, from 0. Nothing else may use the list,"
+                  + " because a starting task recovers all its elements. In a cluster the list"
+                  + " must share the queue's hash slot, as in"
+                  + " {${queue}}:processing:${connector}-${reader}.");
 
   static final Setting<String> DEAD_LETTER_LIST =
       Setting.text("redis.dead.letter.list", ListTemplate.QUEUE + ".dlq", ListTemplate.VALIDATOR)
