@@ -56,8 +56,8 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
               ConfigDef.NO_DEFAULT_VALUE,
               ConfigDef.LambdaValidator.with(ContentMatches::checkContent, () -> "a template"))
           .high(
-              "The part of the record that must match the values setting: ${body.PATH}, ${header.NAME}, ${property.NAME}, ${key} or"
-                  + " ${key.PATH}, or text with several variables.");
+              "The part of the record to compare with the values setting: ${body.PATH}, ${header.NAME}, ${property.NAME}, ${key} or ${key.PATH}."
+                  + " Variables can be combined with each other and with text.");
 
   private static final Setting<List<String>> VALUES =
       Setting.list(
@@ -71,17 +71,19 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
   private static final Setting<Boolean> INVERT =
       Setting.flag("invert", false)
           .high(
-              "Makes the predicate true for the records that do not match, so that Filter keeps only matching records. Unlike with negate, Filter still keeps dead letters.");
+              "Whether the predicate is true for non-matching records instead, so that the Filter transform keeps the matching ones."
+                  + " Use this rather than Connect's negate, which makes Filter drop this task's dead letters too.");
 
   private static final Setting<Outcome> MISSING =
       Setting.oneOf("missing", Outcome.NO_MATCH)
           .medium(
-              "The result (match, no-match or fail) if the header, property, key or field is missing, or the field is null, an object or a list.");
+              "The result (match, no-match or fail) if a variable in the content setting is missing, null, an object or a list.");
 
   private static final Setting<Outcome> UNREADABLE =
       Setting.oneOf("unreadable", Outcome.FAIL)
           .medium(
-              "The result (match, no-match or fail) if a variable's path needs JSON but the body or key is not JSON, or a header or key is not UTF-8.");
+              "The result (match, no-match or fail) if the content setting reads a field from a body or key that is not JSON."
+                  + " Also applies if a header or key is not UTF-8.");
 
   public static final ConfigDef CONFIG_DEF =
       Setting.define(new ConfigDef(), CONTENT, VALUES, INVERT, MISSING, UNREADABLE);

@@ -77,7 +77,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       Setting.optionalText("schema.file")
           .high(
               "The path, on every worker, of the body's JSON Schema or Avro schema (.avsc). With a schema the value becomes a Struct,"
-                  + " which Avro and Protobuf converters need; otherwise it becomes a schemaless map. ParseJson checks types and"
+                  + " which Avro and Protobuf converters need. Without a schema the value becomes a map. ParseJson checks types and"
                   + " most required properties, but is not a full validator. See docs/parse-json.md.");
 
   private static final Setting<String> SCHEMA_JSON =
@@ -87,14 +87,17 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private static final Setting<SchemaTypes> SCHEMA_TYPES =
       Setting.oneOf("schema.types", SchemaTypes.BASIC)
           .high(
-              "The Struct's types: full gives decimals, timestamps, dates, maps, defaults, unions and stable record names; use it for new Avro topics. basic gives only strings,"
-                  + " booleans, 64-bit integers, doubles, arrays and Structs, and JSON text for any other or mixed type. Schemas from basic and full are not compatible."
+              "Which field types a JSON Schema produces."
+                  + " basic gives strings, booleans, 64-bit integers, doubles, arrays and Structs; maps and mixed types become JSON text."
+                  + " full adds decimals, timestamps, dates, maps, defaults and unions."
+                  + " Use full for new Avro topics, since switching later gives an incompatible schema."
                   + " Ignored for an Avro schema.");
 
   private static final Setting<Unions> SCHEMA_UNIONS =
       Setting.oneOf("schema.unions", Unions.CONFLUENT)
           .low(
-              "The Avro converter in use: confluent (also for Apicurio) or glue. Matters only for unions, from schema.types=full or an Avro schema.");
+              "Which Avro converter writes the union fields: confluent (also for Apicurio) or glue."
+                  + " Only schema.types=full and Avro schemas produce unions.");
 
   private static final Setting<String> SCHEMA_NAME =
       Setting.optionalText("schema.name")
@@ -111,16 +114,17 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private static final Setting<UnknownMembers> UNKNOWN_MEMBERS =
       Setting.oneOf("unknown.members", UnknownMembers.DROP)
           .medium(
-              "What happens to a member that the schema does not name: drop leaves it out and logs its name, fail"
-                  + " refuses the record. With an Avro schema, aliases and sanitized names also match.");
+              "What happens to a JSON member that the schema does not list: drop omits the member and logs its name; fail refuses the record.");
 
   private static final Setting<InexactNumbers> INEXACT_NUMBERS =
       Setting.oneOf("inexact.numbers", InexactNumbers.FAIL)
           .medium(
-              "What happens to a number that neither a 64-bit integer nor a double holds exactly:"
-                  + " fail refuses the record, round uses the nearest double, and text keeps it as a string."
-                  + " With a JSON Schema, text makes every non-decimal number and timestamp field a string."
-                  + " round also rounds decimals to their scale and truncates timestamps to their precision.");
+              "What happens to a number or timestamp that would lose precision."
+                  + " fail refuses the record."
+                  + " round rounds doubles and decimals and truncates timestamps, but does not apply to integer fields."
+                  + " text keeps the value as a string."
+                  + " With a JSON Schema, text makes all integer, double and timestamp fields strings."
+                  + " With an Avro schema, text is not allowed.");
 
   private static final Setting<Integer> MAX_INFLATED_BYTES =
       Setting.integer("max.inflated.bytes", 1_000_000, ConfigDef.Range.between(1, 1 << 30))
@@ -136,8 +140,9 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   static final Setting<Integer> MAX_ABSENT_FIELDS =
       Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))
           .low(
-              "The most schema fields, including nested ones, that a body may omit before it is refused. This limits memory use, since omitted fields are still stored."
-                  + " A field with a text, list or map default counts once per character of that default.");
+              "The most schema fields, including nested ones, that a body may omit before it is refused."
+                  + " This limits memory use, since each omitted field is filled with null or its default."
+                  + " A text, list or map default counts as one field per character.");
 
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(

@@ -45,16 +45,19 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
               ConfigDef.NO_DEFAULT_VALUE,
               ConfigDef.LambdaValidator.with(UrnRoute::check, () -> "pattern=topic, ..."))
           .high(
-              "URN patterns and the topics of their messages, each written pattern=topic; the first"
-                  + " that matches wins. In a pattern * stands for any text. A topic may hold"
-                  + " ${topic} (the record's topic), ${urn}, ${urn.context} and ${urn.name} (the parts of"
-                  + " urn:babel:context:name) and ${meta.queue}; a route is skipped if one of its variables has no value. Variables other than ${topic} come from the message, so they require topics.allowed.");
+              "The routes from message URNs to topics, each written pattern=topic, where * matches any text."
+                  + " The first matching route wins."
+                  + " A topic may use the variables ${topic} (the record's topic), ${urn}, ${urn.context}, ${urn.name} (from urn:babel:context:name) and ${meta.queue}."
+                  + " A route is skipped if one of its variables has no value."
+                  + " Every variable except ${topic} comes from the message and requires topics.allowed.");
 
   private static final Setting<List<String>> ALLOWED =
       Setting.list("topics" + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
           .high(
-              "The topics that dynamic routing may reach: names, or patterns such as orders.*. Required if routes or default.topic use a variable from the message. A source stalls if a new topic's name collides with an existing one (a.b and a_b)."
-                  + " With kafka.bootstrap.servers set, this project's sources check for collisions during validation.");
+              "The topics that dynamic routing may reach: names, or patterns such as orders.*."
+                  + " Required if routes or default.topic use a variable other than ${topic}."
+                  + " A source stalls if a new topic differs from an existing one only in dots and underscores."
+                  + " This project's sources check for that during validation if kafka.bootstrap.servers is set.");
 
   private static final Setting<List<String>> DENIED =
       Setting.list("topics.denied", AllowedNames.STATE_TOPICS)
@@ -67,7 +70,10 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
               TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC,
               new TopicTemplate.Validator(UrnRoute.OWN_VARIABLES))
           .medium(
-              "In a source, the topic for records whose target topic is incomplete, invalid or not allowed. It may use ${topic}. The header bq-error-reason says why. In a sink, such a record is handled according to Connect's errors.* settings.");
+              "The topic for a source's records whose target topic is invalid, is not allowed, or has a variable without a value."
+                  + " The name may use ${topic}."
+                  + " The header bq-error-reason gives the cause."
+                  + " In a sink, Connect's errors.* settings apply instead.");
 
   private static final Setting<NoMatch> NO_MATCH =
       Setting.oneOf("no.match", NoMatch.PASS)

@@ -24,8 +24,8 @@ public interface QueueListing {
           .as(Duration::ofMillis)
           .low(
               "Wildcard refresh interval",
-              "How often, in ms, each task lists the queues that match a wildcard. A new queue is read"
-                  + " after two consecutive listings, without a restart.");
+              "How often, in ms, each task lists the queues that match a wildcard."
+                  + " A new queue is read once it appears in two consecutive listings.");
 
   /** The key of the setting that lists the queues and wildcards. */
   String setting();

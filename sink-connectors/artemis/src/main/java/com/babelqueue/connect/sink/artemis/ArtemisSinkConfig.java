@@ -33,23 +33,24 @@ public final class ArtemisSinkConfig extends SinkConfig {
                   new NameTemplate.Validator(VARIABLES).toString(), ArtemisSinkConfig::checkQueue))
           .high(
               "Queue",
-              "The queue to write to, a fully qualified name (address::queue), or a template such as"
-                  + " ${topic}. The queue must exist unless the broker creates it (auto-create-queues, the"
-                  + " default). A record whose template names a missing queue is dead-lettered.");
+              "The queue to write to: a name, address::queue, or a template such as ${topic}."
+                  + " The queue must exist unless the broker creates it (auto-create-queues, the default)."
+                  + " If a template yields a missing queue, the record is dead-lettered.");
 
   private static final Setting<RoutingType> ROUTING_TYPE =
       Setting.oneOf("artemis.routing.type", RoutingType.ANYCAST)
           .low(
               "Routing type",
-              "anycast sends to a queue. multicast sends to a topic; without a subscription the broker"
-                  + " confirms the message and discards it.");
+              "Whether the destination is a queue (anycast) or a topic (multicast)."
+                  + " The broker confirms and discards messages for a topic without subscriptions.");
 
   private static final Setting<String> GROUP_ID =
       Setting.text("artemis.group.id", null, new NameTemplate.Validator(VARIABLES))
           .low(
               "Message group",
-              "The message group (JMSXGroupID), usually ${key}: one consumer at a time gets all messages"
-                  + " of a group, in order. If a variable has no value, the message keeps its original group.");
+              "The message group (JMSXGroupID), usually the template ${key}."
+                  + " One consumer at a time gets a group's messages, in order."
+                  + " If a template variable has no value, the message keeps its original group.");
 
   private static final Setting<Integer> PRIORITY =
       Setting.integer("artemis.priority", Message.DEFAULT_PRIORITY, Range.between(0, 9))

@@ -42,13 +42,17 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.text("rabbitmq.exchange", null, DESTINATION_VALIDATOR)
           .high(
               "Exchange",
-              "The exchange to publish to. It must exist: a missing exchange fails the task or, with dynamic routing, dead-letters the record after refused.timeout.ms.");
+              "The exchange to publish to."
+                  + " A missing exchange fails the task."
+                  + " If this setting is a template, the record is dead-lettered after refused.timeout.ms instead.");
 
   private static final Setting<String> ROUTING_KEY =
       Setting.text("rabbitmq.routing.key", null, new NameTemplate.Validator(VARIABLES))
           .medium(
               "Routing key",
-              "The routing key for rabbitmq.exchange. The key is empty if this is not set, or if a record has no value for one of its variables. By default, a message that no binding matches is refused with the reason no_route.");
+              "The routing key for rabbitmq.exchange, or a template such as ${key}."
+                  + " The routing key is empty if this is unset or a template variable has no value."
+                  + " rabbitmq.unroutable decides what happens if no binding matches.");
 
   /** What happens to a message that an exchange routes nowhere. */
   enum Unroutable {
@@ -60,23 +64,24 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.oneOf("rabbitmq.unroutable", Unroutable.RETRY)
           .medium(
               "Messages without a subscriber",
-              "What happens to a message that rabbitmq.exchange routes to no queue: retry resends it (see refused.timeout.ms); drop discards it, as in publish-subscribe, and increments the metric Unrouted.");
+              "What happens to a message that rabbitmq.exchange routes to no queue: retry resends it for up to refused.timeout.ms; drop discards it and counts it in the metric Unrouted.");
 
   static final Setting<List<String>> ROUTING_KEY_ALLOWED =
       Setting.list(ROUTING_KEY + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
           .medium(
               "Routing keys a record may choose",
-              "The keys, or patterns such as urn:babel:orders:*, that a template in rabbitmq.routing.key may produce. If empty, a record can reach every queue that is bound to the exchange.");
+              "The keys, or patterns such as urn:babel:orders:*, that a template in rabbitmq.routing.key may produce."
+                  + " If this list is empty, a record can reach every queue bound to the exchange.");
 
   static final Setting<DelayMode> DELAY =
       Setting.oneOf("rabbitmq.delay", DelayMode.NONE)
           .medium(
               "Delays",
-              "How messages are delayed. With none, a record that asks for a delay is"
-                  + " dead-lettered. exchange uses the x-delayed-message plugin. queue uses a"
-                  + " durable queue <queue>.delay.<ms> whose messages expire into the destination."
-                  + " quorum uses a quorum queue <queue>.quorum.delay.<ms>, which also keeps"
-                  + " messages while the destination is full or missing.");
+              "How messages are delayed."
+                  + " With none, a record that asks for a delay is dead-lettered."
+                  + " exchange uses the x-delayed-message plugin."
+                  + " queue and quorum hold messages in a classic or quorum queue per delay, and require rabbitmq.queue."
+                  + " With queue, a message is lost if its destination is full or missing when the delay ends.");
 
   static final Setting<String> DELAY_EXCHANGE =
       Setting.text("rabbitmq.delay.exchange", null, new ConfigDef.NonEmptyString())
@@ -88,9 +93,9 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.integer("rabbitmq.delay.queues.max", 100, Range.between(1, 10_000))
           .low(
               "Delay queues",
-              "The maximum number of delay queues per task. A record that would exceed it "
-                  + "is dead-lettered with the reason delay. An unused queue deletes itself after"
-                  + " its delay plus about two hours, except with rabbitmq.delay=quorum.");
+              "The maximum number of delay queues per task; each destination needs one per distinct delay."
+                  + " A record that would exceed this limit is dead-lettered."
+                  + " With rabbitmq.delay=queue, an unused queue is deleted after its delay plus about two hours.");
 
   /** The default is RabbitMQ's own default limit before version 4, which lowered it to 16 MiB. */
   private static final Setting<Integer> MAX_MESSAGE_BYTES =

@@ -30,9 +30,9 @@ public final class HeaderTypes {
                   () -> "name:type, with int, long, double or boolean"))
           .low(
               "Types of headers",
-              "Headers to send as numbers or booleans, such as total:double,express:boolean. A "
-                  + "record is dead-lettered if a header does not match its type. Not needed for headers that "
-                  + "came through a source with message.format raw or auto: their types are restored.");
+              "Headers to send as numbers or booleans, such as total:double,express:boolean."
+                  + " A record is dead-lettered if a header does not match its type."
+                  + " Original types are restored automatically if both the source and this sink use message.format raw or auto.");
 
   private static final Pattern DECIMAL =
       Pattern.compile("[+-]?\\d{1,400}(\\.\\d{1,400})?([eE][+-]?\\d{1,3})?");

@@ -23,8 +23,9 @@ public final class MessageDelay {
       Setting.text("message.delay.ms", null, ValueCheck.ofText(FORM, MessageDelay::check))
           .low(
               "Message delay",
-              "How long in ms the broker delays each message, counted from the send, such as 30000 or ${header.wait}."
-                  + " Overrides the header bq-delay if all template variables have values; 0 or empty sends at once. See docs/messages.md.");
+              "How long in ms the broker delays each message after the send, such as 30000 or ${header.wait}; 0 or empty means no delay."
+                  + " If this is unset or a template variable has no value, the header bq-delay applies."
+                  + " See docs/messages.md.");
 
   /** The most digits that always fit a long. */
   private static final int MAX_DIGITS = 18;

@@ -21,14 +21,16 @@ final class DeadLetterNames {
               "pulsar.dead.letter.topic", "${queue}.dlq", new NameTemplate.Validator(VARIABLES))
           .low(
               "Dead-letter topic",
-              "The topic that rejected messages are copied to, in the source topic's namespace. To match Pulsar's own clients, use "
-                  + "${queue}-${subscription}-DLQ.");
+              "The Pulsar topic that receives messages rejected by a policy such as poison.policy=reject."
+                  + " It is in the source topic's namespace."
+                  + " To match Pulsar's own clients, use ${queue}-${subscription}-DLQ.");
 
   static final Setting<String> SUBSCRIPTION =
       Setting.text("pulsar.dead.letter.subscription", null, new ConfigDef.NonEmptyString())
           .low(
               "Dead-letter subscription",
-              "The subscription created on the dead-letter topic, so that Pulsar retains the copies. By default pulsar.subscription.name.");
+              "The subscription created on pulsar.dead.letter.topic, so that Pulsar retains the dead letters."
+                  + " The default is pulsar.subscription.name.");
 
   private final NameTemplate topic;
   private final String sourceSubscription;

@@ -45,7 +45,11 @@ public final class PulsarSourceConfig extends SourceConfig {
       Setting.list("pulsar.topics", List.of(), PulsarTopic.LIST)
           .high(
               "Topics",
-              "The topics to read, assigned to at most tasks.max tasks; set this or pulsar.topics.pattern. Write orders, tenant/namespace/orders or persistent://tenant/namespace/orders; in each case ${queue} is orders. max.in.flight.messages must be at least three times the number of partitions. A task with ten or more topics may exceed that limit by two messages per topic and three per partition.");
+              "The topics to read, written as orders, tenant/namespace/orders or persistent://tenant/namespace/orders."
+                  + " In templates, ${queue} is then orders."
+                  + " Set this or pulsar.topics.pattern."
+                  + " max.in.flight.messages must be at least three times the number of partitions."
+                  + " A task with ten or more topics may exceed max.in.flight.messages by two messages per topic and three per partition.");
 
   private static final StrictValidator PATTERN =
       ValueCheck.ofText("a regular expression", PulsarSourceConfig::compile)
@@ -72,8 +76,10 @@ public final class PulsarSourceConfig extends SourceConfig {
       Setting.text("pulsar.subscription.type", SubscriptionType.Shared.name(), TYPES)
           .medium(
               "Subscription type",
-              "How consumers share the subscription: Shared (round-robin), Key_Shared (one consumer per key), "
-                  + "Failover (one active, others stand by) or Exclusive (only one). Only Shared and Key_Shared let several tasks share a partition or unpartitioned topic; both redeliver out of order. With exactly.once.support=required, the default is Exclusive, and the only alternative is Failover.");
+              "How consumers share the subscription: Shared (round-robin), Key_Shared (one consumer per key), Failover (one active, others stand by) or Exclusive (only one)."
+                  + " Only Shared and Key_Shared let several tasks share a partition or unpartitioned topic."
+                  + " These two types redeliver out of order."
+                  + " With exactly.once.support=required, the default is Exclusive, and the only alternative is Failover.");
 
   private static final Setting<String> INITIAL_POSITION =
       Setting.text("pulsar.subscription.initial.position", "earliest", POSITIONS)
@@ -87,8 +93,10 @@ public final class PulsarSourceConfig extends SourceConfig {
       Setting.integer("pulsar.max.unacked.messages", 50_000, Range.atLeast(0))
           .low(
               "Broker's unacknowledged limit",
-              "Set this to the cluster's maxUnackedMessagesPerConsumer; 0 is unlimited. Validation requires max.in.flight.messages to be lower, since the cluster stops delivering at this limit. "
-                  + "Prefetched messages count towards both limits. A producer's batch arrives whole, and may exceed the limits.");
+              "The cluster's maxUnackedMessagesPerConsumer, at which Pulsar stops delivering; 0 is unlimited."
+                  + " max.in.flight.messages must be lower than this value."
+                  + " Prefetched messages count towards both limits."
+                  + " A producer's batch is never split, so it may exceed both limits.");
 
   /**
    * The default of {@code max.in.flight.messages}. It is higher than for most sources, since a few

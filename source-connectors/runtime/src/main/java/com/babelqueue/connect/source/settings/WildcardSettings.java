@@ -16,7 +16,10 @@ public final class WildcardSettings {
       Setting.flag("queues.include.dead.letters", false)
           .low(
               "Include dead-letter queues",
-              "Whether a wildcard also reads dead-letter queues. Enable it if a work queue is skipped because a retry queue dead-letters into it, and list the real dead-letter queues in queues.exclude. Not allowed if poison.policy, oversize.policy or dropped.records is reject.");
+              "Whether a wildcard also reads dead-letter queues."
+                  + " A work queue counts as one if a retry queue dead-letters into it."
+                  + " If you enable this, list unwanted dead-letter queues in queues.exclude."
+                  + " Not allowed if poison.policy, oversize.policy or dropped.records is reject.");
 
   private WildcardSettings() {}
 }

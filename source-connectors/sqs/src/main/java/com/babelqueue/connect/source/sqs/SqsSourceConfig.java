@@ -26,15 +26,20 @@ public final class SqsSourceConfig extends SourceConfig {
       Setting.list("sqs.queues", NO_DEFAULT_VALUE, SqsQueue.LIST)
           .high(
               "Queues",
-              "The queues to read, by name, URL or ARN. The queues are assigned to at most tasks.max tasks. A wildcard such as"
-                  + " orders-* matches the queues of the account and region, including those created later, but by default no dead-letter queues.");
+              "The queues to read, by name, URL or ARN."
+                  + " The queues are assigned to at most tasks.max tasks."
+                  + " A wildcard such as orders-* matches existing and future queues in the account and region."
+                  + " By default, wildcards skip dead-letter queues.");
 
   static final Setting<Duration> WAIT =
       Setting.integer("sqs.wait.seconds", 20, Range.between(1, 20))
           .as(Duration::ofSeconds)
           .low(
               "Long polling",
-              "The longest wait of a long poll, in seconds. AWS charges for empty polls too. The wait starts at one second and doubles while responses stay empty; a task with over 16 queues starts at this value. A message that SQS gives to a stopped task's open poll is delayed by the visibility timeout; a value of 1 avoids that.");
+              "The longest wait of a long poll, in seconds."
+                  + " Shorter waits cost more, since AWS charges for empty polls."
+                  + " After a task stops, its open poll can still receive a message, which then stays invisible for the visibility timeout."
+                  + " A value of 1 avoids that delay.");
 
   /** The visibility timeout, up to SQS's 12-hour limit. */
   static final Setting<Duration> VISIBILITY_TIMEOUT =
@@ -42,7 +47,10 @@ public final class SqsSourceConfig extends SourceConfig {
           .as(Duration::ofSeconds)
           .low(
               "Visibility timeout",
-              "How long a received message stays invisible to other consumers, in seconds; 0 uses the queue's visibility timeout. The timeout is renewed until the message is settled, so it need only outlast one failed renewal. After a crash, messages are redelivered when the timeout expires.");
+              "How long a received message stays invisible to other consumers, in seconds; 0 uses the queue's visibility timeout."
+                  + " The source renews the timeout until the message is settled."
+                  + " Allow enough time to retry one failed renewal."
+                  + " After a crash, messages are redelivered when the timeout expires.");
 
   static final Setting<Boolean> UNWRAP_SNS =
       Setting.flag("sqs.unwrap.sns", true)
@@ -58,8 +66,8 @@ public final class SqsSourceConfig extends SourceConfig {
       Setting.integer("sqs.settle.threads", 64, Range.between(1, 256))
           .low(
               "Settlement threads",
-              "How many batches of ten messages are deleted, renewed or released in"
-                  + " parallel. A low sqs.max.connections reduces this number, but not below 16.");
+              "How many batches of ten messages are deleted, renewed or released in parallel."
+                  + " A value above 16 may be reduced to fit sqs.max.connections.");
 
   public static final ConfigDef CONFIG_DEF = define();
 
