@@ -37,7 +37,7 @@ final class MeshSettings {
   private static final Setting<Mode> MODE =
       Setting.oneOf("mode", Mode.VALIDATE)
           .high(
-              "The operation: validate passes mesh events unchanged and refuses other records; from-fixture builds an event from a value with module, key, body and headers; to-babelqueue converts an event to an envelope, and from-babelqueue converts it back.");
+              "The operation. validate passes mesh events unchanged and refuses other records. from-fixture builds an event from the record value's fields module, key, body and headers. to-babelqueue converts an event to a BabelQueue envelope. from-babelqueue does the reverse.");
 
   private static final Setting<SubjectIn> SUBJECT =
       Setting.oneOf("subject", SubjectIn.TOPIC)
@@ -56,7 +56,7 @@ final class MeshSettings {
   private static final Setting<String> NODE =
       Setting.text("node")
           .medium(
-              "The x-node header of a mesh event converted from an envelope without meta.mesh_node. If unset, such an envelope is refused.");
+              "The x-node header that from-babelqueue writes if the envelope has no meta.mesh_node. If unset, such an envelope is refused.");
 
   private static final Setting<String> LANG =
       Setting.text(
@@ -68,7 +68,7 @@ final class MeshSettings {
   private static final Setting<String> WRAP_FIELD =
       Setting.text("wrap.field")
           .low(
-              "The field of the envelope's data that holds a payload other than a JSON object; from-babelqueue unwraps it. If unset, to-babelqueue refuses such a payload.");
+              "The field of the envelope's data that wraps a payload which is not a JSON object. from-babelqueue unwraps this field. If unset, to-babelqueue refuses such a payload.");
 
   static final ConfigDef DEFINITION =
       RefusedRecords.define(

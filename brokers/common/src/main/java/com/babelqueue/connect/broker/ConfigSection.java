@@ -83,9 +83,9 @@ public final class ConfigSection {
         Setting.list(template + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
             .high(
                 "Allowed names",
-                "The allow-list for dynamic routing: names, or wildcard patterns such as orders-*. Required if "
+                "The allow-list for dynamic routing: names, or patterns such as orders-*. Messages for other names are dead-lettered. Required if "
                     + template
-                    + " is filled in from message data. Messages for other names are dead-lettered."));
+                    + " is filled in from message data, and ignored otherwise."));
   }
 
   /**

@@ -38,7 +38,7 @@ final class ReinjectConfig extends RotatableConfig {
       Setting.oneOf("mode", Mode.RETRY)
           .high(
               "Mode",
-              "What to return to the original topic. retry: records in <topic>.retry.<n>, after their delay. redrive: each dead letter in <topic>.dlq, once. A redrive ignores dead letters that arrive after it began, even across restarts."
+              "Which records return to their original topic. retry returns records from <topic>.retry.<n> after their delay. redrive returns each dead letter in <topic>.dlq once. A redrive ignores dead letters that arrive after it began, even across restarts."
                   + " Set topics or topics.regex to the topics to read.");
 
   static final Setting<List<String>> WORK_TOPICS =
@@ -59,7 +59,7 @@ final class ReinjectConfig extends RotatableConfig {
           .medium(
               "Create retry topics",
               "Whether the connector creates missing retry topics when it starts, with"
-                  + " message.timestamp.type=LogAppendTime, as many partitions as the work topic has"
+                  + " message.timestamp.type=LogAppendTime, as many partitions as the original topic has"
                   + " and the cluster's default replication.");
 
   static final String REDRIVE_PREFIX = "redrive.";
@@ -90,7 +90,7 @@ final class ReinjectConfig extends RotatableConfig {
           .form()
           .high(
               "Message format",
-              "Which messages are redriven, and how. raw: all, unchanged. auto: all, but a BabelQueue envelope's attempts are reset. babelqueue: only envelopes, with attempts reset and without non-BabelQueue headers.");
+              "Which messages are redriven, and how. raw redrives every message unchanged. auto redrives every message, but resets a BabelQueue envelope's attempts. babelqueue redrives only envelopes, resets their attempts and drops non-BabelQueue headers.");
 
   private static final ValueCheck<String> TIME =
       ValueCheck.ofText("a time in UTC such as 2026-01-31T08:00:00Z", ReinjectConfig::parseTime);
@@ -145,8 +145,7 @@ final class ReinjectConfig extends RotatableConfig {
       Setting.oneOf("redrive.timestamp", RecordTime.CREATED_AT)
           .low(
               "Timestamp",
-              "The timestamp of a redriven envelope: created-at uses meta.created_at; now uses the current time, so that retention does not delete old messages at once."
-                  + " Non-envelopes and format raw use the current time.");
+              "The timestamp of a redriven envelope. created-at uses meta.created_at, so retention may delete an old message at once. now uses the current time. Non-envelopes always get the current time, as does every message with message.format=raw.");
 
   static final ConfigDef CONFIG_DEF = define();
 

@@ -24,7 +24,7 @@ public record HeaderTemplate(String name, String text, NameTemplate template) {
           .low(
               "Headers to set",
               "Headers to set on every message, as name=template separated by commas, such as"
-                  + " tenant=${key.tenant},origin=${topic}. Overrides the record's header if all template variables have values; an empty template removes the header. See docs/headers.md.");
+                  + " tenant=${key.tenant},origin=${topic}. An entry replaces the record's header, unless a variable has no value. An empty template removes the header. See docs/headers.md.");
 
   public static List<HeaderTemplate> allOf(AbstractConfig config) {
     return parse(SETTING.key(), SETTING.of(config));

@@ -43,10 +43,7 @@ public final class SqsSinkConfig extends SinkConfig {
           .medium(
               "Message group",
               "A template for the message group. A FIFO queue keeps the order within a"
-                  + " group, so ${key} keeps the order of each key. If a variable has no value,"
-                  + " the message keeps its own group; without one, a FIFO queue's name is used."
-                  + " On a standard queue, groups give no order, but keep one tenant from delaying"
-                  + " the others (fair queues).");
+                  + " group, so ${key} keeps the order of each key. If this is unset or a variable has no value, message.group or the header mq_group applies. On a FIFO queue, all other messages share one group. Standard queues keep no order.");
 
   static final Setting<String> DEDUPLICATION_ID =
       Setting.text(
@@ -58,8 +55,7 @@ public final class SqsSinkConfig extends SinkConfig {
               "On FIFO queues, a template for the deduplication id, such as"
                   + " ${header.event-id}. SQS drops a message whose id it has seen in the last"
                   + " five minutes, so different messages need different ids. If this is unset or"
-                  + " a variable has no value, the id is an envelope's meta.id, or else a digest"
-                  + " of the body and the record's position.");
+                  + " a variable has no value, an envelope's meta.id is used. Other messages get a digest of their body and offset.");
 
   static final Setting<Boolean> CONTENT_DEDUPLICATION =
       Setting.flag("sqs.content.based.deduplication", false)
@@ -72,10 +68,7 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.flag("sqs.pack", false)
           .low(
               "Pack what does not fit",
-              "Whether to encode what SQS would refuse: a binary body as Base64, and excess"
-                  + " or illegal headers in the attribute bq-packed. Only this project's SQS"
-                  + " source decodes them. If false, such headers are dropped and such bodies are"
-                  + " dead-lettered. Leaving it out is not the same as setting false: if unset,"
+              "Whether to encode what SQS would refuse. True sends binary bodies as Base64, and packs excess or illegal headers into the attribute bq-packed. Only this project's SQS source decodes such messages. False drops those headers and dead-letters those bodies. Leaving it out is not the same as setting false: if unset,"
                   + " ordinary messages (message.format raw or auto) are packed where needed, and"
                   + " envelopes are not.");
 
@@ -84,16 +77,14 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.integer("sqs.batch.bytes", QUEUE_DECIDES, Range.between(0, 1024 * 1024))
           .low(
               "Batch bytes",
-              "The byte limit of a batch of up to ten messages, attributes included; 0 "
-                  + "means the queue's MaximumMessageSize. A larger message is sent alone.");
+              "The byte limit of a batch of up to ten messages, attributes included. 0 means the queue's MaximumMessageSize. A message above this limit is sent alone.");
 
   /** The default allows about 30,000 messages a second at 20 ms a call. */
   static final Setting<Integer> SEND_THREADS =
       Setting.integer("sqs.send.threads", 64, Range.between(1, 256))
           .low(
               "Send threads",
-              "The limit of concurrent batches per task, capped at sqs.max.connections or"
-                  + " 16, whichever is higher. A FIFO message group is in only one batch at a"
+              "How many batches a task sends in parallel. sqs.max.connections also limits this number, but not below 16. A FIFO message group is in only one batch at a"
                   + " time.");
 
   public static final ConfigDef CONFIG_DEF = define();

@@ -45,7 +45,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.flag("rabbitmq.dead.letters.by.policy", false)
           .low(
               "Dead letters by policy",
-              "Set to true if a RabbitMQ policy gives the queues a dead-letter exchange; clients cannot see policies. Without that exchange, RabbitMQ drops rejected messages. If this is false and "
+              "Set to true if a RabbitMQ policy gives the queues a dead-letter exchange. The connector cannot verify this, and RabbitMQ drops rejected messages if the exchange is missing. If this is false and "
                   + POISON_POLICY
                   + ", "
                   + OVERSIZE_POLICY
@@ -57,9 +57,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.text("rabbitmq.delivery.limit.by.policy", "", DeliveryLimit.VALIDATOR)
           .low(
               "Delivery limit by policy",
-              "The delivery-limit that a RabbitMQ policy gives the quorum queues, since clients cannot see policies; -1 for unlimited. "
-                  + "If empty, the queue's x-delivery-limit applies, or RabbitMQ 4's default of 20. "
-                  + "A message close to the limit is dead-lettered or held instead of being requeued.");
+              "Tells the connector the delivery-limit that a RabbitMQ policy gives the quorum queues; -1 means unlimited. If empty, the connector uses the queue's x-delivery-limit, which defaults to 20 on RabbitMQ 4. A message near the limit is dead-lettered or kept unacknowledged, not requeued.");
 
   static final Setting<String> STREAM_OFFSET =
       Setting.text("rabbitmq.stream.offset", "", StreamStart.VALIDATOR)

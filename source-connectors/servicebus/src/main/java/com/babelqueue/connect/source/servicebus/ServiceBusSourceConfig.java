@@ -25,7 +25,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
       Setting.list("servicebus.queues", NO_DEFAULT_VALUE, EntityPath.LIST)
           .high(
               "Queues",
-              "The queues to read, and subscriptions as TOPIC/subscriptions/NAME; append"
+              "The queues and subscriptions to read. Write a subscription as TOPIC/subscriptions/NAME. Append"
                   + " /$DeadLetterQueue to read dead letters. Each task reads at most 2,400 queues and subscriptions. A wildcard such as orders-* also matches queues created later, and needs the Manage permission on the namespace.");
 
   /** The SDK's prefetch. Its maximum leaves half of the SDK's buffer for requested messages. */
@@ -67,14 +67,14 @@ public final class ServiceBusSourceConfig extends SourceConfig {
       Setting.integer("servicebus.sessions.max.concurrent", 8, Range.between(1, 1_000))
           .medium(
               "Concurrent sessions",
-              "How many sessions of one queue or subscription a task reads at once; further sessions take turns. Values above 250 count as 250, since Service Bus allows 256 links per entity and connection; raise consumers.per.queue for more sessions.");
+              "How many sessions of one queue or subscription a task reads at once. Further sessions take turns. Values above 250 count as 250. To read more sessions, raise consumers.per.queue.");
 
   static final Setting<Duration> SESSION_IDLE =
       Setting.number("servicebus.session.idle.timeout.ms", 5_000, Range.between(100, 3_600_000))
           .as(Duration::ofMillis)
           .low(
               "Session idle timeout",
-              "How long in ms an idle session without unsettled messages stays locked. Keep it below the lock duration. Leaving it out is not the same as 5000: if unset, an idle session is released after only 100 ms when another session waits.");
+              "How long in ms an idle session without unsettled messages stays locked. Keep this below the lock duration. Leaving it out is not the same as 5000: if unset, the timeout drops to 100 ms when the session has delivered a message and another session waits.");
 
   public static final ConfigDef CONFIG_DEF = define();
 
