@@ -32,8 +32,7 @@ abstract class EnvelopeTransform<R extends ConnectRecord<R>> extends RecordTrans
   private static final Setting<Unacceptable> UNACCEPTABLE =
       Setting.oneOf("unacceptable", Unacceptable.SKIP)
           .medium(
-              "What happens to a record whose value is not an acceptable envelope: skip passes it on"
-                  + " unchanged, fail raises an error that names the reason.");
+              "What happens to a record whose value is not a valid envelope: skip passes it on unchanged, fail raises an error that names the reason.");
 
   private final EnvelopeScanner scanner = new EnvelopeScanner();
   private Unacceptable unacceptable = Unacceptable.SKIP;

@@ -43,7 +43,7 @@ public final class ReconcileAttempts<R extends ConnectRecord<R>> extends Envelop
   private static final Setting<String> RULE =
       Setting.text("rule", ConfigDef.NO_DEFAULT_VALUE, RULE_SETTING)
           .high(
-              "How to combine the broker's delivery count (count.header) with the envelope's attempts. kafka: the count, even if lower. sqs, servicebus, artemis-jms: the larger of attempts and the count minus one. pulsar, artemis (AMQP), rabbitmq: the larger of attempts and the count. none: attempts alone.");
+              "How the attempt count is computed from the broker's delivery count (in count.header) and the envelope's attempts field. kafka uses the delivery count, even if lower. pulsar, artemis (AMQP) and rabbitmq use the larger of the two. sqs, servicebus and artemis-jms subtract one from the delivery count, then use the larger. none uses only the attempts field.");
 
   private static final Setting<String> COUNT_HEADER =
       Setting.text("count.header")
@@ -55,7 +55,7 @@ public final class ReconcileAttempts<R extends ConnectRecord<R>> extends Envelop
   private static final Setting<Target> WRITE =
       Setting.oneOf("write", Target.HEADER)
           .medium(
-              "Where the reconciled attempts are written: header sets bq-attempts, body changes only the envelope's attempts field, and both sets both.");
+              "Where the attempt count is written: header (the record header bq-attempts), body (the envelope's attempts field) or both.");
 
   public static final ConfigDef CONFIG_DEF =
       Setting.define(baseConfig(), RULE, COUNT_HEADER, WRITE);

@@ -58,7 +58,7 @@ final class WrapSettings {
           .high(
               "Where meta.id is taken from."
                   + SOURCES
-                  + " The keyword coordinates (also the fallback) derives a stable UUID from topic, partition and offset. In a source it uses the source partition and offset, key and value; without a source offset the UUID is random.");
+                  + " The entry coordinates, also the fallback, derives a stable UUID from the record's topic, partition and offset. In a source connector, the UUID derives from the source partition, source offset, key and value. Without a source offset, the UUID is random.");
 
   private static final Setting<String> ID_SPACE =
       Setting.text("id.space", "")
@@ -71,18 +71,17 @@ final class WrapSettings {
           .medium(
               "Where trace_id is taken from."
                   + SOURCES
-                  + " The keyword traceparent takes the trace id of that W3C header, as a UUID. The fallback is a UUID derived from meta.id.");
+                  + " The entry traceparent reads the trace id from the W3C traceparent header, as a UUID. The fallback is a UUID derived from meta.id.");
 
   private static final Setting<String> DATA_FROM =
       Setting.text("data.from", VALUE, RecordSource.validator(DATA_WORDS))
           .medium(
-              "What becomes the envelope's data: value, header:name, field:path, key or key:path. A Map or Struct is"
-                  + " encoded; text or bytes that hold a JSON object are copied unchanged.");
+              "The part of the record that becomes the envelope's data: value, header:name, field:path, key or key:path. A Map or Struct is encoded as JSON. Text or bytes that hold a JSON object are copied unchanged.");
 
   private static final Setting<String> WRAP_FIELD =
       Setting.text("wrap.field", null, new ConfigDef.NonEmptyString())
           .medium(
-              "If the content is not a JSON object, the field of the envelope's data that wraps it. Bytes become Base64 unless they are a JSON list. If unset, such content is an error.");
+              "The field of the envelope's data that holds a payload other than a JSON object. If unset, such a payload is an error. Bytes become Base64 unless they are a JSON list.");
 
   private static final Setting<String> QUEUE =
       Setting.text("queue", "${topic}", new NameTemplate.Validator(VARIABLES))
@@ -98,12 +97,12 @@ final class WrapSettings {
   private static final Setting<Envelopes> ENVELOPES =
       Setting.oneOf("envelopes", Envelopes.PASS)
           .low(
-              "What happens to a record whose value is already an acceptable envelope: pass leaves it unchanged, wrap nests it in a new envelope. With pass, an envelope found through data.from becomes the record's value.");
+              "What happens to a record whose value is already a valid envelope: pass leaves it unchanged, wrap nests it in a new envelope. With pass, if data.from selects an envelope, that envelope becomes the record's value.");
 
   private static final Setting<Output> OUTPUT =
       Setting.oneOf("output", Output.AUTO)
           .medium(
-              "Type of the new value: auto writes text if the value was text, and otherwise bytes. Use bytes with ByteArrayConverter, and string with StringConverter, which would write bytes as text such as [B@1b6d3586.");
+              "The type of the new record value. auto writes a string if the original value was a string, and otherwise bytes. Use bytes with ByteArrayConverter. Use string with StringConverter, which turns bytes into text such as [B@1b6d3586.");
 
   static final ConfigDef CONFIG_DEF =
       Setting.define(

@@ -76,18 +76,13 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text(Keys.KAFKA_TOPIC, NO_DEFAULT_VALUE, new TopicTemplate.Validator(TOPIC_VARIABLES))
           .high(
               "Kafka topic",
-              "The topic that records go to: a name, or a template with ${queue}, "
-                  + "${property.NAME} (such as ${property.type}), ${header.NAME}, ${body.PATH} (a "
-                  + "value in a JSON body), and for envelopes ${urn} and ${meta.queue}. All variables except ${queue} come from the message, so they need kafka.topic.allowed.");
+              "The topic that records go to: a name or a template. The variables are ${queue}, ${property.NAME} (such as ${property.type}), ${header.NAME}, ${body.PATH} (a value in a JSON body), and for envelopes ${urn} and ${meta.queue}. All except ${queue} come from the message, so they require kafka.topic.allowed.");
 
   public static final Setting<List<String>> TOPIC_DENIED =
       Setting.list("kafka.topic.denied", AllowedNames.STATE_TOPICS)
           .medium(
               "Topics denied to dynamic routing",
-              "Names or patterns of topics that dynamic routing never writes to; overrides "
-                  + "kafka.topic.allowed. The default protects Kafka Connect's internal topics; add your "
-                  + "workers' config.storage.topic, offset.storage.topic and status.storage.topic if "
-                  + "no default pattern matches them. Names that begin with __ are always refused.");
+              "Names or patterns of topics that a kafka.topic template may never select, even if kafka.topic.allowed lists them. The default protects Kafka Connect's internal topics. Add your workers' config, offset and status topics if no default pattern matches them. Names that begin with __ are always refused.");
 
   public static final Setting<String> KEY_FALLBACK =
       Setting.text("kafka.key.fallback", KeySource.NONE, new KeySource.Validator())
@@ -99,11 +94,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text(KeySource.SETTING_KEY, KeySource.NONE, new KeySource.Validator())
           .high(
               "Record key",
-              "The record key: none, id (the message id; an envelope's meta.id), "
-                  + "trace_id (an envelope's trace_id, otherwise the correlation id), group (message group, "
-                  + "session, routing or partition key), queue (the queue's name), property:NAME, header:NAME, body.PATH (a "
-                  + "value in a JSON body, such as body.customer.id) or data.PATH (the same in an "
-                  + "envelope's data). If a message lacks the value, kafka.key.fallback applies (by default no key). In a topic with several partitions, order is kept only per key.");
+              "The record key: none, id (the message id, or an envelope's meta.id), trace_id (the correlation id, or an envelope's trace_id), group (message group, session, routing or partition key), queue (the queue's name), property:NAME, header:NAME, body.PATH (a value in a JSON body, such as body.customer.id) or data.PATH (a value in an envelope's data). If a message lacks the value, kafka.key.fallback applies. In a topic with several partitions, order is kept only per key.");
 
   static final Setting<Duration> DEPTH_INTERVAL =
       Setting.number("queue.depth.interval.ms", 30_000, Range.atLeast(0))
@@ -117,7 +108,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text("kafka.timestamp", "created_at", TIMESTAMPS)
           .low(
               "Record timestamp",
-              "The record timestamp: created_at, message or received. The first two use an envelope's meta.created_at. Otherwise, created_at uses the current time, and message the producer's or broker's timestamp. received always uses the current time, which suits backlogs older than the topic's retention.");
+              "The record timestamp. With created_at or message, an envelope gets its meta.created_at. Other messages get the current time with created_at, and the producer's or broker's timestamp with message. received always uses the current time, which suits backlogs older than the topic's retention.");
 
   public static final Setting<Boolean> TOPIC_SANITIZE =
       Setting.flag(Keys.TOPIC_SANITIZE, false)
@@ -133,7 +124,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.number("kafka.timestamp.max.ahead.ms", 3_540_000, Range.atLeast(0))
           .low(
               "Timestamp limit",
-              "How far in the future, in ms, a record timestamp may be; Kafka 4 enforces message.timestamp.after.max.ms. An envelope with a later meta.created_at is handled according to poison.policy. A later producer or broker timestamp is replaced by the current time.");
+              "How far in the future, in ms, a record timestamp may be. Keep it below the topic's message.timestamp.after.max.ms. An envelope whose meta.created_at exceeds the limit is handled according to poison.policy. A producer's or broker's timestamp that exceeds the limit is replaced by the current time.");
 
   /** The record size limit. Its default is that of the producer's {@code max.request.size}. */
   public static final Setting<Integer> MAX_RECORD_BYTES =
@@ -146,7 +137,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.number("max.receive.bytes", 0, Range.atLeast(0))
           .low(
               "Largest message to load",
-              "The largest body in bytes that a task loads; 0 means an eighth of the worker's heap. By default, a larger message is logged and stays on its queue. It is rejected if oversize.policy or poison.policy is reject. oversize.policy=fail stops the task.");
+              "The largest body in bytes that a task loads; 0 means an eighth of the worker's heap. By default, a larger message is logged and stays on its queue. With oversize.policy=fail, the task stops instead. Otherwise the message is rejected if oversize.policy or poison.policy is reject.");
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
@@ -162,7 +153,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.integer("max.batch.records", 500, Range.between(1, 10_000))
           .low(
               "Records per poll",
-              "The most records that one poll returns to Connect. With exactly.once.support=required, each poll is a transaction, and half of max.in.flight.messages is both the default and the effective maximum.");
+              "The most records that one poll returns to Connect. With exactly.once.support=required, the default is 5000, and each poll is a transaction of at most half of max.in.flight.messages.");
 
   public static final Setting<Integer> CONSUMERS_PER_QUEUE =
       Setting.integer(Keys.CONSUMERS_PER_QUEUE, 1, Range.between(1, 100))
@@ -177,7 +168,7 @@ public abstract class SourceConfig extends BridgeConfig {
               Map.of("dead-letter", PoisonPolicy.DEAD_LETTER_TOPIC))
           .high(
               "Poison messages",
-              "What happens to an invalid envelope or a message that Kafka would never accept. dead-letter-topic (or dead-letter) writes it to the dead-letter topic, with the reason. reject leaves it to the broker's own dead-letter mechanism. fail stops the task. forward writes it to kafka.topic anyway, or else to the dead-letter topic. With errors.tolerance=all, the policy also covers records that a transform, a converter or Kafka refuses. To bridge messages that are not envelopes, set message.format instead.");
+              "What happens to an invalid envelope or a message that Kafka would never accept. dead-letter-topic (or dead-letter) writes it to dead.letter.topic, with the reason. reject leaves it to the broker's own dead-letter mechanism. fail stops the task. forward writes it to kafka.topic if Kafka can accept it, and otherwise to dead.letter.topic. With errors.tolerance=all, the policy also covers records that a transform, a converter or Kafka refuses. To bridge messages that are not envelopes, set message.format instead.");
 
   public static final Setting<String> DEAD_LETTER_TOPIC =
       deadLetterTopicSetting(
@@ -188,19 +179,19 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.integer(Keys.MAX_DELIVERIES, 0, Range.atLeast(0))
           .low(
               "Delivery limit",
-              "The most deliveries of a message, including the task's own retries; 0 means unlimited. After that, the message is handled according to poison.policy. RabbitMQ classic queues and Redis lists do not count deliveries, so only the retries count there.");
+              "How many times a message may be delivered before it is handled according to poison.policy; 0 means unlimited. The task's own retries count as deliveries.");
 
   public static final Setting<OversizePolicy> OVERSIZE_POLICY =
       Setting.oneOf("oversize.policy", OversizePolicy.HOLD)
           .low(
               "Oversized messages",
-              "What happens to a message larger than max.record.bytes: hold, reject (the broker's own dead-letter mechanism) or fail (stop the task). hold leaves the message on its queue for up to ten minutes, so that you can raise the limit. Then poison.policy applies; a dead letter is split into several records.");
+              "What happens to a message larger than max.record.bytes. reject leaves it to the broker's own dead-letter mechanism. fail stops the task. hold leaves it on its queue for up to ten minutes, so that you can raise the limit, and then applies poison.policy. On a RabbitMQ stream, hold applies poison.policy at once.");
 
   public static final Setting<DroppedRecords> DROPPED_RECORDS =
       Setting.oneOf(Keys.DROPPED_RECORDS, DroppedRecords.SETTLE)
           .medium(
               "Dropped records",
-              "What happens to a message whose record a transform filtered out: settle (acknowledge it), reject (the broker's own dead-letter mechanism) or release (requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also cover failed transforms and converters; settle leaves those to poison.policy. On a worker without JMX metrics, do not set settle explicitly: a failed transform then looks like a filter, and the message is lost.");
+              "What happens to a message whose record a transform filtered out: settle (acknowledge it), reject (the broker's own dead-letter mechanism) or release (requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also apply if a transform or converter fails. With settle, poison.policy handles such failures.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
@@ -230,8 +221,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.oneOf("attempts.write", AttemptsWrite.HEADER)
           .low(
               "Attempts written to",
-              "Where the attempt count is written if the broker's count is higher than the envelope's:"
-                  + " header (only bq-attempts; the body is unchanged) or both (also the envelope's attempts field).");
+              "Where the attempt count is written if the broker's count is higher than the envelope's. header sets the record header bq-attempts and leaves the body unchanged. both also updates the envelope's attempts field.");
 
   /**
    * The settings and values that make the source reject messages; a condition for {@link
@@ -338,7 +328,7 @@ public abstract class SourceConfig extends BridgeConfig {
     return KafkaSettings.addTo(
         kafka,
         "",
-        "where the connector checks that a dynamically chosen topic exists and is writable, and whether a topic is compacted. It writes nothing there. Nothing is checked per record if this is empty or a transform renames topics; errors.tolerance then decides about records that Kafka refuses. Use the credentials of the worker's producer");
+        "used only to check topics: whether a topic is compacted, and whether a dynamically chosen topic exists and is writable. If this setting is empty or a transform renames topics, records are not checked, and errors.tolerance applies to those that Kafka refuses. Use the credentials of the worker's producer");
   }
 
   private static void flow(ConfigDef def, Setting<Integer> inFlight) {

@@ -35,7 +35,7 @@ public final class QueueDeclaration {
       Setting.oneOf("rabbitmq.queue.declare", Mode.PASSIVE)
           .medium(
               "Queue declaration",
-              "How queues are declared at startup: passive (they must exist), active (created from rabbitmq.queue.* if missing, except wildcard matches) or none (for users without permission to check queues).");
+              "How queues are declared at startup. passive checks that they exist. active creates missing queues from the rabbitmq.queue.* settings, but never a queue found by a wildcard. none skips the check, for users without permission for it.");
 
   private static final Setting<QueueType> TYPE =
       Setting.oneOf("rabbitmq.queue.type", QueueType.DEFAULT)

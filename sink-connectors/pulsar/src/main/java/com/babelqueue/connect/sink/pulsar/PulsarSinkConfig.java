@@ -60,19 +60,13 @@ public final class PulsarSinkConfig extends SinkConfig {
       Setting.flag("pulsar.schema.validation", false)
           .medium(
               "Write under the topic's schema",
-              "Whether each body is checked against the schema in its header pulsar.schema,"
-                  + " or else the topic's latest schema. A record that does not match is"
-                  + " dead-lettered; other bodies are sent unchanged. Set true if the namespace"
-                  + " enforces schema validation.");
+              "Whether records without the header pulsar.schema are checked against the topic's latest schema and sent with that schema. A record that does not match is dead-lettered. Set true if the namespace enforces schema validation.");
 
   static final Setting<BatchingMode> BATCHING =
       Setting.oneOf("pulsar.batching", BatchingMode.TOPIC)
           .medium(
               "Batches",
-              "How messages are batched. topic batches consecutive messages and keeps their order."
-                  + " key batches by key and keeps only each key's order; use it for Key_Shared"
-                  + " subscriptions, whose consumers would otherwise get batches of mixed keys. No message"
-                  + " waits for a fuller batch. Other producer settings pass through, such as "
+              "How messages are batched. topic batches consecutive messages and keeps their order. key batches by key and keeps only each key's order. Use key for Key_Shared subscriptions, whose consumers would otherwise get batches of mixed keys. none disables batching. Set other producer options with keys such as "
                   + PassThrough.PRODUCER.prefix()
                   + "compressionType.");
 

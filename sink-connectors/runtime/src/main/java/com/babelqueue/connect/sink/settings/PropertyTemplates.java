@@ -43,7 +43,7 @@ public final class PropertyTemplates {
                   describe(property)
                       + " Overrides the record header "
                       + property.header()
-                      + " if all template variables have values; empty omits the property."));
+                      + ", unless a template variable has no value. An empty setting omits the property."));
     }
     section.add(MessageDelay.SETTING);
   }

@@ -39,25 +39,19 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                   ServiceBusSinkConfig::checkEntity))
           .high(
               "Queue or topic",
-              "The queue or topic to send to, or a template. A"
-                  + " missing entity fails the task; with a template, the record is dead-lettered instead.");
+              "The queue or topic to send to: a name or a template. If it does not exist, the task fails; with a template, the record is dead-lettered instead.");
 
   static final Setting<String> SESSION_ID =
       Setting.text("servicebus.session.id", null, new NameTemplate.Validator(VARIABLES))
           .medium(
               "Session",
-              "The session id of each message, usually ${key}. Entities with sessions require"
-                  + " a session id and keep the order within a session. If a variable has no value,"
-                  + " the message keeps its own group (mq_group), if any.");
+              "The session id of each message, usually ${key}. A session-enabled queue or subscription requires one, and keeps the order within each session. If a template variable has no value, the record header mq_group is used, if present.");
 
   static final Setting<String> PARTITION_KEY =
       Setting.text("servicebus.partition.key", null, new NameTemplate.Validator(VARIABLES))
           .low(
               "Partition key",
-              "The partition key of each message that has no session id. A partitioned"
-                  + " entity keeps the order only within a key. If it also detects duplicates,"
-                  + " messages without a key are sent one at a time. Must equal"
-                  + " servicebus.session.id if both are set.");
+              "The partition key of each message that has no session id. A partitioned queue or topic keeps the order only per key. With both partitioning and duplicate detection, messages without a key are sent one at a time. Must equal servicebus.session.id if both are set.");
 
   static final Setting<String> TIME_TO_LIVE =
       Setting.text("servicebus.time.to.live.ms", null, new NameTemplate.Validator(VARIABLES))
@@ -93,8 +87,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       Setting.integer("servicebus.send.concurrency", 64, Range.between(1, 1_000))
           .low(
               "Send concurrency",
-              "The limit of batches in flight: one for each session or partition key,"
-                  + " or for each Kafka partition if messages have neither.");
+              "The most batches that a task sends in parallel. Each session or partition key has at most one batch in flight. Messages with neither are grouped by Kafka partition.");
 
   /**
    * The default of {@code max.in.flight.messages}. Each Kafka partition has only one batch in
