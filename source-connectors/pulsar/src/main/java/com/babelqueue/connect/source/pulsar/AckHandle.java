@@ -95,9 +95,11 @@ record AckHandle(
    * The original message fields that a dead-letter copy needs and a {@link Delivery} does not
    * preserve.
    *
-   * @param topic the topic name, with any partition suffix @param key null if unset
+   * @param topic the topic name, with any partition suffix
+   * @param key null if unset
    * @param binaryKey whether {@code key} is the Base64 of a key set as bytes
-   * @param orderingKey null if unset @param eventTime in ms; 0 if unset
+   * @param orderingKey null if unset
+   * @param eventTime in ms; 0 if unset
    * @param nullValue whether the value is null instead of empty
    */
   record Origin(

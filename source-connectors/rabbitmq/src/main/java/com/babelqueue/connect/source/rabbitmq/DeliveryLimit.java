@@ -26,8 +26,8 @@ record DeliveryLimit(int count, boolean deadLetters) {
    * Resolves a quorum queue's limit as RabbitMQ does: the lower of argument and policy wins;
    * negative means unlimited.
    *
-   * @param argument the queue argument's limit; null if unset @param policy the policy's limit;
-   *     null if unset
+   * @param argument the queue argument's limit; null if unset
+   * @param policy the policy's limit; null if unset
    * @param limitedByDefault whether the broker applies a default limit
    */
   static DeliveryLimit of(

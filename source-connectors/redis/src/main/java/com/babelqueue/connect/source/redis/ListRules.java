@@ -80,9 +80,9 @@ final class ListRules {
   }
 
   /**
-   * Checks that a queue's lists share a hash slot if the server is sharded behind a single
-   * address. @throws BrokerException if the slots would make receiving impossible
+   * Checks that a queue's lists share a hash slot if the server is sharded behind a single address.
    *
+   * @throws BrokerException if the slots would make receiving impossible
    * @throws redis.clients.jedis.exceptions.JedisException if the connection is lost
    */
   static void probeSlots(Connection connection, RedisSourceConfig config, List<QueueLists> some)

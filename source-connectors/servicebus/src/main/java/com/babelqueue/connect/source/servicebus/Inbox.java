@@ -139,8 +139,9 @@ final class Inbox {
   }
 
   /**
-   * Waits for a message, a {@link #signalChange} or a wakeup. @return whether a change was
-   * signalled but no message is buffered
+   * Waits for a message, a {@link #signalChange} or a wakeup.
+   *
+   * @return whether a change was signalled but no message is buffered
    */
   boolean await(Duration limit) throws InterruptedException {
     AtomicBoolean onlyChanged = new AtomicBoolean();
