@@ -191,7 +191,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.oneOf(Keys.DROPPED_RECORDS, DroppedRecords.SETTLE)
           .medium(
               "Dropped records",
-              "What happens to a message whose record a transform filtered out: settle (acknowledge it), reject (the broker's own dead-letter mechanism) or release (requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also apply if a transform or converter fails. With settle, poison.policy handles such failures.");
+              "What happens to a message whose record a transform filtered out: settle (acknowledge it), reject (the broker's own dead-letter mechanism) or release (requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also apply if a transform or converter fails. With settle, poison.policy handles such failures. If the worker has no JMX metrics and you set settle explicitly, such a message is lost instead.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
