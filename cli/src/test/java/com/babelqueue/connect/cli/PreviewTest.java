@@ -81,7 +81,7 @@ class PreviewTest {
         "{\"body\":1,\"body\":2}|line 2: this is not valid JSON, repeats a field",
         "{\"hunter3\":1}|line 2: a sample is an object with either body or body_base64",
         "[]|line 2: a sample is an object",
-        "{\"body\":1,\"header\":{}}|no other fields than",
+        "{\"body\":1,\"header\":{}}|unknown field; use only",
         "{\"body\":1,\"headers\":[]}|headers must be an object",
         "{\"body\":1,\"headers\":{\"a\":[]}}|a header must be a string",
         "{\"body_base64\":\"hunter3!\"}|body_base64 is not Base64",

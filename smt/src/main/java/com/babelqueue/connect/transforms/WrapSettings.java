@@ -58,7 +58,7 @@ final class WrapSettings {
           .high(
               "Where meta.id is taken from."
                   + SOURCES
-                  + " The entry coordinates, also the fallback, derives a stable UUID from the record's topic, partition and offset. In a source connector, the UUID derives from the source partition, source offset, key and value. Without a source offset, the UUID is random.");
+                  + " If the entry is coordinates, or no entry has a value, the id is a stable UUID derived from the record's topic, partition and offset. In a source connector, the UUID derives from the source partition, source offset, key and value. Without a source offset, the UUID is random.");
 
   private static final Setting<String> ID_SPACE =
       Setting.text("id.space", "")
@@ -142,7 +142,7 @@ final class WrapSettings {
     urnFrom = RecordSource.parse(URN_FROM.key(), URN_FROM.of(config), Set.of());
     if (fixedUrn == null ? urnFrom.isEmpty() : AsciiWhitespace.isBlank(fixedUrn)) {
       throw new ConfigException(
-          URN.key(), fixedUrn, "must be set and not blank, unless urn.from is set");
+          URN.key(), fixedUrn, "must not be blank, and may be omitted only if urn.from is set");
     }
     urn = fixedUrn == null ? null : NameTemplate.parse(URN.key(), fixedUrn, VARIABLES);
     idFrom = RecordSource.parse(ID_FROM.key(), ID_FROM.of(config), ID_WORDS);

@@ -130,7 +130,7 @@ final class SampleFile {
     }
     if (!line.propertyStream().allMatch(field -> FIELDS.contains(field.getKey()))) {
       throw new IllegalArgumentException(
-          "a sample has no other fields than " + String.join(", ", FIELDS));
+          "the sample has an unknown field; use only " + String.join(", ", FIELDS));
     }
     Map<String, @Nullable Object> headers = new LinkedHashMap<>(defaults.headers());
     members(line, "headers")

@@ -85,7 +85,7 @@ public final class RabbitMqSettings {
       Setting.integer("rabbitmq.heartbeat.seconds", 30, Range.between(0, 65_535))
           .low(
               "Heartbeat",
-              "The heartbeat timeout in seconds, which detects half-open connections; 0 uses the broker's value.");
+              "The heartbeat timeout in seconds, which detects half-open connections. The broker's value applies if it is lower, or if this is 0.");
 
   static final Setting<Integer> CONNECTION_TIMEOUT =
       Setting.integer("rabbitmq.connection.timeout.ms", 4_000, Range.between(100, 600_000))

@@ -156,8 +156,8 @@ public final class EngineThread implements Runnable {
       thread.join(STOP_WAIT.toMillis());
       if (thread.isAlive()) {
         LOG.warn(
-            "{} has not requeued everything within {} s and is interrupted; the broker will"
-                + " redeliver the remaining messages",
+            "{} has not requeued everything within {} s and is interrupted; the remaining"
+                + " messages are redelivered, at the latest when the task restarts",
             thread.getName(),
             STOP_WAIT.toSeconds());
         thread.interrupt();

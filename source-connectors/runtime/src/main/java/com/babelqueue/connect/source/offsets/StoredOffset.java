@@ -125,7 +125,7 @@ public record StoredOffset(
       }
     }
     throw ConnectErrors.fatal(
-        "an offset of a queue needs the fields start and since (numbers, with 0 < since <= start), written (a time) and messages (text)");
+        "a queue's offset is invalid; it needs the fields 'start' and 'since' (numbers, 0 < since <= start), 'written' (an ISO 8601 time) and 'messages' (text)");
   }
 
   private static Evidence evidence(Map<String, ?> fields) {
