@@ -90,7 +90,8 @@ public final class BrokerUri {
   public static void refuseIgnoredParts(
       String setting, URI uri, Predicate<String> understood, UnaryOperator<String> remedy) {
     String query = Objects.toString(uri.getRawQuery(), "");
-    // An @ in the query means that a ? split the password, so no parameter name may be shown.
+    // An @ in the query means that the password has an unescaped ?. The parameter names are then
+    // part of the password, and must not be shown.
     if (uri.getRawFragment() != null || (uri.getRawUserInfo() == null && query.contains("@"))) {
       throw new ConfigException(setting + " is cut short by a # or ?; " + ENCODE);
     }

@@ -51,7 +51,8 @@ public enum CheckKey {
   /** Asks for the {@code ConnectionCheck.Code} of a failed connection. Since 1.3.0. */
   CONNECTION(false),
   /**
-   * Asks for the depth of a source's queues. Has no response with wildcards or validation errors.
+   * Asks for the depth of a source's queues. There is no response if the queue names have
+   * wildcards, or if validation fails.
    */
   DEPTH(true),
   /**

@@ -55,7 +55,7 @@ final class CredentialRotation {
   private final Supplier<Map<String, String>> resolved;
   private final LongSupplier ticker;
 
-  // Written under the lock, read without it.
+  // These fields are written under this object's lock, and read without the lock.
   private volatile Map<String, Object> values = Map.of();
   private volatile int version;
 

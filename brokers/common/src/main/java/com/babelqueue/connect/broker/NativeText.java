@@ -95,8 +95,8 @@ public final class NativeText {
   }
 
   /**
-   * Appends a struct as JSON. NaN and infinities, which a message body may not have, become
-   * strings.
+   * Appends a struct as JSON. NaN and infinities become strings here, although they are not allowed
+   * in a message body.
    */
   private static void appendStruct(StringBuilder json, Struct struct) {
     try {

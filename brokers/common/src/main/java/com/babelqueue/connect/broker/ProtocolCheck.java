@@ -66,7 +66,8 @@ public record ProtocolCheck(
   }
 
   /**
-   * Returns a client's failure, or a wrong-protocol error if the server speaks another protocol.
+   * Returns a wrong-protocol error if the client's failure is retriable and the server speaks
+   * another protocol. Otherwise returns the failure unchanged.
    */
   public BrokerException explain(BrokerException failure) {
     WireProtocol found = failure.isRetriable() ? found() : null;

@@ -24,9 +24,10 @@ public final class ProtocolProbe {
   public record Response(String head, Optional<WireProtocol> protocol) {}
 
   /**
-   * Connects as the clients do: to each address of the host in turn, without a proxy.
+   * Connects as the clients do: to each IP address of the host in turn, without a proxy.
    *
-   * @param limit the timeout for connecting, and for each read
+   * @param limit the timeout for each read. For connecting, it is divided by the number of IP
+   *     addresses, or by four if there are more
    */
   public static Socket connect(InetSocketAddress address, Duration limit) throws IOException {
     InetAddress[] hosts = InetAddress.getAllByName(address.getHostString());

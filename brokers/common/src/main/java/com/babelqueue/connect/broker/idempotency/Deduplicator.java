@@ -36,9 +36,9 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * The limit of delivered ids that are not yet written to the store. At this limit, {@link
-   * #lookUp} must write them first. Messages already in flight may exceed the limit, since no id is
-   * dropped.
+   * The limit on ids of delivered messages that are not yet written to the store. At this limit,
+   * {@link #lookUp} flushes the ids before it reads the store. Messages already in flight may add
+   * ids beyond the limit, since no id is dropped.
    */
   static final int MAX_UNWRITTEN = 10_000;
 
@@ -52,7 +52,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   /** The ids of delivered messages that are not yet written to the store, oldest first. */
   private final Set<String> unwritten = new LinkedHashSet<>();
 
-  /** The messages that wait behind each id in flight, in arrival order. */
+  /** Maps each id in flight to the waiting messages with that id, in arrival order. */
   private final Map<String, Deque<T>> inFlight = new HashMap<>();
 
   private int waiting;

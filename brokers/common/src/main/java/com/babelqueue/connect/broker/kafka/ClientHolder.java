@@ -33,8 +33,8 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
     }
 
     /**
-     * Whether to keep this client after an authentication failure, because a new client would log
-     * more.
+     * Whether to keep this client after an authentication failure, because replacing it would write
+     * more log lines.
      */
     boolean isQuietWhenRefused() {
       return false;
@@ -61,8 +61,8 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
   private boolean authenticated;
 
   /**
-   * Whether the client has failed but was kept, because a new client would log more. The client is
-   * still replaced at the age of {@link #RENEWAL}.
+   * Whether the client has failed but was kept, because replacing it would write more log lines.
+   * The client is still replaced at the age of {@link #RENEWAL}.
    */
   private boolean failing;
 

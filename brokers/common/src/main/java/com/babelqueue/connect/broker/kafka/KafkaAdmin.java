@@ -178,9 +178,9 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Creates a long-lived admin for a task, which connects on demand, even after {@link #close}. A
-   * long retry backoff leaves retrying to the task. With the default backoff, each failed
-   * authentication would also log a metadata timeout.
+   * Creates a task's long-lived admin client, which connects on demand, even after {@link #close}.
+   * Its {@code retry.backoff.ms} is long, so that the task retries instead of the client. With the
+   * default backoff, each failed authentication would also log a metadata timeout.
    */
   public static KafkaAdmin forTask(KafkaSettings settings, String clientId, LongSupplier ticker) {
     return new KafkaAdmin(settings, clientId, KafkaClients.LIMIT, true, ticker);

@@ -32,8 +32,8 @@ final class KafkaClients {
       Pattern.compile("(?s)Invalid value .* for configuration ([a-z0-9.]+)");
 
   /**
-   * Matches a malformed JAAS entry: text follows the module and flag, but has no equals sign or
-   * comment.
+   * Matches a malformed JAAS entry, in which the text after the login module and its control flag
+   * has neither an equals sign nor a comment.
    */
   private static final Pattern OPTION_WITHOUT_VALUE =
       Pattern.compile("\\s*+[\\w.$]++\\s++\\w++\\s++\\w[^=/]*+");

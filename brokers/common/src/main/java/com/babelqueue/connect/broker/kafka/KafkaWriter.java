@@ -216,7 +216,8 @@ public final class KafkaWriter implements AutoCloseable {
               returns.prepare(record),
               (metadata, failure) -> {
 
-                // A timeout on the writing thread normally means only that the topic was not found.
+                // Replace the producer after a timeout. A timeout on the writing thread is the
+                // exception: it normally means only that the topic was not found.
                 if (failure instanceof TimeoutException
                     && (Thread.currentThread() != writing || connection.mayHaveLostBrokers())) {
                   connection.stale = true;

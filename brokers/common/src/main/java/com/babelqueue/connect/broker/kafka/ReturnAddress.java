@@ -37,8 +37,10 @@ public record ReturnAddress(String topic, String group) {
   }
 
   /**
-   * Returns a sink's address for a work topic: its first return topic among the sink's topics
-   * ({@code read}), or else the work topic itself.
+   * Returns a sink's address for a work topic. The address names the work topic's alphabetically
+   * first return topic that the sink reads, or else the work topic itself.
+   *
+   * @param read the topics that the sink reads
    */
   public static ReturnAddress of(String work, Collection<String> read, String group) {
     return new ReturnAddress(

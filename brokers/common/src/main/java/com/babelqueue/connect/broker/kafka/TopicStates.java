@@ -44,7 +44,7 @@ public final class TopicStates implements AutoCloseable {
   }
 
   /**
-   * Creates a cache around a lookup.
+   * Creates a cache for the results of {@code lookup}.
    *
    * @param refused runs when Kafka has refused a client's settings, before the next client is
    *     created

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers that sources add with {@code headers.metadata}, which a sink leaves out by default. A
- * producer's header may have the same name. Only the producer's header is listed in {@link
- * CarrierHeaders#TYPES}, which tells the two apart. Stateless.
+ * The headers that sources add with {@code headers.metadata}. Sinks omit these headers by default.
+ * A message's producer may set a header with the same name. To tell the two apart, {@link
+ * CarrierHeaders#TYPES} lists only the producer's header. Stateless.
  */
 public final class MetadataHeaders {
   public static final Set<String> NAMES =
@@ -57,7 +57,9 @@ public final class MetadataHeaders {
     return Stream.of(names.split(" ", -1)).map(name -> prefix + name);
   }
 
-  /** Whether the source of the given broker adds this header. SNS headers belong to SQS. */
+  /**
+   * Whether the source of the given broker adds this header. The SQS source adds the SNS headers.
+   */
   public static boolean isOf(String broker, String name) {
     return NAMES.contains(name) && name.replaceFirst("^sns\\.", "sqs.").startsWith(broker + ".");
   }

@@ -102,8 +102,8 @@ public final class NativeFields {
   }
 
   /**
-   * Returns the closest value that the broker supports and that has the same text, or else the text
-   * itself.
+   * Returns the closest value that the broker supports and that has the same {@link NativeText} as
+   * {@code value}. If there is none, returns that text.
    */
   private Object substitute(Object value) {
     String text = NativeText.of(value);
@@ -165,8 +165,9 @@ public final class NativeFields {
   }
 
   /**
-   * Returns the property value that an {@code mq_} header carries. Returns null if {@link #write}
-   * could not have produced both this header and these native fields; the native field then wins.
+   * Returns the property value that an {@code mq_} header carries; null for any other header. Also
+   * returns null if {@link #write} would not have written this header beside the message's native
+   * field. The property then keeps the native field's value.
    */
   private @Nullable Object carried(String name, @Nullable Object value, MessageProperties fields) {
     MessageProperty property = MessageProperty.withHeader(name);

@@ -91,8 +91,8 @@ final class ValueTypes {
   /**
    * Restores a value to its type.
    *
-   * @param carried the value as received: text, UTF-8 text, raw bytes, or a substitute value with
-   *     the same text
+   * @param carried the value as received: a string, text as UTF-8 bytes, raw bytes, or a substitute
+   *     value that has the original value's text
    * @throws IllegalArgumentException if the value cannot be parsed as that type, or the type is
    *     unknown
    */

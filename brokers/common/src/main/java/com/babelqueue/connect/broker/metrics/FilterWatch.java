@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects a task whose transforms have dropped many messages and passed none, as a misconfigured
  * filter does. That is not a stall, since a correct filter may drop most messages. One thread of
- * the task writes it, and any thread may read it.
+ * the task updates this object, and any thread may read it.
  */
 final class FilterWatch {
   private static final EscapingLogger LOG = EscapingLogger.of(FilterWatch.class);
@@ -40,8 +40,8 @@ final class FilterWatch {
       return;
     }
     thresholdReachedAt = Objects.requireNonNullElse(thresholdReachedAt, now);
-    // Wait for older messages in flight: one may have passed the transforms, since Connect reports
-    // drops sooner than Kafka acknowledges writes.
+    // Delay the warning while a message from before the threshold is in flight. That message may
+    // have passed the transforms: Connect reports drops sooner than Kafka acknowledges writes.
     if (oldest == null || oldest - thresholdReachedAt > 0) {
       boolean first = warning.isEmpty();
       warning =

@@ -78,11 +78,11 @@ public final class SinkPause {
   }
 
   /**
-   * Rewinds one partition by one record, so that Connect calls the task on resume. Call it at the
-   * end of {@code put} if the connector is paused.
+   * Rewinds one partition by one record, so that Connect calls the task on resume. Call this method
+   * at the end of {@code put} if the connector is paused.
    *
    * @param holds whether a partition has unfinished records. Only such a partition stays rewound,
-   *     since a rewind blocks the commit of its last record
+   *     since a rewind keeps the partition's last record from being committed
    * @param restored as for {@link #resume}
    */
   public void awaitResume(Predicate<TopicPartition> holds, Consumer<TopicPartition> restored) {

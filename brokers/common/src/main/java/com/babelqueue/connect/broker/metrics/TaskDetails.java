@@ -20,8 +20,8 @@ public record TaskDetails(Map<Loss, Long> losses, List<SkippedMatches> skipped) 
   public static final TaskDetails NONE = new TaskDetails(Map.of(), List.of());
 
   /**
-   * Matches a line: its type, the task, the kind of loss or reason, the count, and one skipped
-   * queue.
+   * Matches a line with these parts: "lost" or "skipped", the task number, the {@link Loss} or
+   * {@link SkipReason}, the count, and for "skipped" one queue name.
    */
   private static final Pattern LINE =
       Pattern.compile("(?s)(lost|skipped) (\\d{1,9}) (\\w+) (\\d{1,15})(?: (.*))?");

@@ -32,7 +32,7 @@ public record TaskProgress(Stage stage, String text) {
     return "progress " + stage + " " + text;
   }
 
-  /** Parses a line of a task's response. The result is empty for any other kind of line. */
+  /** Parses a progress line of a task's response; empty for any other kind of line. */
   public static Optional<TaskProgress> parse(String line) {
     return Stream.of(Stage.values())
         .filter(stage -> line.startsWith("progress " + stage + " "))

@@ -105,8 +105,8 @@ public class TaskState implements TaskStateMXBean {
   }
 
   /**
-   * How long the task has been unable to use its broker. Zero once a new connection has lasted a
-   * second: a broker that refuses the first request disconnects sooner.
+   * How long the task has been unable to use its broker. A new connection that has lasted a second
+   * counts as usable, since a broker that refuses the first request disconnects within that time.
    */
   private Duration outage() {
     @Nullable Long from = outageFrom;

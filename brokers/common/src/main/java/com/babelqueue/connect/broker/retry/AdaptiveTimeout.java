@@ -3,9 +3,9 @@ package com.babelqueue.connect.broker.retry;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A factor that extends a client's configured timeout while its broker is slow. A request that
- * times out has usually still been processed, so retries with a fixed timeout would repeat it for
- * ever. Thread-safe.
+ * A factor that extends a client's configured timeout while its broker is slow. The broker has
+ * usually processed a request even if it timed out, so retries with a fixed timeout would repeat
+ * that request for ever. Thread-safe.
  */
 public final class AdaptiveTimeout {
   private final int largest;

@@ -130,13 +130,14 @@ public final class Backoff {
     }
     int version = credentials.getAsInt();
     boolean fatal = waitedMillis - refusedFrom >= fatalAfterMillis;
-    // New credentials get only one extra attempt, since a dynamic secret changes at each read and
-    // would otherwise keep the task retrying for ever.
+    // Once fatal.after.ms has passed, changed credentials get only one extra attempt. A dynamic
+    // secret changes at each read, and would otherwise keep the task retrying for ever.
     if (fatal && version != refusedVersion && !extended) {
       extended = true;
       fatal = false;
     }
-    // Dynamic secrets change at each read, so the delay is never shortened twice in a row.
+    // Changed credentials shorten the next delay, but never twice in a row, since a dynamic secret
+    // changes at each read.
     early = version != refusedVersion && !lastWasEarly;
     refusedVersion = version;
     return fatal ? failure : BrokerException.outage(failure.getMessage(), failure);

@@ -253,8 +253,8 @@ public record BrokerFacts(
       List.of(SQS, RABBITMQ, SERVICE_BUS, PULSAR, REDIS, ARTEMIS);
 
   /**
-   * Finds a connector's broker by the connector's class, or by its keys if no class is set. A
-   * broker outside {@link #ALL} gets keys such as {@code <prefix>.queues}.
+   * Finds a connector's broker by the connector's class, or by its setting keys if no class is set.
+   * For a broker that is not in {@link #ALL}, assumes keys such as {@code <prefix>.queues}.
    */
   static BrokerFacts of(ConnectorSettings settings) {
     String name = settings.text(Keys.CLASS).replaceAll(".*\\.|(Source|Sink)(Connector)?$", "");

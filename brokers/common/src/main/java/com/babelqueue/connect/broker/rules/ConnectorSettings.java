@@ -128,7 +128,8 @@ public final class ConnectorSettings {
   }
 
   /**
-   * Whether the connector is a source, judged by its class name, or else by its reading no topics.
+   * Whether the connector is a source. If the class name does not say, a connector without {@code
+   * topics} or {@code topics.regex} counts as a source.
    */
   public boolean isSource() {
     String type = text(Keys.CLASS).replaceFirst("Connector$", "");

@@ -177,8 +177,8 @@ public final class ConverterRules {
    * does.
    */
   public static boolean isTyped(ConnectorSettings settings) {
-    // An unknown converter counts only if transforms change the body. Otherwise it already gets
-    // bytes for every record, as for a dead letter.
+    // An unknown converter is assumed to wrap bytes only if transforms change the body. Otherwise
+    // that converter already receives bytes for ordinary records, as well as for dead letters.
     return settings.has(VALUE)
         && !uses(settings, VALUE, BYTE_ARRAY, STRING)
         && (settings.transforms().changesBody()

@@ -14,7 +14,7 @@ public final class DeadLetterAge {
   private DeadLetterAge() {}
 
   /**
-   * Returns the record age at which its dead letter would expire too soon: six sevenths of the
+   * Returns the age from which a record's dead letter would expire too soon: six sevenths of the
    * retention.
    */
   public static Duration critical(Duration retention) {

@@ -73,8 +73,8 @@ final class FilterRules {
             .toList();
     boolean fails = predicate.is("missing", "", "fail");
     boolean drops = predicate.is("missing", "", "match") != predicate.is("invert", "", "true");
-    // If ordinary messages lack the property, only warn: envelopes have it in their body and can
-    // still pass.
+    // If only ordinary messages lack the property, warn instead of refusing: envelopes have the
+    // property in their body, and can still pass the filter.
     Optional<Finding> ofOrdinary =
         variables.stream()
             .flatMap(variable -> parts.whyOnlyInEnvelopes(variable).stream())
@@ -165,7 +165,7 @@ final class FilterRules {
             filter.predicate().prefix() + "pattern",
             (negated ? "matches none" : "matches all") + " of the connector's topics",
             "correct the pattern, or " + filter.prefix() + "negate");
-    // Keeping only the dead letters may be intended.
+    // If there may be dead letters, warn instead of refusing: the user may want to keep only those.
     boolean deadLetters = settings.isSource() || before.stream().anyMatch(Step::makesDeadLetters);
     return Optional.of(drops(true, filter.get("predicate", ""), why).warningIf(deadLetters));
   }

@@ -100,13 +100,13 @@ public final class GroupRules {
   }
 
   /**
-   * Whether to sample the sink's records, so that {@link #ofSink} can predict which get no group or
-   * session.
+   * Whether to sample the sink's records, so that {@link #ofSink} can predict which records get no
+   * group or session.
    *
    * @param sessions whether the broker was seen to refuse messages without a session
    */
   public static boolean needsSample(ConnectorSettings sink, boolean sessions) {
-    // A setting that names the group header, or another project's transform, may add that header.
+    // The group header may be added by a setting that names it, or by another project's transform.
     boolean mayAddGroup =
         sink.asMap().values().stream().anyMatch(value -> value.contains(GROUP_HEADER))
             || sink.transforms().steps().stream().anyMatch(TransformChain.Step::isForeign);

@@ -44,7 +44,8 @@ public final class JobIdLists {
     }
     String setting = BrokerFacts.REDIS.queueKey(settings.isSource());
     for (String key : settings.list(setting)) {
-      // A wildcard, a template or a config provider may supply the rest of the key.
+      // Skip a key with a wildcard, template variable or placeholder, since its full text is
+      // unknown.
       if (settings.is("redis.laravel", "true") && !key.contains("*") && !key.contains("${")) {
         warningOfLaravelKey(setting, key).ifPresent(found::add);
       }

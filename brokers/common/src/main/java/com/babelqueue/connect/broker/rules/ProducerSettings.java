@@ -41,8 +41,8 @@ public final class ProducerSettings {
   private static final int DEFAULT_REQUEST = 1 << 20;
 
   /**
-   * The target total size of all partitions' batches, exceeded if a batch would fall below {@link
-   * #EXAMPLE_BATCH}.
+   * The target total size of all partitions' batches. The total may be higher, to keep each batch
+   * at {@link #EXAMPLE_BATCH}.
    */
   private static final int ALL_BATCHES = 4 << 20;
 
@@ -197,8 +197,8 @@ public final class ProducerSettings {
         // With several partitions and low latency, batches are small and compression lowers
         // throughput.
         && partitions == 1
-        // Compression puts more records into a batch, and errors.tolerance=all resends a refused
-        // batch record by record.
+        // Avoid compression with errors.tolerance=all, which resends a refused batch record by
+        // record: a compressed batch holds more records.
         && !settings.toleratesErrors()
         && (!settings.has(Keys.MAX_RECORD_BYTES) || ownRecordLimit() <= recordLimit(true));
   }
@@ -247,8 +247,8 @@ public final class ProducerSettings {
   }
 
   private long limit() {
-    // A larger max.request.size is meant for single large messages; batches that large would cost
-    // every consumer memory.
+    // Ignore a max.request.size above the default. It is meant for single large messages, and
+    // batches that large would use more memory in every consumer.
     long request = Math.min(DEFAULT_REQUEST, number(PREFIX + "max.request.size", DEFAULT_REQUEST));
     return topics.stream()
         .mapToLong(topic -> Math.min(topic.maxBytes(), topic.segmentBytes()))

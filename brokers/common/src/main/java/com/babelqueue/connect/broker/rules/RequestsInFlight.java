@@ -3,12 +3,12 @@ package com.babelqueue.connect.broker.rules;
 import java.util.Optional;
 
 /**
- * Decides when Connect's producer may have several requests in flight without risk to a source's
- * order. Shared by the log and the command line. Stateless.
+ * Decides when Connect's producer may have several requests in flight without risk to the order of
+ * a source's records. Used for log warnings and by the command line. Stateless.
  *
  * <p>A partition with no state for a producer accepts any sequence number, and then refuses that
- * producer's earlier batches for ever (KAFKA-15591). Only version 2 of Kafka's transactions rules
- * that out.
+ * producer's earlier batches for ever (KAFKA-15591). Only version 2 of Kafka's transaction protocol
+ * prevents this.
  */
 public final class RequestsInFlight {
   public static final String IN_FLIGHT = "producer.override.max.in.flight.requests.per.connection";

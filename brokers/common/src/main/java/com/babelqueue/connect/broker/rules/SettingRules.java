@@ -42,7 +42,8 @@ public final class SettingRules {
       JobIdLists.ofSink(settings, "redis.queue.allowed").forEach(found::add);
       for (MessageProperty property : MessageProperty.ALL) {
         String key = "message." + property.key();
-        // An empty value always has an effect: it removes the property's header.
+        // Do not warn of an empty value, which always has an effect: it removes the property's
+        // header.
         String why = settings.has(key) ? whyUnused(settings, property) : "";
         if (!why.isEmpty()) {
           found.add(Finding.warning(key, key + " has no effect" + why, "remove it"));
@@ -118,7 +119,8 @@ public final class SettingRules {
                 Keys.ERRORS_TOPIC,
                 "Kafka allows no topic of this name, so the sink's tasks cannot start",
                 "name one topic, with only ASCII letters, digits, dots, underscores and hyphens")
-            // Only warn if the name has a variable, which a managed Connect service may replace.
+            // If the name has a variable, warn instead of refusing: a managed Connect service may
+            // replace the variable.
             .warningIf(topic.contains("${")));
   }
 

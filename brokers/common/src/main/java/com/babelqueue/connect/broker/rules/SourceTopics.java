@@ -189,8 +189,8 @@ public final class SourceTopics {
   }
 
   /**
-   * Applies a router to the dead-letter topics. Skips a rename to the ordinary records' topic, as a
-   * source does at run time.
+   * Applies a router to the dead-letter topics. A topic keeps its name if the router would give it
+   * the name of the ordinary records' topic, since a source skips that rename at run time.
    */
   private static Map<String, String> renamed(
       Map<String, String> letters, Step router, String ordinary) {

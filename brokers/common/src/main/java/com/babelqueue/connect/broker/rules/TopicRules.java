@@ -29,10 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TopicRules {
 
-  /**
-   * A topic that the connector writes. {@code severity} is that of the finding if the topic is
-   * unwritable.
-   */
+  /** A topic that the connector writes, with the severity to report if the topic is unwritable. */
   private record WrittenTopic(String topic, String setting, Severity severity) {}
 
   private final ConnectorSettings settings;
@@ -222,8 +219,8 @@ public final class TopicRules {
     int created = source.createdMaxBytes(target.topic());
     int limit = facts.exists() ? facts.maxBytes() : created;
     boolean ofLetters = !target.setting().equals(Keys.KAFKA_TOPIC);
-    // Dead letters need no warning if the task knows the topic's limit, since it then splits them
-    // to fit.
+    // A dead-letter topic needs no warning if the task knows the topic's size limit, since the task
+    // then splits large dead letters to fit.
     if (limit >= largest || (ofLetters && (created <= limit || source.canBeLookedUp()))) {
       return Optional.empty();
     }

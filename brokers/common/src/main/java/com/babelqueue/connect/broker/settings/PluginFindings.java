@@ -23,8 +23,8 @@ public final class PluginFindings {
   private PluginFindings() {}
 
   /**
-   * Logs a finding unless it is a note, and keeps it if the command line is validating these
-   * settings.
+   * Logs a finding unless it is a note. If the command line is validating these settings, also
+   * keeps the finding for the response.
    */
   public static void report(AbstractConfig parsed, Finding finding) {
     if (finding.severity() != Finding.Severity.NOTE) {

@@ -63,7 +63,7 @@ public final class QueueFacts {
   public @Nullable Integer consumers;
 
   /**
-   * Whether other consumers may be reading different messages than the source, as with a selector.
+   * Whether the source and the other consumers might read different messages, as with a selector.
    */
   public @Nullable Boolean independentConsumers;
 
@@ -136,7 +136,10 @@ public final class QueueFacts {
     /** True if the broker shows that one of this project's sources has used this subscription. */
     public @Nullable Boolean ofSource;
 
-    /** The queue that holds this subscription's messages, if not named like the subscription. */
+    /**
+     * The queue that holds this subscription's messages, if the queue's name differs from the
+     * subscription's.
+     */
     public @Nullable String queue;
 
     /** The start position of a new or recreated subscription. */

@@ -152,7 +152,9 @@ public final class QueueSurvey {
     }
   }
 
-  /** Lists the broker's queues if one of the connector's is missing, to find a similar name. */
+  /**
+   * Looks for a similar name among the broker's queues if one of the connector's queues is missing.
+   */
   public void suggest(String needs, Listing listing) {
     Set<String> own;
     List<String> missing;

@@ -78,7 +78,7 @@ public final class TlsStore {
         : "PKCS12";
   }
 
-  /** Returns the keys of those location and password settings that are set. */
+  /** Returns the location key and the password key, each only if its setting has a value. */
   List<String> given() {
     return Stream.of(
             location() == null ? null : locationKey(), password() == null ? null : passwordKey())

@@ -235,8 +235,9 @@ public final class ConnectionCheck {
   }
 
   /**
-   * Whether a failure may be a timeout, so that the check is retried. Clients report timeouts in
-   * many ways. A refusal is not retried, so a wrong password is not sent again.
+   * Whether a failure may be a timeout, in which case the check is retried. Any outage counts,
+   * since clients report timeouts in many ways. A misconfiguration is not retried, so a wrong
+   * password is not sent again.
    */
   private static boolean mayBeDueToSlowness(Throwable failure) {
     return EnvironmentFault.in(failure).isEmpty()

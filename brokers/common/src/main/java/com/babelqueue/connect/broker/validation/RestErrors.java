@@ -35,8 +35,8 @@ final class RestErrors {
 
   /**
    * Adds a hint on {@code message.format}, and moves each error of an undefined key to a defined
-   * key. Results for the command line are unchanged, since it shows errors of any key, and warns
-   * about the format itself.
+   * key. Does nothing if the command line requested the validation: the command line shows the
+   * errors of any key, and has its own warning about {@code message.format}.
    */
   static void complete(Config checked, Map<String, String> props, ConfigDef def) {
     List<ConfigValue> wrong = ConfigErrors.in(checked);
@@ -101,7 +101,7 @@ final class RestErrors {
         values.stream().filter(entry -> entry.name().equals(setting)).findFirst().orElse(null);
     if (value == null) {
       value = new ConfigValue(setting);
-      // Set the value too: this entry replaces Connect's, and UI forms read it.
+      // Set the value too: this entry replaces Connect's entry, and UI forms read the value.
       value.value(
           ConfigDef.parseType(
               setting,

@@ -143,8 +143,9 @@ public final class SettingsValidation {
                   "The connection check of {} failed: {}",
                   settings.text("name", "a connector"),
                   failure.message());
-              // The hint to skip the check is omitted if the server refused a setting (the message
-              // then begins with its key), or if status is checking a running connector.
+              // Omit the hint to skip the check if the server refused a setting (the message then
+              // begins with the setting's key), or if the status command is checking a running
+              // connector.
               problems.add(
                   failure.setting(),
                   failure.message().startsWith(failure.setting() + ": ")

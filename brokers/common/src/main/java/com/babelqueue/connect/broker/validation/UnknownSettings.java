@@ -247,9 +247,9 @@ public final class UnknownSettings {
   public record Unlisted(String chain, String alias) {}
 
   /**
-   * Returns the transform or predicate that a key configures, if its chain does not list that
-   * alias. An alias that has a {@code type} key is reported only for that key. Aliases may have
-   * dots.
+   * Returns the transform or predicate that a key configures, if its alias is missing from {@code
+   * transforms} or {@code predicates}. If the alias has a {@code type} key, its other keys give an
+   * empty result. Aliases may have dots.
    */
   public static Optional<Unlisted> unlisted(String key, Map<String, String> props) {
     if (!key.matches("(transforms|predicates)\\.[^.]+\\..+")) {
