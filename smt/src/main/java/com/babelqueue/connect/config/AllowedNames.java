@@ -101,8 +101,9 @@ public final class AllowedNames {
   }
 
   /**
-   * Whether a name matches, with no {@code *} spanning {@code /} or {@code ::}. So a wildcard
-   * cannot reach another Pulsar namespace, SQS account, or queue of an Artemis address.
+   * Whether a name matches, with no {@code *} spanning {@code /} or {@code ::}. This keeps a
+   * wildcard from reaching another Pulsar namespace, another SQS account, or a specific queue of an
+   * Artemis address.
    */
   private static boolean matchesWithinSegments(WildcardPattern pattern, String name) {
     return pattern.matches(name) && separators(pattern.toString()) == separators(name);

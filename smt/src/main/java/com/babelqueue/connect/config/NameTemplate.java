@@ -32,8 +32,8 @@ public final class NameTemplate {
    *
    * @param setting the setting's name, for errors
    * @param text literal text with variables
-   * @param variables the allowed variables; one that ends with {@code *} allows all with that
-   *     prefix
+   * @param variables the allowed variables; an entry that ends with {@code *} allows every variable
+   *     with that prefix
    * @throws ConfigException naming the setting, if a variable is unknown or not closed
    */
   public static NameTemplate parse(String setting, String text, Set<String> variables) {

@@ -35,8 +35,8 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
    * Defines a validated string.
    *
    * @param fallback the default; {@code NO_DEFAULT_VALUE} makes the setting required
-   * @param check the validator, or null to accept any value; also the recommender if it implements
-   *     that interface
+   * @param check the validator, or null to accept any value; a validator that implements {@code
+   *     Recommender} also recommends values
    */
   public static Form<String> text(
       String key, @Nullable Object fallback, @Nullable Validator check) {

@@ -20,8 +20,8 @@ public interface AvroMembers {
   record Match(Field field, int rank) {}
 
   /**
-   * Finds a member's field by alias or sanitized name, after no field name matched exactly; null if
-   * there is none.
+   * Finds a member's field by alias or sanitized name, or returns null. Call it when no field has
+   * the member's exact name.
    */
   @Nullable Match match(Schema record, String member);
 

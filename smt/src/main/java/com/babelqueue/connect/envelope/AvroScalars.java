@@ -59,7 +59,10 @@ final class AvroScalars {
     return new Misfit("must be " + expected(avroType));
   }
 
-  /** Converts the text of a JSON string or number. Its type must have passed {@link #takes}. */
+  /**
+   * Converts the text of a JSON string or number. The value's JSON type must have passed {@link
+   * #takes}.
+   */
   Object read(String text, boolean isNumber, String avroType, Schema schema) throws Misfit {
     Object value =
         switch (avroType) {

@@ -22,9 +22,9 @@ final class AvroUnions {
 
   /**
    * Returns the branches that have a field for each of the object's members, ignoring members that
-   * no branch knows. The branches are grouped by their number of exact name matches, highest first.
+   * match no branch. The branches are grouped by their number of exact name matches, highest first.
    *
-   * @param branches records and maps
+   * @param branches the union's record and map branches
    * @param names the aliases; if null, only field names match and Misfit is not thrown
    * @throws Misfit if the object has members, and no branch has any of them
    */
@@ -97,8 +97,8 @@ final class AvroUnions {
   }
 
   /**
-   * Whether a map's value schema can hold the reader's current value, or at least one of its
-   * members.
+   * Whether a map's value schema can hold the reader's current value, or at least one member of
+   * that value.
    */
   private static boolean keepsSome(Schema values, JsonReader reader, AvroMembers names)
       throws BrokenJson {

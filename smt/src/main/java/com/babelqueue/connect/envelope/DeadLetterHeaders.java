@@ -29,8 +29,9 @@ public final class DeadLetterHeaders {
   public static final String PART = "bq-error-part";
 
   /**
-   * The byte length of the message's headers, if they alone are too large for a record. They then
-   * precede the body in the joined parts, as a JSON list of names and values.
+   * The byte length of the message's headers, if they alone are too large for a record. The headers
+   * are then written before the body, as a JSON list of names and values, and the combined bytes
+   * are split into parts.
    */
   public static final String HEADER_BYTES = "bq-error-header-bytes";
 
@@ -54,8 +55,8 @@ public final class DeadLetterHeaders {
 
   /**
    * A unique id that all parts of a dead letter share. Set only if the source may have generated
-   * the record's key, as for a compacted topic. A generated key can be recognized by containing
-   * this id.
+   * the record's key, as for a compacted topic. A generated key contains this id, so readers can
+   * recognize it.
    */
   public static final String ID = "bq-error-id";
 

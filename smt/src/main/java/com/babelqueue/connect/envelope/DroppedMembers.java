@@ -22,8 +22,8 @@ public final class DroppedMembers {
   private final boolean showsNames;
 
   /**
-   * The names already in {@link #paths}, for each Struct schema, so that a repeat costs only a
-   * lookup.
+   * The names already in {@link #paths}, for each Struct schema, so that a member that is dropped
+   * again costs only a lookup.
    */
   private final IdentityHashMap<Schema, Set<String>> known = new IdentityHashMap<>();
 

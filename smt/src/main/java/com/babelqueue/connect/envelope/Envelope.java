@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The result of scanning a body: whether the contract accepts it as an envelope, and its fields.
  *
  * <p>It is a view: the body's array is not copied, and must not be changed afterwards. Text fields
- * are null if the key is absent, not text or blank. Fields that were found can be read even if the
- * envelope is refused for a later reason, such as an unsupported version; a body that is not one
- * JSON object in UTF-8 has none. Created by {@link EnvelopeScanner}; immutable.
+ * are null if the key is absent, not text or blank. A refused envelope, such as one with an
+ * unsupported version, still has its fields, unless the body is not one JSON object in UTF-8.
+ * Created by {@link EnvelopeScanner}; immutable.
  */
 public final class Envelope {
   /** The scanned fields, which do not change once this object exists. */
@@ -113,7 +113,7 @@ public final class Envelope {
     return reading.deadLettered;
   }
 
-  /** {@code dead_letter.reason}, whatever text it is (DL-4). */
+  /** {@code dead_letter.reason}, which may be any text (DL-4). */
   public @Nullable String deadLetterReason() {
     return reading.deadLetterReason;
   }

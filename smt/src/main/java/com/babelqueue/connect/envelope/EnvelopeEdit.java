@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * number lexemes, key order, unknown keys and white space survive (ENC-7, NUM-5, UNK-1).
  *
  * <p>Obtained from {@link Envelope#edit()}; used by one thread. The order of the calls does not
- * matter; if a change is requested twice, the last call counts.
+ * matter; if a change is requested twice, the last call wins.
  */
 public final class EnvelopeEdit {
   private final byte[] body;

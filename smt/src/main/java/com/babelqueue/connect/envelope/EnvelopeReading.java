@@ -118,7 +118,7 @@ final class EnvelopeReading {
   }
 
   private void readMeta(JsonReader reader) throws BrokenJson {
-    // If meta is repeated, the last one replaces all members of the earlier ones (DEC-3).
+    // If meta is repeated, the last meta object replaces the earlier ones entirely (DEC-3).
     id = null;
     queue = null;
     lang = null;

@@ -79,7 +79,7 @@ public final class EnvelopeScanner {
     } catch (BrokenJson e) {
       return e.refusal();
     } catch (RuntimeException e) {
-      // No body may stop the caller, not even one that triggers a bug in the reader.
+      // A scan must not throw, even if the body triggers a bug in the reader.
       return Refusal.MALFORMED_JSON;
     }
   }

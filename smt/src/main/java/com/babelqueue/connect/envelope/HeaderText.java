@@ -38,8 +38,8 @@ public final class HeaderText {
   }
 
   /**
-   * Returns a header's value, or null if it is absent. If the header is repeated, the last counts
-   * (KFK-5).
+   * Returns a header's value, or null if it is absent. If the header is repeated, its last value
+   * wins (KFK-5).
    */
   public static @Nullable Object last(Headers headers, String name) {
     Header last = headers.lastWithName(name);

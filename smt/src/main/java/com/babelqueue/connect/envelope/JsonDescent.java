@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of following a {@link MemberPath#withDottedEnd path} into a JSON text. One pass
- * suffices, even though a dot may separate two names or be part of a name. If a member is repeated,
- * the last one counts.
+ * The result of following a {@link MemberPath#withDottedEnd path} into a JSON text. The text is
+ * read only once, even though a dot in the path may separate two names or be part of a name. If a
+ * member name repeats, its last value wins.
  *
  * @param value a String for a string, which may itself hold JSON, and a {@link Fragment} for any
  *     other value; null for JSON's null, or if the path matches nothing

@@ -193,8 +193,8 @@ final class JsonEncoder {
   }
 
   /**
-   * Whether all keys are strings. Other keys can collide as JSON names, so their map is copied
-   * first.
+   * Whether all keys are strings. Keys of other types can convert to the same JSON name, so a map
+   * with such keys is copied before it is written.
    */
   private static boolean hasTextKeys(Map<?, ?> map) {
     for (Map.Entry<?, ?> member : map.entrySet()) {

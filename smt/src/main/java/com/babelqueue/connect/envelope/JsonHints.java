@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hints: Connect schema parameters that describe a value's original JSON. Converters store them in
- * the schema registry, so their names must not change. A field's hints are on its Struct, since an
- * Avro union has no parameters. Stateless.
+ * the schema registry, so the hints' names must not change. A field's hints are on its Struct,
+ * since an Avro union has no parameters. Stateless.
  */
 public final class JsonHints {
 
@@ -65,7 +65,7 @@ public final class JsonHints {
   /** The Avro converters' parameter for the precision of a decimal. */
   public static final String PRECISION = "connect.decimal.precision";
 
-  /** The precision of a Decimal: the most that Spark, Flink and most databases accept. */
+  /** The precision of a Decimal: the most digits that Spark, Flink and most databases accept. */
   public static final int DECIMAL_DIGITS = 38;
 
   private JsonHints() {}
@@ -85,7 +85,7 @@ public final class JsonHints {
   static @Nullable String ofValue(Struct value, String hint, Field field) {
     Schema schema = value.schema();
     String name = of(schema, DISCRIMINATOR);
-    // A transform may have removed the field.
+    // A transform may have removed the discriminator field.
     if (name != null
         && schema.field(name) != null
         && value.getWithoutDefault(name) instanceof String alternative) {

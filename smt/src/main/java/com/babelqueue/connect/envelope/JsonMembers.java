@@ -38,7 +38,7 @@ public final class JsonMembers {
     return read(json, false);
   }
 
-  /** Parses like {@link #of}, but accepts a repeated name, whose last value counts (DEC-3). */
+  /** Parses like {@link #of}, but accepts a repeated name, whose last value wins (DEC-3). */
   public static @Nullable JsonMembers lastOf(byte[] json) {
     return read(json, true);
   }

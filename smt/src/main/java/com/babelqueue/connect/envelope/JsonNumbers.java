@@ -83,7 +83,7 @@ final class JsonNumbers {
   }
 
   private static boolean isRounded(BigDecimal number, double nearest) {
-    // C rounds a tie to even, JavaScript and .NET away from zero.
+    // C rounds a tie to the even digit; JavaScript and .NET round it away from zero.
     int digits = number.stripTrailingZeros().precision();
     BigDecimal held = new BigDecimal(nearest);
     return number.compareTo(held.round(new MathContext(digits, RoundingMode.HALF_EVEN))) == 0
@@ -99,7 +99,7 @@ final class JsonNumbers {
     return printed != null && number.compareTo(new BigDecimal(shortest(printed))) == 0;
   }
 
-  /** The number rounded to a scale; null when it then has more digits than the precision. */
+  /** Rounds a number to a scale. Returns null if the result has more digits than the precision. */
   static @Nullable BigDecimal scaled(BigDecimal number, int scale, int precision) {
     // Checks the magnitude first, since scaling 1e999999999 or 1e-999999999 would take for ever.
     long magnitude =
@@ -115,8 +115,8 @@ final class JsonNumbers {
 
   /**
    * Parses a large integer as a double, since JavaScript and Go write doubles such as 1e20 with all
-   * their zeros. Returns null unless the double's shortest text equals the integer, which is
-   * otherwise probably an id.
+   * their zeros. Returns null if the double's shortest text differs from the integer, since such an
+   * integer is probably an id.
    */
   static @Nullable Double shortestDouble(String lexeme) {
     Double printed = printedDouble(lexeme);

@@ -67,7 +67,7 @@ final class JsonOutline {
     return meta;
   }
 
-  /** Returns a top-level member, or null. If the name is repeated, the last member counts. */
+  /** Returns a top-level member, or null. If the name repeats, the last member wins. */
   @Nullable Member find(String name) {
     for (int i = root.size() - 1; i >= 0; i--) {
       if (root.get(i).name().equals(name)) {

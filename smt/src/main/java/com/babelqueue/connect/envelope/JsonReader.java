@@ -55,8 +55,8 @@ final class JsonReader extends JsonCursor {
   }
 
   /**
-   * Returns a second reader for the current value, on which {@code readValue} has already been
-   * called.
+   * Returns a second reader for the current value. The new reader has already called {@code
+   * readValue}.
    */
   JsonReader again() throws BrokenJson {
     JsonReader reader = new JsonReader(json, maxDepth);

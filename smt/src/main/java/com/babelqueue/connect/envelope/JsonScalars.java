@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Extracts scalar values from JSON as strings: a string is decoded, and a number or boolean is
- * returned as written. If a member is repeated, the last one counts. Stateless.
+ * returned as written. If a member name repeats, its last value wins. Stateless.
  */
 public final class JsonScalars {
 
@@ -50,7 +50,7 @@ public final class JsonScalars {
   /**
    * Returns the scalar at a path, or null. Unlike {@link #at}, it throws for invalid JSON.
    *
-   * @return a BigDecimal for a number of reasonable length, otherwise as {@link #at}
+   * @return a BigDecimal for a number of reasonable length, otherwise the result of {@link #at}
    * @throws IllegalArgumentException if the bytes are not one JSON text in UTF-8, or the path has
    *     steps and the text is neither an object nor an array; the message needs a prefix such as
    *     "The body"

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * value.
  *
  * <p>A member may itself be named {@code a[0]} or {@code $}, so a path's meaning depends on the
- * value. A lookup takes the first of the {@link #choices} that exists in the value, even as null,
- * and continues with that choice's remaining path. Immutable.
+ * value. A lookup takes the first of the {@link #choices} that exists in the value, even if that
+ * member is null, and continues with that choice's remaining path. Immutable.
  */
 public final class MemberPath {
 
@@ -117,8 +117,8 @@ public final class MemberPath {
   }
 
   /**
-   * Returns the index of the first choice that matches a member's name or, if that is null, an
-   * item's position; -1 for none.
+   * Returns the index of the first choice that matches {@code name}, or -1 if none does. If {@code
+   * name} is null, the array index {@code position} is matched instead.
    */
   int choiceOf(@Nullable String name, int position) {
     for (int i = 0; i < choices.size(); i++) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the {@code data} of an acceptable envelope: as raw bytes, as a schemaless Map, or as a
  * Struct of a given schema.
  *
- * <p>If a member is repeated, the last one counts (DEC-3). Errors are {@link
+ * <p>If a member name repeats, its last value wins (DEC-3). Errors are {@link
  * IllegalArgumentException}s whose message needs a prefix such as "The data of the envelope".
  * Messages show paths from the schema, but never quote an envelope's data. Immutable.
  */
@@ -119,7 +119,7 @@ public final class PayloadReader {
   /**
    * One value inside {@code data}: the text of a string, or a number or boolean as it is written.
    *
-   * @param path from the outside in: names of members, and positions in arrays counted from 0
+   * @param path member names and array indexes (from 0), outermost first
    * @return null when there is no such value, or when it is null, an object or an array
    */
   public static @Nullable String text(Envelope envelope, List<String> path) {
@@ -137,7 +137,7 @@ public final class PayloadReader {
   }
 
   /**
-   * Reads any JSON object as a map. An error names the member.
+   * Reads any JSON object as a map. An error for an inexact number gives the member's path.
    *
    * @throws IllegalArgumentException also if the text is not a JSON object
    */

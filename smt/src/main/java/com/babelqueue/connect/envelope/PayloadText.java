@@ -83,7 +83,7 @@ public final class PayloadText {
     }
   }
 
-  /** Any value as compact JSON, for names and comparisons. */
+  /** Encodes any value as compact JSON, for use in names and comparisons. */
   public static String of(Object value) {
     return JsonEncoder.value(value);
   }

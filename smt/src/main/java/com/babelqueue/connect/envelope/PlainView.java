@@ -89,7 +89,7 @@ public final class PlainView {
 
   /**
    * Looks up a map entry by the text of its key, which may be of any type. If two keys have the
-   * same text, the last one counts.
+   * same text, the last entry wins.
    */
   private @Nullable PlainView entry(Map<?, ?> map, String name) {
     Schema typed = schema != null && schema.type() == Schema.Type.MAP ? schema : null;

@@ -62,7 +62,10 @@ public final class PoisonRecord {
     return encoding;
   }
 
-  /** Recovers the original body from an SDK's poison dead letter; null for any other envelope. */
+  /**
+   * Recovers the original body from a dead letter that an SDK wrote for a poison message. Returns
+   * null for any other envelope.
+   */
   public static byte @Nullable [] original(Envelope letter) {
     if (!isPoison(letter) || letter.decodes()) {
       return null;
@@ -72,8 +75,8 @@ public final class PoisonRecord {
   }
 
   /**
-   * Recovers the original body from a connector's poison dead letter, whose header gives its {@link
-   * #encoding}; null for any other envelope.
+   * Recovers the original body from a dead letter that a connector wrote for a poison message,
+   * given the {@link #encoding} from its header. Returns null for any other envelope.
    */
   public static byte @Nullable [] original(Envelope letter, @Nullable String encoding) {
     if (!isPoison(letter)) {

@@ -14,7 +14,7 @@ import org.apache.kafka.connect.data.Field;
 final class RenamedMembers {
   private record Member(int rank, String json) {}
 
-  /** The members by field index and then by name. If a name is repeated, the last one counts. */
+  /** The members by field index and then by name. If a name repeats, its last value wins. */
   private final Map<Integer, Map<String, Member>> members = new LinkedHashMap<>();
 
   void add(String name, Match match, String json) {

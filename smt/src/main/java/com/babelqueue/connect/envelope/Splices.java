@@ -35,8 +35,8 @@ final class Splices {
   /**
    * Removes members of one object, with their commas.
    *
-   * <p>Adjacent members are removed as a run. A run takes the comma after it or, at the end of the
-   * object, the comma before it.
+   * <p>Adjacent members are removed as a run. The comma after the run is removed too; if the run
+   * ends the object, the comma before the run is removed instead.
    */
   void remove(List<Member> members, Set<Member> removed) {
     int last = members.size() - 1;

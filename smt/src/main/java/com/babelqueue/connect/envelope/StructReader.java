@@ -209,8 +209,8 @@ final class StructReader {
   private @Nullable Object value(JsonReader reader, Schema schema, Pointer at) throws BrokenJson {
     JsonType type = reader.type();
     if (type == JsonType.NULL) {
-      // A field with a default refuses null too, since converters would replace the null with the
-      // default.
+      // Null is also refused for a field with a default, since converters would replace the null
+      // with the default.
       if (!schema.isOptional() || schema.defaultValue() != null) {
         throw misfit(at, "must not be null; add null to its type in the schema to allow that");
       }
@@ -267,7 +267,7 @@ final class StructReader {
 
   /**
    * Reads an object as the matching record or map branch of a union. A branch does not match if it
-   * would drop a member that another branch knows. Two matching records are an error, since
+   * would drop a member that another branch can store. Two matching records are an error, since
    * guessing could turn a Created event into a Deleted event.
    */
   private Struct objectBranch(JsonReader reader, Schema union, List<Field> branches, Pointer at)
@@ -351,7 +351,7 @@ final class StructReader {
         yield items;
       }
       case MAP -> {
-        // The keys are data, so errors do not name them.
+        // A map's keys are payload data, so errors do not name them.
         Pointer wildcard = at.child("*");
         Map<String, @Nullable Object> entries = new LinkedHashMap<>();
         while (reader.nextMember()) {

@@ -35,8 +35,8 @@ final class TypedScalars {
   private static final String TEXT = "inexact.numbers=text";
 
   /**
-   * Matches an RFC 3339 date-time, and also the offsets without a colon or minutes that PHP, Java
-   * and PostgreSQL write.
+   * Matches an RFC 3339 date-time, whose UTC offset may also lack the colon or the minutes, as PHP,
+   * Java and PostgreSQL write it.
    */
   static final Pattern DATE_TIME =
       Pattern.compile(
@@ -101,7 +101,7 @@ final class TypedScalars {
     };
   }
 
-  /** Converts the reader's current value. Its type must have passed {@link #takes}. */
+  /** Converts the reader's current value. The value's JSON type must have passed {@link #takes}. */
   Object read(JsonReader reader, Schema schema) throws Misfit {
     String text = reader.type() == JsonType.STRING ? reader.text() : reader.lexeme();
     String avroType = JsonHints.of(schema, JsonHints.AVRO_TYPE);

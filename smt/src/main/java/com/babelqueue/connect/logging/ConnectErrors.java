@@ -6,9 +6,9 @@ import org.apache.kafka.connect.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the exceptions that are thrown to Connect. Connect writes them with all their causes to
- * the log, the task's status and the headers of dead letters, so messages and causes are escaped as
- * {@link PrintableText}. Stateless.
+ * Creates the exceptions that are thrown to Connect. Connect writes each exception and all its
+ * causes to the log, to the task's status and to the headers of dead letters, so messages and
+ * causes are escaped as {@link PrintableText}. Stateless.
  */
 public final class ConnectErrors {
   /**

@@ -6,8 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a throwable and its causes, with their stack traces, whose messages are escaped as
- * {@link PrintableText}. Escaping is needed because clients put untrusted text from brokers into
+ * A copy of a throwable and its causes, with their stack traces, in which all messages are escaped
+ * as {@link PrintableText}. Escaping is needed because clients put untrusted text from brokers into
  * exception messages, which a stack trace prints.
  */
 final class EscapedThrowable extends RuntimeException {

@@ -21,8 +21,8 @@ final class AvroAliases implements AvroMembers {
   private record Union(List<Schema> branches, Map<String, Schema> byWrapper) {}
 
   /**
-   * The unions, keyed by schema identity. A single-branch union's schema equals its branch's, so
-   * {@code equals} would confuse them.
+   * The unions, keyed by schema identity. The schema of a union with one branch equals that
+   * branch's schema, so {@code equals} cannot tell the two apart.
    */
   private final IdentityHashMap<Schema, Union> unions = new IdentityHashMap<>();
 
@@ -56,8 +56,8 @@ final class AvroAliases implements AvroMembers {
   }
 
   /**
-   * Finds a member's field. Tries its exact name as an alias, then its sanitized name as a field
-   * name, then as an alias.
+   * Finds a member's field. Tries the member's exact name as an alias, then its sanitized name as a
+   * field name, and finally its sanitized name as an alias.
    */
   @Override
   public @Nullable Match match(Schema record, String member) {

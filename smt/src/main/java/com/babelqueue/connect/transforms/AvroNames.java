@@ -17,7 +17,7 @@ final class AvroNames {
 
   /**
    * Returns the field name for a member. Latin letters lose their accents, other non-ASCII
-   * characters become their code point, and invalid ones become {@code _}.
+   * characters become their code point, and ASCII characters that Avro forbids become {@code _}.
    */
   static String field(String member) {
     StringBuilder name = new StringBuilder();

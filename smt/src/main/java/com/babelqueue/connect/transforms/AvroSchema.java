@@ -56,8 +56,8 @@ final class AvroSchema {
   }
 
   /**
-   * Whether a file is an Avro schema. Its content decides first, since a JSON Schema may have any
-   * file name.
+   * Whether a file is an Avro schema. The content takes precedence over the file name, since a JSON
+   * Schema may have any file name.
    */
   static boolean isAvro(JsonNode file, String fileName) {
     if (file.isArray()) {
@@ -202,8 +202,8 @@ final class AvroSchema {
       aliases.addField(name, member, aliasesOf(field));
       JsonNode fallback = field.get("default");
       if (fallback != null && !(fallback.isNull() && type.isOptional())) {
-        // The default is stored as a hint, since converters would substitute a Connect default for
-        // an explicit null too.
+        // The default is stored as a hint, since converters would also replace an explicit null
+        // with a Connect default.
         record.parameter(JsonHints.DEFAULT + member, defaultJson(fallback, type, at));
       }
     }
@@ -283,8 +283,8 @@ final class AvroSchema {
   }
 
   /**
-   * Refuses a schema that is nested deeper than a body may be. References to named types can cause
-   * such nesting even in a shallow file.
+   * Refuses a schema that exceeds the nesting limit for message bodies. References to named types
+   * can cause such nesting even in a shallow file.
    */
   private static void checkDepth(Schema type, int depth) {
     if (depth > EnvelopeScanner.DEFAULT_MAX_DEPTH) {

@@ -23,7 +23,7 @@ final class ChangedRecord {
   /**
    * Returns the timestamp for a record whose message carries a time.
    *
-   * @param millis since the epoch, not negative
+   * @param millis the message's time in milliseconds since the epoch, not negative
    * @return {@code millis}, or the record's own timestamp if {@code millis} is too far in the
    *     future. Kafka would refuse such a record, and a source task would fail at every restart.
    */
@@ -71,7 +71,8 @@ final class ChangedRecord {
     type.set(headers, DeadLetterHeaders.DETAIL, PrintableText.of(detail));
     return record.newRecord(
         topic,
-        // Clears a source record's partition, which the dead-letter topic may not have.
+        // Clears a source record's Kafka partition, since the dead-letter topic may have fewer
+        // partitions.
         record instanceof SourceRecord ? null : record.kafkaPartition(),
         record.keySchema(),
         record.key(),

@@ -29,7 +29,9 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
   private static final String META_SCHEMA = "http://json-schema.org/draft-07/schema#";
   private static final String PRODUCER = "producer-envelope.schema.json";
 
-  /** The most zeros that a number's exponent may stand for; more than any double needs. */
+  /**
+   * The most zeros that writing a number without its exponent may add. No double needs that many.
+   */
   private static final int MAX_ZEROS = 400;
 
   /**

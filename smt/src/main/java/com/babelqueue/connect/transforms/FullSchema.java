@@ -88,9 +88,9 @@ final class FullSchema {
   /**
    * The position of a value in the schema.
    *
-   * @param name the name of a record at this position
-   * @param namespace the namespace of the records nested in it
-   * @param path the path in the body, for messages
+   * @param name the name of an Avro record at this position
+   * @param namespace the namespace of the Avro records nested in that record
+   * @param path the value's path in the body, for errors and logs
    */
   private record Place(String name, String namespace, String path) {
     Place child(String field, String member) {
@@ -172,7 +172,7 @@ final class FullSchema {
         && object.path("additionalProperties").asBoolean(true);
   }
 
-  /** The schemas of the objects' unnamed members: patternProperties and additionalProperties. */
+  /** Returns the objects' patternProperties and additionalProperties schemas. */
   private static List<JsonNode> additional(List<ObjectNode> objects) {
     List<JsonNode> schemas = new ArrayList<>();
     for (ObjectNode object : objects) {
@@ -189,7 +189,7 @@ final class FullSchema {
   private SchemaBuilder record(List<ObjectNode> objects, Place place) {
     String name = place.name();
     while (!recordNames.add(name)) {
-      // Names can collide, such as those of the siblings address and Address.
+      // Record names can collide, as for the sibling members address and Address.
       name += "_";
     }
     SchemaBuilder record = SchemaBuilder.struct().name(name);
@@ -278,7 +278,7 @@ final class FullSchema {
     if (value == null) {
       fallback = null;
     }
-    // Nullable fields and records get a hint instead of a Connect default: converters would replace
+    // Records and nullable fields get a hint instead of a Connect default: converters would replace
     // null with the default, and Avro has no default for an optional record.
     boolean held = fallback != null && !nullable && holdsDefault(type, fallback);
     if (!required || nullable || (fallback != null && !held)) {

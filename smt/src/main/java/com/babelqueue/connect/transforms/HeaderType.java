@@ -35,8 +35,8 @@ enum HeaderType {
 
   /**
    * Returns the type of a record's existing headers, so that a new header suits the same converter.
-   * If no header is text or bytes, a record with a String value gets text headers. Other records
-   * get bytes, which every converter accepts.
+   * If no header is text or bytes, the type is text for a record with a String value, and otherwise
+   * bytes, which every converter accepts.
    */
   static HeaderType like(ConnectRecord<?> record) {
     for (Header header : record.headers()) {

@@ -16,7 +16,7 @@ final class IgnoredKeywords {
 
   /**
    * The keywords that are ignored without a warning. They constrain no value by themselves; {@code
-   * definitions} needs a {@code $ref}, which is warned about.
+   * definitions} takes effect only through a {@code $ref}, which gets its own warning.
    */
   private static final Set<String> SILENT =
       Set.of(

@@ -10,8 +10,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 
 /**
- * Parses JSON for schema validation. Numbers keep every digit, and the last of a repeated name
- * counts (DEC-3). Stateless.
+ * Parses JSON for schema validation. Numbers keep every digit. If a member name repeats, its last
+ * value wins (DEC-3). Stateless.
  *
  * <p>A string may be as long as the body. A number of more than 1000 digits, or with an exponent
  * beyond an int, is an error, since comparing it would cost too much.

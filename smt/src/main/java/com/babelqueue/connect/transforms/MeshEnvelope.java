@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Converts a mesh event to a BabelQueue envelope, and back (K-MESH-4, K-MESH-5). The same event
  * always gives the same bytes, so a redelivery keeps its identity across the two formats.
  *
- * <p>Event headers without an envelope field become {@code meta.mesh_node} and {@code
- * meta.mesh_schema}. If {@code created_at} or {@code trace_id} cannot reproduce a header's exact
- * text, {@code mesh_time} or {@code mesh_causation_id} is added. Immutable.
+ * <p>The event headers {@code x-node} and {@code x-schema} have no envelope field, so they become
+ * {@code meta.mesh_node} and {@code meta.mesh_schema}. If {@code created_at} or {@code trace_id}
+ * cannot reproduce a header's exact text, {@code mesh_time} or {@code mesh_causation_id} is added.
+ * Immutable.
  *
  * @param wrapField the member name that wraps a payload that is not an object; null refuses such a
  *     payload

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param eventId 32 lower-case hexadecimal digits
  * @param source the module that emitted the event
  * @param node the node that emitted it
- * @param time as written
- * @param causationId the event that caused this one, in any form; null when there is none
- * @param schema null when there is none
+ * @param time the unchanged text of {@code x-time}
+ * @param causationId the id, in any format, of the event that caused this one; null when there is
+ *     none
+ * @param schema the text of {@code x-schema}; null when there is none
  */
 record MeshHeaders(
     String eventId,

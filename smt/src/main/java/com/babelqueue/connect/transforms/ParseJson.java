@@ -134,8 +134,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
                   + " and the topic's max.message.bytes, or the converted record fails the task.");
 
   /**
-   * The limit of omitted fields. Avro writes a byte for each, so more than the default 2^20 would
-   * exceed Kafka's default record size limit.
+   * The limit of omitted fields. Avro writes a byte for each omitted field, so more than 2^20 of
+   * them (the default) would exceed Kafka's default record size limit.
    */
   static final Setting<Integer> MAX_ABSENT_FIELDS =
       Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))
@@ -291,7 +291,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(gzip))) {
       json = in.readNBytes(maxInflatedBytes + 1);
     } catch (IOException | StackOverflowError e) {
-      // Java 17 recurses once for each empty member of a gzip stream.
+      // Java 17 recurses once for each empty member of a gzip stream, so the stack can overflow.
       return refused.refuse(
           record, Refusal.MALFORMED_JSON.code(), "cannot be parsed: its gzip body is damaged");
     }

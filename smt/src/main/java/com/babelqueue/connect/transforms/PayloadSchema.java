@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * {@code required}, {@code properties} and {@code additionalProperties: false}, with {@code array}
  * one schema as {@code items}, with {@code string} a {@code minLength} in code points, with {@code
  * integer} and {@code number} a {@code minimum}. Every other keyword, including {@code maxLength},
- * {@code format} and {@code $ref}, is ignored, and so is a keyword whose schema lacks the matching
- * {@code type}.
+ * {@code format} and {@code $ref}, is ignored, and so is a type-specific keyword in a schema that
+ * does not declare that {@code type}.
  *
  * <p>A value marked {@code x-gdpr-sensitive} may be text whatever its type, since it is encrypted
  * in transit (PSC-7).
@@ -80,7 +80,8 @@ final class PayloadSchema {
   /**
    * Compiles a schema.
    *
-   * @param schema valid by {@link DraftSevenSchema#ofSchemas}; a boolean schema is ignored
+   * @param schema must be valid according to {@link DraftSevenSchema#ofSchemas}; a boolean schema
+   *     is ignored
    */
   PayloadSchema(JsonNode schema) {
     sensitive = schema.path(IgnoredKeywords.SENSITIVE).booleanValue();

@@ -24,7 +24,7 @@ final class RecordCoordinates {
   /**
    * Returns the record's id.
    *
-   * @param space distinguishes clusters whose topics have the same names
+   * @param space a name that distinguishes clusters whose topics have the same names
    * @param data the record's value as JSON
    * @throws IllegalArgumentException if the key or the source's position has no JSON form
    */

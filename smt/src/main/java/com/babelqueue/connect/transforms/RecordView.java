@@ -53,8 +53,8 @@ final class RecordView {
   }
 
   /**
-   * Looks up a member, and retries without surrounding spaces, since a setting may say "field:
-   * path".
+   * Looks up a member. If it is not found and the path begins with a space, retries with the path
+   * trimmed, since a setting may say "field: path".
    */
   private static @Nullable SchemaAndValue spaced(
       @Nullable Schema schema, @Nullable Object value, String path) {
@@ -93,8 +93,9 @@ final class RecordView {
   }
 
   /**
-   * Follows a path by its sanitized first name, such as order_id for order-id. This fallback is
-   * needed because only {@code schema.types=full} stores original member names.
+   * Follows a path whose first step names a field that was renamed for Avro, such as order-id for
+   * the field order_id. This fallback is needed because only {@code schema.types=full} stores
+   * original member names.
    *
    * @param reader reads the rest of the path in that field
    * @return null unless the value is a Struct with such a field

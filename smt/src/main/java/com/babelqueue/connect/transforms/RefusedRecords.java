@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the records that a validating transform refuses. It raises an error, drops them, or
- * routes them to another topic with the reason in headers, and key and value unchanged (POI-2).
- * Owned by the transform's thread.
+ * routes them to another topic. A routed record keeps its key and value, and has the reason in its
+ * headers (POI-2). Owned by the transform's thread.
  */
 final class RefusedRecords {
 

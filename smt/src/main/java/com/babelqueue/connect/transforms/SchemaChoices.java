@@ -102,7 +102,8 @@ final class SchemaChoices {
 
   /**
    * Maps each discriminator value (a member's {@code const} or {@code enum} text) to the object
-   * schema that allows it. The map is empty unless the member distinguishes all the objects.
+   * schema that allows it. The map is empty if two object schemas allow the same value, or one does
+   * not restrict the member to fixed strings.
    */
   Map<String, ObjectNode> byDiscriminator(List<ObjectNode> objects, String member) {
     Map<String, ObjectNode> alternatives = new LinkedHashMap<>();
@@ -197,7 +198,7 @@ final class SchemaChoices {
     return choices;
   }
 
-  /** Returns the intersection of two choices, or null if no value has both types. */
+  /** Returns the intersection of two choices, or null if their types are incompatible. */
   private @Nullable ObjectNode both(ObjectNode first, ObjectNode second) {
     ObjectNode both = copy(first);
     for (Map.Entry<String, JsonNode> entry : second.properties()) {

@@ -56,8 +56,8 @@ final class SchemaFile {
   /**
    * The schema as standard JSON in UTF-8.
    *
-   * @throws IllegalArgumentException with the cause and the line; the message needs a prefix such
-   *     as "The file"
+   * @throws IllegalArgumentException with the cause and the line number; the message needs a prefix
+   *     such as "The file"
    */
   static byte[] read(Path file) {
     try {

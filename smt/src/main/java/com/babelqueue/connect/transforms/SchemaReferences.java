@@ -36,10 +36,10 @@ final class SchemaReferences {
   private static final Pattern NOT_IN_URI = Pattern.compile("[^\\w.~:/?@!$&'()*+,;=%-]");
 
   /**
-   * The file, or a subschema with its own URI from {@code $id}.
+   * A schema resource: the whole file, or a subschema with its own URI from {@code $id}.
    *
-   * @param bundled whether it is under {@code $defs} or {@code definitions}, and so reachable only
-   *     by reference
+   * @param bundled whether the subschema is under {@code $defs} or {@code definitions}, and so
+   *     reachable only by reference
    */
   private record Resource(
       URI address,
@@ -160,7 +160,8 @@ final class SchemaReferences {
               + " as JSON text");
     }
     if (parts[0].isEmpty() && fragment.isEmpty() && !scope.bundled()) {
-      // A bare # is always recursive here. Returning the root makes enter() treat it as such.
+      // Outside a bundled schema, a bare # is always recursive. Returning the root makes enter()
+      // treat it as recursive.
       return root();
     }
     // Also tries the enclosing scopes: many files use root-relative pointers in subschemas that

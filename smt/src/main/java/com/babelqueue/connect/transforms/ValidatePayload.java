@@ -16,8 +16,8 @@ import org.apache.kafka.connect.connector.ConnectRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes only records whose {@code data} is valid by the schema of the message's URN; see {@link
- * PayloadSchema}. A URN without a schema passes (PSC-5). Valid records are unchanged.
+ * Passes only records whose {@code data} matches the schema of the message's URN; see {@link
+ * PayloadSchema}. A record whose URN has no schema passes (PSC-5). Valid records are unchanged.
  *
  * <p>The schemas are read once, when the transform is configured. Connect calls it from one thread
  * at a time.

@@ -21,7 +21,7 @@ abstract class ValidatingTransform<R extends ConnectRecord<R>> extends RecordTra
   /**
    * Why a record is refused.
    *
-   * @param code stable, for headers
+   * @param code the reason's stable code, for the error header
    * @param description text that follows the words "The record at … "
    */
   private record Fault(String code, String description) {}
@@ -70,7 +70,7 @@ abstract class ValidatingTransform<R extends ConnectRecord<R>> extends RecordTra
    * Validates an acceptable envelope further.
    *
    * @return text that follows the words "The record at … " and quotes nothing of the envelope but
-   *     its URN; null if it is valid
+   *     its URN; null if the envelope is valid
    */
   abstract @Nullable String faultOf(Envelope envelope);
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Wraps any record in a BabelQueue envelope: a new message with {@code attempts} 0 (META-1 to
  * META-4). Its id stays the same when the record is read again, so that consumers recognize a
  * redelivery (IDM-1); see {@link RecordCoordinates} for records that get a random id. {@code
- * meta.created_at} is the record's timestamp, or now.
+ * meta.created_at} is the record's timestamp or, failing that, the current time.
  *
  * <p>Key and headers are unchanged, except that {@code bq-} headers other than {@code bq-sink} are
  * removed, since they described another message; a later {@link ProjectHeaders} writes new ones.
