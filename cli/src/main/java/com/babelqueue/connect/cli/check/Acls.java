@@ -77,8 +77,8 @@ final class Acls {
         allow(user("admin.override.", "WORKER"), TOPIC, name, "Create", "Describe");
       }
       if (connector.hasOwnClients()) {
-        // With kafka.bootstrap.servers, the source itself checks its Write permission and reads the
-        // topic's settings.
+        // If kafka.bootstrap.servers is set, the source itself checks its Write permission and
+        // reads the topic's settings.
         allowOwn(name, "Write", CONFIGS);
         if (connector.createsTopics()) {
           allowOwn(name, "Create");
@@ -231,7 +231,8 @@ final class Acls {
     String prefix = name.replaceFirst("(\\*|\\$\\{).*", "");
     String resource = kind.equals(GROUP) ? "group" : "topic";
     if (prefix.isEmpty() || PLACEHOLDER.matcher(name).find()) {
-      // Adds only a note: the known prefix is empty, or may be shared by several environments.
+      // A prefix grant would be too broad: the prefix is empty, or several environments may share
+      // it.
       notes.add(
           "Also grant %s to %s on the %ss that match %s."
               .formatted(

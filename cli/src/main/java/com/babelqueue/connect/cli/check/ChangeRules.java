@@ -122,7 +122,7 @@ final class ChangeRules {
 
   /**
    * Returns the queues listed in a setting after the update. A third-party connector's key is first
-   * translated to ours.
+   * translated to our connector's key.
    */
   private Stream<String> successors(String key) {
     if (before.isOurs()) {
@@ -213,7 +213,8 @@ final class ChangeRules {
                   Worker.segment(namespace("VHOST")),
                   Worker.segment(parts[0]),
                   Worker.segment(queue.name),
-                  // The management API names a binding by its encoded key, or by ~ for none.
+                  // The management API names a binding by its encoded routing key, or by ~ if that
+                  // key is empty.
                   parts[1].isEmpty()
                       ? "~"
                       : Worker.segment(URLEncoder.encode(parts[1], UTF_8).replace("*", "%2A")));

@@ -53,8 +53,8 @@ final class FileFindings {
   private final CheckReport report;
 
   /**
-   * The queues of our broker connectors, by connector name; absent if validation failed without
-   * describing them.
+   * The queues of our broker connectors, by connector name; a connector is absent if its validation
+   * failed without describing its queues.
    */
   private final Map<String, SurveyResult> surveys = new HashMap<>();
 
@@ -261,8 +261,8 @@ final class FileFindings {
       return List.of(missingPlugin(worker, type));
     }
     List<Finding> atStart = ConnectRules.beyondValidation(connector.view());
-    // A client override of the wrong type fails the whole request, so the local findings are
-    // reported instead.
+    // A client override of the wrong type makes the worker reject the whole validation request, so
+    // the local findings are reported instead.
     if (!response.isOk() && atStart.stream().anyMatch(Finding::isProblem)) {
       return atStart;
     }

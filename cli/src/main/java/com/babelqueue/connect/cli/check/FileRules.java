@@ -56,7 +56,7 @@ final class FileRules {
 
   private static void checkSyntax(
       ConnectorState connector, String key, String value, List<Finding> problems) {
-    // A password, a selector or another connector's query may really contain quotes or a #.
+    // A password, a selector or a third-party connector's query may really contain quotes or a #.
     boolean possible =
         Secrets.isSecret(key)
             || key.matches(".*selector|transforms\\..*")

@@ -120,9 +120,9 @@ final class QueueRules {
   }
 
   /**
-   * Warns if the source would create a new subscription although an earlier source used another, as
-   * after a rename. Exempts old subscriptions that another source still reads into a different
-   * Kafka topic.
+   * Warns if the source would create a new subscription although an earlier source used another
+   * subscription, as happens after a rename. Exempts old subscriptions that another source still
+   * reads into a different Kafka topic.
    */
   private Optional<Finding> newGroup(QueueFacts queue) {
     return queue

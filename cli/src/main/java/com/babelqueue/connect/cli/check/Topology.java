@@ -239,7 +239,7 @@ final class Topology {
       return deployed.isOurs() && SourceQueue.allOf(deployed).anyMatch(wanted::competesWith);
     }
     // The update replaces the deployed connector, so broker addresses are not compared: their
-    // spelling may differ. Unknown queues count as a match.
+    // spelling may differ. A deployed connector with unknown queues is assumed to read this queue.
     return !deployed.isOurs()
         || deployed.view().isUnknown(deployed.broker().queuesKey())
         || SourceQueue.allOf(deployed).anyMatch(old -> old.matches(wanted.address()));

@@ -189,8 +189,8 @@ final class BacklogRules {
     boolean sendsKeys =
         settings.broker().equals(BrokerFacts.PULSAR)
             || settings.asMap().values().stream().anyMatch(value -> value.contains("${key"));
-    // A user who chose not to send tombstones is not mirroring the topic, so missing keys do not
-    // matter.
+    // If the user chose not to send tombstones, the sink is not meant to mirror the topic, so it
+    // need not send keys.
     if (!skips && (sendsKeys || !settings.is(Keys.NULL_VALUES, "send"))) {
       return List.of();
     }
@@ -237,7 +237,7 @@ final class BacklogRules {
     try {
       sample = GroupRules.Sample.of(offsets.sample(kafka, topics));
     } catch (BrokerException e) {
-      // The check command does not require Read permission on a sink's topics.
+      // The check command must work without Read permission on a sink's topics.
       sample = GroupRules.Sample.of(List.of());
     }
     return fed && sample.size() == 0

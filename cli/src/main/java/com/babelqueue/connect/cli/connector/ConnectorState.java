@@ -67,7 +67,10 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return view.asMap();
   }
 
-  /** Returns a mutable copy of the settings for a validation, with these check keys set. */
+  /**
+   * Returns a mutable copy of the settings for a validation, with each given {@link CheckKey} set
+   * to true.
+   */
   public Map<String, String> configAsking(CheckKey... keys) {
     Map<String, String> config = new HashMap<>(config());
     for (CheckKey key : keys) {

@@ -105,7 +105,8 @@ final class KubernetesYaml {
       if (key.getValue().equals("<<")) {
         for (JsonNode merged : value.isArray() ? value : List.of(value)) {
           for (Map.Entry<String, JsonNode> property : merged.properties()) {
-            // Rejected, since parsers disagree on whether a merge overrides an earlier key.
+            // Rejects a merge that repeats an earlier key, since parsers disagree on which value
+            // wins.
             if (written.contains(property.getKey())) {
               throw new RepeatedKey(key, property.getKey());
             }

@@ -203,7 +203,8 @@ public final class StartRules {
 
   /**
    * Whether a class name lacks its package, or names a Kafka class that does not exist. Third-party
-   * classes are assumed to exist. A worker with a newer Kafka may still have the class.
+   * classes are assumed to exist. A worker with a newer Kafka may have a Kafka class that is
+   * missing here.
    */
   private static boolean isMissingClass(String type) {
     return type.startsWith("org.apache.kafka.")

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes to standard output and standard error. All output except that of {@link #bytes} and {@link
- * #writer} has its control characters escaped. Methods that print sentences mask secrets, except
- * {@link #note(List)}. Colour, wrapping and progress lines are off when output is redirected. For
- * one thread.
+ * #writer} has its control characters escaped. Except for {@link #note(List)}, the methods that
+ * print sentences also mask secrets. Colour, wrapping and progress lines are off when output is
+ * redirected. For one thread.
  */
 public final class Terminal {
   private static final int DEFAULT_COLUMNS = 80;

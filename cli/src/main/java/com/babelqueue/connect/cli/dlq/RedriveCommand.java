@@ -230,8 +230,8 @@ final class RedriveCommand extends TopicCommand {
                 + " into the redrive ledger, so --after-connector has no effect.");
       }
     }
-    // Other groups only get a hint: their offsets may come from an earlier redrive, or from a sink
-    // that forwards dead letters.
+    // Other groups' offsets cause only a hint and are not imported: they may come from an earlier
+    // redrive, or from a sink that forwards dead letters.
     try {
       for (String id : kafka.admin().groups()) {
         if (id.startsWith("connect-") && !ledger.offsetsWithoutLedger(id).isEmpty()) {

@@ -406,7 +406,7 @@ public final class InitCommand implements Callable<Integer> {
       // Strimzi mounts volumes only under /mnt.
       config.replaceAll((key, value) -> value.replace(":/etc/", ":/mnt/"));
     }
-    // In each example, the broker's first setting is its address, and only one queue is named.
+    // In each example, the broker's first setting is its address, and only one queue name occurs.
     List<String> own =
         config.keySet().stream().filter(key -> key.startsWith(broker + ".")).toList();
     own.forEach(key -> config.replace(key, exampleQueue(), queueName));
@@ -433,8 +433,8 @@ public final class InitCommand implements Callable<Integer> {
     }
     config.putAll(settings);
     ConnectorSettings view = new ConnectorSettings(config);
-    // Defaults the key to the message group, which is harmless: ungrouped messages get no key.
-    // Validation accepts kafka.key only with a key converter.
+    // Uses the message group as the default record key. This is harmless, since a message without a
+    // group gets no key. Validation accepts kafka.key only with a key converter.
     boolean mayLackKey =
         direction == Direction.source
             && broker.hasOptionalGroups()
@@ -568,8 +568,8 @@ public final class InitCommand implements Callable<Integer> {
     boolean moves = spec.commandLine().getParseResult().hasMatchedOption("--cluster");
     String text = resource.with(migration.name(), config, moves ? cluster : null);
     if (migration.trial()) {
-      // Omits the file's other resources, or kubectl delete -f would also delete production topics
-      // and secrets.
+      // Omits the file's other resources; otherwise kubectl delete -f would also delete production
+      // topics and secrets.
       return resource.connectorIn(text);
     }
     if (output != null || !terminal.isInteractive()) {
@@ -592,7 +592,8 @@ public final class InitCommand implements Callable<Integer> {
       return Map.of();
     }
     Map<String, String> worker = TextFile.read(workerConfig).properties();
-    // YAML would parse as properties, with its quotes and comments in the values.
+    // Rejects YAML, which would parse as properties but leave its quotes and comments in the
+    // values.
     if (worker.containsKey("apiVersion")
         || !Stream.of("key.converter", "value.converter")
             .allMatch(key -> worker.getOrDefault(key, "").matches("[^\"'\\s]+\\s*"))) {

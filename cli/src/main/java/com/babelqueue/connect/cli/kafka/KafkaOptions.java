@@ -47,7 +47,7 @@ public final class KafkaOptions {
     return options;
   }
 
-  /** Whether an option or variable names Kafka or its client settings. */
+  /** Whether the user gave Kafka's address or a file of client settings. */
   public boolean isGiven(Context context) {
     return servers != null || file != null || context.variable(VARIABLE) != null;
   }

@@ -166,7 +166,8 @@ public final class OffsetSnapshot {
           });
       return found.get();
     } catch (BrokerException e) {
-      // The status command does not require Read permission on a sink's topics.
+      // Assumes that the lag is real, since the status command must work without Read permission on
+      // a sink's topics.
       return true;
     }
   }

@@ -12,8 +12,8 @@ import java.util.Map;
  */
 final class Camel implements Vendor {
   /**
-   * The ignored options, such as those for polling, logging, recovery, and creation of queues that
-   * already exist.
+   * The options that the conversion ignores, such as those for polling, logging and recovery.
+   * Options that create queues are ignored since the queues already exist.
    */
   private static final String NO_EFFECT =
       """
@@ -150,7 +150,7 @@ final class Camel implements Vendor {
     CamelOptions.read(conversion, "queueNameOrArn");
     String queue = conversion.queue("queuenameorarn");
     String region = old.take("region");
-    // The oldest releases spell the region as a Java constant.
+    // Camel's oldest releases spell the region as a Java constant, such as EU_WEST_1.
     region = region.matches("\\w+") ? region.toLowerCase(Locale.ROOT).replace('_', '-') : region;
     if (!old.peek("queueownerawsaccountid").isEmpty()
         && !region.isEmpty()

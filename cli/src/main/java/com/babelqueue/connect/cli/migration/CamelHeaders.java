@@ -154,8 +154,8 @@ final class CamelHeaders {
     String remedy =
         " If every record has its routing key in a header, add --set '%1$s=%2$s' --set %1$s.allowed=NAMES"
             .formatted(setting, variable(key));
-    // Any producer might set the routing key header, but that blocks the conversion only if the
-    // file mentions the header.
+    // Any producer might set the routing key header, but that possibility blocks the conversion
+    // only if the file mentions the header.
     if (!conversion.old.mentions(key)) {
       conversion.note(change + remedy);
     } else if (conversion.transforms.mentions(key)) {

@@ -181,7 +181,8 @@ final class Confluent implements Vendor {
     rabbitMqConnection(conversion);
     String queues = conversion.queue("rabbitmq.queue");
     RabbitMqConversion.queues(conversion, queues);
-    // If tasks outnumber queues, assumes a Confluent release in which every task reads every queue.
+    // If tasks outnumber queues and no mode is set, assumes that the old connector was a release in
+    // which every task reads every queue.
     String tasks = conversion.get("tasks.max");
     String mode = "rabbitmq.queue.consumer.mode";
     boolean spare =

@@ -99,7 +99,7 @@ enum Converter {
       conversion.set(KEY, BYTES_CLASS);
     }
     if (conversion.get(HEADER).isEmpty()) {
-      // Kafka's transforms add headers as text.
+      // Kafka's transforms add headers as text, which ByteArrayConverter would reject.
       conversion.set(HEADER, conversion.get("transforms").isEmpty() ? BYTES_CLASS : TEXT_CLASS);
       if (!conversion.get("headers.exclude").equals("*")) {
         conversion.note(

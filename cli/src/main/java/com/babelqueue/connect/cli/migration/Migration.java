@@ -97,8 +97,8 @@ public record Migration(
   }
 
   /**
-   * Checks a new connector that reuses the old connector's name, queue or topic. Makes a sink
-   * resume at the old offsets.
+   * Checks a new connector that reuses the old connector's name, queue or topic. Makes a renamed
+   * sink resume at the old sink's offsets.
    */
   private static void takeOver(
       Conversion conversion, String name, Map<String, String> file, Answers answers) {

@@ -29,10 +29,11 @@ final class RabbitMqConversion {
     address(conversion, old.take("rabbitmq.host", "localhost"), old.take("rabbitmq.port", "5672"));
     conversion.carry(
         "rabbitmq\\.(username|password|virtual\\.host|connection\\.timeout\\.ms|requested\\.heartbeat\\.seconds)");
-    // The old timeout 0 means unlimited, so it becomes our maximum.
+    // In the old connector 0 means no timeout, so 0 becomes our longest allowed timeout.
     conversion.ours.replace("rabbitmq.connection.timeout.ms", "0", "600000");
     old.ignore(NO_EFFECT);
-    // The old sources ignored sink settings, and vice versa, yet files often have both.
+    // The old sources ignored sink settings and the old sinks ignored source settings, yet files
+    // often have both kinds.
     old.ignore(
         conversion.source
             ? "rabbitmq.exchange rabbitmq.routing.key topics"

@@ -42,7 +42,7 @@ final class SqsConversion {
     conversion.carry("aws\\..+|sqs\\.(region|endpoint\\.url)");
     if (!old.isFlag(PROVIDER)
         && old.peek(PROVIDER).matches("|.*\\.Default(AWS)?CredentialsProvider(Chain)?")) {
-      // The default chain takes no options.
+      // AWS's default credentials provider chain takes no options.
       old.ignore(PROVIDER_OPTIONS);
       return;
     }

@@ -64,7 +64,7 @@ final class Transforms {
                 aliases().stream().anyMatch(alias -> key.startsWith("transforms." + alias + ".")));
   }
 
-  /** Removes the transforms whose type {@code --set} has removed. */
+  /** Removes the transforms whose {@code type} setting was removed with {@code --set}. */
   void removeUntyped() {
     for (String alias : OldSettings.split(conversion.get("transforms"))) {
       if (get(alias, "type").isEmpty() && conversion.old.isFlag("transforms." + alias + ".type")) {
@@ -100,8 +100,9 @@ final class Transforms {
   /**
    * Inserts a RegexRouter for each topic to rename.
    *
-   * @param prefix marks topics not yet renamed, so that no topic is renamed twice
-   * @param fallback for all other topics; empty for none
+   * @param prefix the prefix of topics not yet renamed, which keeps a topic from being renamed
+   *     twice
+   * @param fallback the new name of all other topics; empty for none
    */
   void route(int position, String prefix, Map<String, String> names, String fallback) {
     Map<String, String> routes = new LinkedHashMap<>();

@@ -12,8 +12,8 @@ final class Trial {
   private Trial() {}
 
   /**
-   * Whether this is a trial: a new name, queue and topic. A sink may keep the topic if it has its
-   * own consumer group.
+   * Whether the new connector is a trial, meaning that it has a new name, queue and topic. A sink
+   * with its own consumer group may keep the old topic.
    */
   static boolean isTrial(String name, Conversion conversion) {
     return !name.isEmpty()

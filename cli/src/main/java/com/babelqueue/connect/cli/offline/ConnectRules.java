@@ -85,8 +85,8 @@ public final class ConnectRules {
 
   private static List<Finding> atStart(
       PluginPath plugins, ConnectorSettings settings, boolean source, Set<String> madeUp) {
-    // Only warns if the class name lacks "Sink": the connector may be a source with a topics
-    // setting, like MirrorMaker's.
+    // The finding is only a warning if the class name lacks "Sink": the connector may be a source
+    // with a topics setting, like MirrorMaker's.
     boolean certain = source || settings.text(Keys.CLASS).contains("Sink");
     List<Finding> found = new ArrayList<>();
     StartRules.of(settings, source, madeUp)

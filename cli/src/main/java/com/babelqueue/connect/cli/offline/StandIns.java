@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 
 /**
  * Replaces config providers' placeholders with made-up values, so that no secret is needed. The
- * {@link #VALUES} are tried in turn until validation accepts one. If all fail, {@link #WORD}
- * replaces the setting's whole value. If that passes, the text around the placeholder is at fault.
- * For one thread.
+ * {@link #VALUES} are tried in turn until validation accepts one. If validation rejects them all,
+ * {@link #WORD} replaces the setting's whole value. If validation then passes, the text around the
+ * placeholder is at fault. For one thread.
  */
 final class StandIns {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+:[^}]*}");

@@ -89,8 +89,8 @@ public final class TransformSteps {
   }
 
   /**
-   * Reports a transform's predicate that is empty or missing from {@code predicates}. A worker
-   * accepts that, but the task cannot start.
+   * Reports a transform whose {@code predicate} setting is empty, or names an alias that {@code
+   * predicates} does not list. A worker accepts both, but the task cannot start.
    */
   public static Optional<Finding> unlistedPredicate(ConnectorSettings settings, String transform) {
     String key = Keys.TRANSFORMS + "." + transform + ".predicate";

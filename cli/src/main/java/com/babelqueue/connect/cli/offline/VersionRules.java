@@ -144,7 +144,7 @@ public final class VersionRules {
     if (key == null) {
       return Optional.of(Finding.warning(prefix + name, cause, "Correct its name, or remove it."));
     }
-    // Ignoring the setting may be harmless: a config provider may supply the default, and
+    // Ignoring the setting may be harmless: a config provider may supply the default value, and
     // field.syntax.version does not affect a plain field name.
     boolean mayWork =
         value.contains("${")

@@ -26,8 +26,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class LatestRecords {
   /**
-   * The factor by which the offset range to read grows if it held too few samples. Transaction
-   * markers, split dead letters and gaps also use offsets.
+   * The factor by which the scanned offset range grows if it held too few samples. That happens
+   * since transaction markers, split dead letters and gaps also use offsets.
    */
   private static final int LOOKBACK_FACTOR = 8;
 
@@ -151,8 +151,8 @@ final class LatestRecords {
   }
 
   /**
-   * Whether a dead letter comes from another broker or direction, since several connectors may
-   * share a dead-letter topic.
+   * Whether a dead letter's origin differs from the system that this connector reads: its broker
+   * for a source, Kafka for a sink. Several connectors may share a dead-letter topic.
    */
   private boolean isOfOtherSystem(String origin) {
     if (source && !settings.broker().isListed()) {

@@ -127,8 +127,8 @@ final class LocalWorker {
             .getConstructor()
             .newInstance();
     Object made = type.getConstructor().newInstance();
-    // Notes that a broker-specific preview gives before the first sample apply to every connector
-    // of that class.
+    // If a broker-specific preview emits a note before the first sample, the note applies to every
+    // connector of that class.
     Consumer<String> notes =
         note -> (index < 0 && preview.getClass() != shared ? general : unknown).accept(note);
     Function<SourceRecord, Map<String, Object>> worker = this::produce;

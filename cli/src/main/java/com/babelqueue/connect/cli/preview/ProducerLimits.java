@@ -29,7 +29,8 @@ final class ProducerLimits {
   ProducerLimits(ConnectorSettings settings) {
     this.settings = settings;
     this.topics = new SourceTopics(settings);
-    // Without an override, assumes that the worker's producer accepts max.record.bytes.
+    // Without a max.request.size override, assumes that the worker's producer accepts records of
+    // max.record.bytes.
     long usual =
         Math.max(
             Keys.DEFAULT_MAX_RECORD_BYTES,

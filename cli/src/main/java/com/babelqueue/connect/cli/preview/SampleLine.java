@@ -103,8 +103,8 @@ final class SampleLine {
     try {
       return KafkaHeaders.read(new HeaderRenames(reversed).apply(written));
     } catch (IllegalArgumentException | ConfigException e) {
-      // No source of ours wrote these headers, or headers.rename is invalid, which validation
-      // reports.
+      // Either the headers were not written by one of our sources, or headers.rename is invalid.
+      // Validation reports the latter.
       return new MessageHead(MessageProperties.NONE, written);
     }
   }

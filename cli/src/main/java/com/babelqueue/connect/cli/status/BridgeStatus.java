@@ -331,8 +331,8 @@ public final class BridgeStatus {
   }
 
   /**
-   * Whether messages may be waiting. False for a source with an unknown queue depth, since it would
-   * have received waiting messages at once.
+   * Whether messages may be waiting. False for a source whose queue depth is unknown, since a
+   * source receives any waiting messages as soon as it starts.
    */
   boolean mayHaveBacklog(ConnectorState connector) {
     return connector.isSource()

@@ -97,8 +97,8 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   }
 
   /**
-   * Whether a sink's topics are known and have no unread record. A sink that starts at the latest
-   * offset skips existing records.
+   * Whether a sink's topics are known and have no unread record. If the sink starts at the latest
+   * offset, topics without a committed offset count as read.
    */
   boolean isCaughtUp(ConnectorState sink, Set<String> topics) {
     return !hasProvidedTopics(sink)

@@ -150,8 +150,8 @@ public final class StatusCommand implements Callable<Integer> {
           lag == null ? "-" : Terminal.number(lag),
           backlogs == null ? uncounted : Terminal.number(dead),
           flow.kind().label());
-      // Skips a failed connector's detail and errors common to all connectors, which are printed
-      // later.
+      // Skips the detail if the connector has failed, or if the error is common to all connectors.
+      // Both are printed later.
       if (!flow.detail().isEmpty()
           && !connector.hasFailed()
           && !flow.equals(status.withoutKafka())) {

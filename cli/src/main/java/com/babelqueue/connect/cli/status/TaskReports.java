@@ -161,8 +161,8 @@ final class TaskReports implements AutoCloseable {
       return false;
     }
     Map<Integer, TaskDetails> own = TaskDetails.parse(lines);
-    // A worker may still know a failed task that now runs elsewhere; the running task's details
-    // then replace the failed task's.
+    // A worker may still hold the details of a failed task that now runs on another worker; the
+    // running task's details then replace the failed task's.
     own.forEach(details::putIfAbsent);
     for (String line : lines) {
       TaskProgress.parse(line).ifPresent(progress::add);

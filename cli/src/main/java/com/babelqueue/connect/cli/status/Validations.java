@@ -275,8 +275,9 @@ final class Validations implements AutoCloseable {
   }
 
   /**
-   * Returns the shortest timeout that counts as a stall: the connector's own validation timeout. If
-   * its connection check is off, which suggests a slow broker, returns {@link #MAX_TIMEOUT_MS}.
+   * Returns how long a validation must have waited for its timeout to count as a stall: the
+   * connector's own validation timeout. If the connector's connection check is off, which suggests
+   * a slow broker, returns {@link #MAX_TIMEOUT_MS}.
    */
   private static long usualTimeoutMs(ConnectorState connector) {
     long usual = ConnectionKeys.DEFAULT_VALIDATE_TIMEOUT_MS;

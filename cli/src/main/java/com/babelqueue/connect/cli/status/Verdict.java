@@ -72,8 +72,8 @@ final class Verdict {
     return switch (report.code()) {
       case NO_CONNECTION -> stalled && !connector.isSource() ? seen : Flow.stalled(detail);
       case DROPPING, UNREADABLE_QUEUE -> Flow.stalled(detail);
-      // Reports both causes. The known one, such as a missing topic, is more specific, but the task
-      // may be blocked on another topic.
+      // Reports both causes. The cause found earlier, such as a missing topic, is more specific,
+      // but the task may be blocked on another topic.
       case AWAITS_KAFKA ->
           stalled
               ? Flow.stalled(seen.detail() + " Its " + detail)

@@ -113,8 +113,9 @@ public final class Worker {
 
   /**
    * Checks whether the worker's main thread hangs, as it does while Kafka is down. Such a worker
-   * still lists its connectors as running. The future never fails: it is also true on a timeout,
-   * and false for workers before Kafka 3.9, which lack the health endpoint.
+   * still lists its connectors as running. The future never fails. Its result is true if the thread
+   * hangs or the request times out, and false for workers before Kafka 3.9, which lack the health
+   * endpoint.
    */
   public CompletableFuture<Boolean> failsHealthCheck() {
     return http.sendAsync(request("/health").GET().build(), HttpResponse.BodyHandlers.ofString())

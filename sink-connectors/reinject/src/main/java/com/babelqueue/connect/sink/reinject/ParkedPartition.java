@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * work topic (REI-6, REI-7). Owned by the task thread.
  *
  * <p>After a failed write, no write starts until all writes in flight have their result. The failed
- * records then return to the front, in order. This prevents late results from an earlier attempt.
+ * records then return to the front, in order. So no result of an earlier attempt can arrive during
+ * a retry.
  */
 final class ParkedPartition {
   private final TopicPartition at;

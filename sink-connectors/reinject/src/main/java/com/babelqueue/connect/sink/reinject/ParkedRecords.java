@@ -112,8 +112,8 @@ final class ParkedRecords {
     for (ParkedPartition partition : turns) {
       while (fault == null && hasCapacity() && isDue(partition.next(), now)) {
         begin(partition.begin());
-        // A write to a failing topic can block for a second, so apply its failure before the next
-        // record tries that topic.
+        // A write to a failing topic can block for a second, so record the failure before another
+        // record is written to that topic.
         applyResults();
       }
     }

@@ -93,7 +93,7 @@ final class RedriveEngine implements TaskEngine {
   @Override
   public void open(Collection<TopicPartition> partitions) {
     partitions.forEach(partition -> assigned.putIfAbsent(partition, new Assigned(partition)));
-    // Connect keeps the pauses of an earlier assignment.
+    // Connect keeps a partition paused if it was paused in an earlier assignment.
     context.resume(partitions.toArray(new TopicPartition[0]));
   }
 

@@ -43,7 +43,7 @@ final class ReinjectEngine implements TaskEngine {
 
   @Override
   public void open(Collection<TopicPartition> partitions) {
-    // Connect keeps the pauses of an earlier assignment.
+    // Connect keeps a partition paused if it was paused in an earlier assignment.
     context.resume(partitions.toArray(new TopicPartition[0]));
   }
 

@@ -17,8 +17,8 @@ public interface ReinjectMetricsMXBean {
   Map<String, Long> getRedriven();
 
   /**
-   * Skipped dead letters that a redrive copied to the end of their topic, by that topic. A redrive
-   * copies them only if it is denied the ledger topic that tracks its progress.
+   * Dead letters that a redrive skipped and appended to their topic again, by topic. This happens
+   * only if the redrive may not use its ledger topic.
    */
   Map<String, Long> getRestored();
 

@@ -15,9 +15,9 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the target topic and due time of a retry topic's record. The record returns, without its
- * delay and original-topic headers, to its work topic after the retry tier's delay (REI-2, REI-4,
- * REI-5, REI-9). Not thread-safe.
+ * Computes the target topic and due time of a retry topic's record. After the retry tier's delay,
+ * the record returns to its work topic without the delay header and the original-topic header
+ * (REI-2, REI-4, REI-5, REI-9). Not thread-safe.
  */
 final class Reinjection {
   private final RetryTiers tiers;

@@ -41,8 +41,8 @@ final class ConvertedLetter {
   private ConvertedLetter() {}
 
   /**
-   * Returns the record with plain-text headers if JsonConverter wrote them, and otherwise
-   * unchanged.
+   * Decodes the record's headers to plain text if JsonConverter wrote them; otherwise returns the
+   * record unchanged.
    */
   static CarriedRecord withPlainHeaders(CarriedRecord stored) {
     String reason = stored.header(DeadLetterHeaders.REASON);
@@ -112,7 +112,7 @@ final class ConvertedLetter {
     }
     byte[] body = base64(value);
     if (body == null || !DeadLetterHeaders.describe(body, 0, body.length).equals(described)) {
-      // Avro's JSON encoding has a character for each byte.
+      // Avro's JSON encoding writes each byte as one ISO 8859-1 character.
       JsonNode json = json(value);
       body = json == null ? new byte[0] : json.asText().getBytes(ISO_8859_1);
     }
@@ -120,9 +120,9 @@ final class ConvertedLetter {
   }
 
   /**
-   * Extracts the body of a transform's dead letter that lacks the {@code bq-error-body} header, as
-   * those of earlier releases and third-party sources do. Without a checksum, the value must
-   * exactly match a known converter format.
+   * Extracts the body of a transform's dead letter that lacks the {@code bq-error-body} header.
+   * Dead letters from earlier releases and third-party sources lack it. Without a checksum, the
+   * value must exactly match a known converter format.
    */
   private static byte @Nullable [] ofRouted(byte[] value, String reason) {
     String start = new String(value, 0, Math.min(value.length, JSON_FRAME.length()), ISO_8859_1);

@@ -261,8 +261,8 @@ public final class DeadLetterJoiner {
     byte[] original = null;
     if (envelope != null
         && content.headers().stream().anyMatch(header -> Diagnosis.owns(header.key()))) {
-      // With error headers, the body is the original message unless bq-error-encoding says that a
-      // connector added a dead_letter block or a wrapper.
+      // If the record has error headers, its body is the original message unless bq-error-encoding
+      // says that a connector added a dead_letter block or a wrapper.
       original = PoisonRecord.original(envelope, content.header(DeadLetterHeaders.ENCODING));
     } else if (envelope != null && envelope.isDeadLettered()) {
       // Scan leniently: the writer of the dead_letter block may have accepted an envelope that

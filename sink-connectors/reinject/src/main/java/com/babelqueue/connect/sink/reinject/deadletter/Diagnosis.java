@@ -50,7 +50,7 @@ public record Diagnosis(
 
   /**
    * Returns the newest diagnosis of a record, which may have been dead-lettered twice. Headers are
-   * appended, so the last error header counts.
+   * appended, so the last error header wins.
    */
   static Diagnosis of(CarriedRecord record, @Nullable Envelope envelope) {
     List<Header> headers = record.headers();

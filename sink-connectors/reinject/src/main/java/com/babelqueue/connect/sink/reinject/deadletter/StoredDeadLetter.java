@@ -68,7 +68,7 @@ public record StoredDeadLetter(
 
   /**
    * Returns the sink that wrote this dead letter, or null if no header names a sink. Headers are
-   * appended, so the last header counts.
+   * appended, so the last such header wins.
    */
   public @Nullable ReturnAddress owner() {
     ReturnAddress owner = null;

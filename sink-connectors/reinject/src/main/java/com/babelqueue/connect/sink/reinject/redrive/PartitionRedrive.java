@@ -89,7 +89,8 @@ public final class PartitionRedrive {
       return;
     }
     if (putsBack() && record.header(DeadLetterHeaders.PART) != null) {
-      // Copy each part back to the dead-letter topic separately; joined, they would be too large.
+      // Copy each part back to the dead-letter topic separately; the joined parts would be too
+      // large for one record.
       putBack(
           Skip.TOO_LARGE, new RedriveReport.Example(partition, offset, Diagnosis.UNKNOWN), record);
     } else {

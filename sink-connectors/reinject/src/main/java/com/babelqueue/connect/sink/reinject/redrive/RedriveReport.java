@@ -39,8 +39,8 @@ public final class RedriveReport {
   }
 
   /**
-   * Whether any redriven record returns to the topic it was read from; a source's dead letter never
-   * does.
+   * Whether any redriven record returns to the topic from which a sink originally read it. A
+   * source's dead letter never does.
    */
   public boolean repeats() {
     return repeats;

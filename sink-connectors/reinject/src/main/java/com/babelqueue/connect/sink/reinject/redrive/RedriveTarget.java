@@ -64,7 +64,8 @@ public record RedriveTarget(
             || (named + OF_SINK).equals(byName))) {
       return named;
     }
-    // If several topics share a dead-letter topic, its name does not identify a record's origin.
+    // If several topics share a dead-letter topic, the dead-letter topic's name does not identify a
+    // record's origin.
     boolean fromElsewhere =
         origin != null && !(letter.envelope() != null && letter.envelope().isDeadLettered());
     return fromElsewhere ? null : byName;
@@ -105,7 +106,8 @@ public record RedriveTarget(
    * and with {@code bq-} headers derived from its fields (KFK-10).
    *
    * @param keepHeaders whether the message's other headers follow the derived headers
-   * @param now the latest usable timestamp in epoch ms, since Kafka rejects those far ahead
+   * @param now the latest usable timestamp in epoch ms, since Kafka rejects timestamps far in the
+   *     future
    */
   ProducerRecord<byte[], byte[]> envelope(
       StoredDeadLetter letter, Envelope envelope, String to, boolean keepHeaders, long now) {

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TopicLedger implements Ledger, AutoCloseable {
   /**
-   * The offset metadata of a redrive connector that uses a ledger. Only the ledger then tells which
-   * records before that offset were redriven.
+   * The metadata that a redrive connector commits with its offsets if it uses a ledger. Only the
+   * ledger then tells which records before a committed offset were redriven.
    */
   public static final String OFFSET_METADATA = "ledger/1";
 

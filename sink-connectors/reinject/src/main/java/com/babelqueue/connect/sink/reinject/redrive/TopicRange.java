@@ -39,8 +39,9 @@ public record TopicRange(String topic, String id, List<Long> starts, List<Long> 
     return Optional.of(
         new TopicRange(
             topic,
-            // Uses Kafka's topic id, even an all-zero one, since existing ledgers store it. Only
-            // topics that may share a ledger need a guaranteed distinct id.
+            // Uses Kafka's topic id, even an all-zero one, since existing ledgers store it. If the
+            // topic may share its ledger, its name replaces an all-zero id, to keep the topics'
+            // entries apart.
             TopicLedger.mayBeShared(topic)
                 ? PartitionIds.ofTopic(description)
                 : description.topicId().toString(),
