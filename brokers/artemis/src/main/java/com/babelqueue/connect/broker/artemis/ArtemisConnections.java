@@ -13,8 +13,8 @@ import org.apache.qpid.jms.util.IdGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens and closes broker connections. The broker's console shows their name, and closing has a
- * timeout. Used by one thread at a time.
+ * Opens and closes broker connections. Each connection has a name that the broker's console shows.
+ * Closing a connection has a timeout. Used by one thread at a time.
  */
 public final class ArtemisConnections {
   private static final EscapingLogger LOG = EscapingLogger.of(ArtemisConnections.class);

@@ -110,7 +110,10 @@ public final class ArtemisFailures {
         : outage("cannot open queue " + queue, failure);
   }
 
-  /** Whether the broker refused an address because it has the wrong routing type, or no queue. */
+  /**
+   * Whether the broker refused an address because the address has the wrong routing type or has no
+   * queue.
+   */
   public static boolean isWrongRoutingType(Throwable failure) {
     String detail = String.valueOf(failure.getMessage());
     return WRONG_ROUTING_TYPE.stream().anyMatch(detail::contains);

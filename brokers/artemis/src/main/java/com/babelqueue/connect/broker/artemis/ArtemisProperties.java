@@ -99,7 +99,10 @@ public final class ArtemisProperties {
     return ArtemisProjection.writable(NativeText.of(value));
   }
 
-  /** Caps a priority; null for the default, which the client treats as unset. */
+  /**
+   * Limits a priority to JMS's maximum. Returns null for the default priority, which the client
+   * treats as unset.
+   */
   private static @Nullable Integer priority(int priority) {
     return priority == Message.DEFAULT_PRIORITY ? null : Math.min(priority, HIGHEST_PRIORITY);
   }

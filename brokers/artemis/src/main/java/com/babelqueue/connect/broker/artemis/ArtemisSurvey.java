@@ -76,7 +76,8 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
     }
     QueueDescription queue = lookup.queue(name.queue()).orElse(null);
     if (!name.isQualified() && (queue == null || !queue.address().equals(name.address()))) {
-      // For an unqualified name, the broker prefers an address with that name to a queue.
+      // For an unqualified name, the broker uses the address of that name rather than the queue of
+      // that name.
       queue =
           lookup.queuesOf(name.address()).stream()
               .filter(candidate -> candidate.routingType() == RoutingType.ANYCAST)

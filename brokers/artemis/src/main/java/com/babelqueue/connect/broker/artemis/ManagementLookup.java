@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ManagementLookup implements AutoCloseable {
   /**
-   * The most queues to look up by name. Each lookup scans all queues, so a larger number is served
-   * by one full listing.
+   * The most queues to look up by name. Each lookup makes the broker scan all queues, so above this
+   * number all queues are listed in one request.
    */
   private static final int MAX_SINGLE_LOOKUPS = 100;
 
@@ -241,7 +241,8 @@ public final class ManagementLookup implements AutoCloseable {
 
   /**
    * Returns the finding for a queue whose name is also the address of another queue. The finding
-   * must not fail a worker's validation, since every other client also gets the address's queue.
+   * must not fail a worker's validation, since every other client that uses the name also gets that
+   * other queue.
    */
   public static Finding ambiguous(String setting, QueueDescription named, QueueDescription used) {
     return Finding.problem(

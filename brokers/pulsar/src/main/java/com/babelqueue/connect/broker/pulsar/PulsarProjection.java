@@ -79,8 +79,8 @@ public final class PulsarProjection {
         properties.put(header.name(), text);
       }
     }
-    // Pulsar's retried messages always have REAL_TOPIC and an origin id. Without both, a property
-    // such as DELAY_TIME belongs to the application and is kept.
+    // Pulsar's retried messages always have REAL_TOPIC and an origin id. If either is missing, a
+    // property such as DELAY_TIME belongs to the application and is kept.
     if (properties.containsKey("REAL_TOPIC")
         && (properties.containsKey("ORIGIN_MESSAGE_ID")
             || properties.containsKey("ORIGIN_MESSAGE_IDY_TIME"))) {

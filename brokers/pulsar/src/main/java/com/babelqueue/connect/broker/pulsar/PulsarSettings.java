@@ -196,7 +196,8 @@ public final class PulsarSettings {
       PortCheck.check(PROXY_URL, ServiceUrl.addresses(proxy));
     } else if (!PassThrough.CLIENT.of(config).containsKey("proxyServiceUrl")) {
       Collections.rotate(addresses, -PortCheck.firstOpen(SERVICE_URL.key(), addresses));
-      // With TLS, tryTls checks the protocol after the handshake, whose errors are more specific.
+      // With TLS, tryTls checks the protocol after the handshake, because a handshake error is more
+      // specific than a protocol error.
       if (!tls.isOn()) {
         tryProtocol(addresses, url.matches("(?i)http.*") ? WireProtocol.HTTP : WireProtocol.PULSAR);
       }

@@ -85,8 +85,8 @@ final class AmqpUri {
   /** Sets the host, port, credentials, virtual host and query parameters that the URI contains. */
   void applyTo(String setting, ConnectionFactory factory) {
     try {
-      // No virtual host has an empty name, so / and Celery's double slash mean the default virtual
-      // host.
+      // No virtual host has an empty name, so the paths "/" and "//" (as Celery writes it) mean the
+      // default virtual host.
       String path = uri.getRawPath().matches("/{1,2}") ? "/%2F" : uri.getRawPath();
       String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
       // Always pass amqp://, since with amqps:// the client would trust any certificate. TLS is

@@ -14,8 +14,8 @@ import org.apache.kafka.common.config.ConfigException;
 
 /**
  * The settings under {@value #PREFIX}, which are passed to RabbitMQ's client. An allow-list admits
- * only those without a connector equivalent; it also catches typos and keeps passwords out of
- * unmasked settings.
+ * only the client settings for which the connector has no setting of its own. The list also catches
+ * typos and keeps passwords out of unmasked settings.
  */
 final class ClientSettings {
   static final String PREFIX = "rabbitmq.client.";

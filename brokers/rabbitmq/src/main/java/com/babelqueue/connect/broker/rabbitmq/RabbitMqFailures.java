@@ -241,7 +241,7 @@ public final class RabbitMqFailures {
    */
   public static boolean differsElsewhere(Throwable failure, String argument) {
     return unmet(failure)
-        // RabbitMQ 4 refuses an exchange type that it does not know with the same code.
+        // RabbitMQ 4 also responds with PRECONDITION_FAILED to an unknown exchange type.
         .filter(detail -> detail.contains("inequivalent arg '"))
         .filter(detail -> !detail.contains("inequivalent arg '" + argument + "'"))
         .isPresent();
@@ -311,8 +311,9 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Describes a publish that was refused for lack of permission. The result is the key of the user
-   * name setting and the broker's reply, which names the exchange and any forbidden routing key.
+   * Describes a publish that was refused for lack of permission. The result has two parts: the key
+   * of the user name setting, then the broker's reply. The reply names the exchange and any
+   * forbidden routing key.
    *
    * @return empty if the channel was closed for another reason
    */

@@ -65,14 +65,16 @@ public record HashSlots(List<Range> ranges, List<HostAndPort> members) {
   }
 
   /**
-   * Puts a name in braces unless it has a hash tag, so that keys with this prefix share its slot.
+   * Puts a name in braces unless it has a hash tag, so that keys that begin with the result are in
+   * the same hash slot as the name.
    */
   public static String tagged(String key) {
     return key.matches("[^{]*\\{[^}]+}.*") ? key : "{" + key + "}";
   }
 
   /**
-   * Returns the node that serves a key; null means the queried node, if it reported no address.
+   * Returns the node that serves a key. Null stands for the queried node, when that node did not
+   * report its own address.
    *
    * @throws JedisClusterException if no node serves the key now
    */

@@ -28,7 +28,10 @@ public final class NodeConnections implements AutoCloseable {
   /** Detects a failover; null until the first connection. */
   private @Nullable MasterWatch watch;
 
-  /** The cluster's slots; null until read, and if one connection reaches all keys. */
+  /**
+   * The cluster's hash slots; null until they are read. Stays null if one connection reaches all
+   * keys.
+   */
   private @Nullable HashSlots slots;
 
   /**

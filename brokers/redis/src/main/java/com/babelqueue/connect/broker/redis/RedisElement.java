@@ -32,8 +32,8 @@ public final class RedisElement {
 
   /**
    * Returns the body in a frame with its text headers, sorted by name. The body stays bare if it is
-   * not UTF-8 (an envelope always is). It also stays bare without text headers, unless a reader
-   * would mistake it for a frame.
+   * not UTF-8 (an envelope is always UTF-8). It also stays bare if there are no text headers,
+   * unless a reader would mistake the body for a frame.
    *
    * @param headers values other than {@code String} are left out
    */

@@ -131,7 +131,7 @@ public final class RedisFailures {
         }
       }
     } catch (JedisException e) {
-      // The permission for TYPE is optional.
+      // The user may lack permission to run TYPE, so report the failure without the key's type.
     }
     return inUse(doing, keySetting, failure);
   }

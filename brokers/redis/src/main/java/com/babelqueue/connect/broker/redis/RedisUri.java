@@ -82,7 +82,7 @@ final class RedisUri {
         return number;
       }
     } catch (NumberFormatException e) {
-      // Refused below without this exception's message, which quotes the input.
+      // The error below omits this exception's message, which quotes the input.
     }
     throw new ConfigException(
         setting

@@ -140,8 +140,8 @@ final class Sentinels {
     }
     String host = text(found.get(0));
     String port = text(found.get(1));
-    // Once the replica is promoted, its address is returned, but SENTINEL MASTER still names the
-    // old master. That counts as a finished failover.
+    // Once the replica is promoted, GET-MASTER-ADDR-BY-NAME returns its address, but SENTINEL
+    // MASTER still names the old master. That counts as a finished failover.
     boolean failingOver =
         state.getOrDefault("flags", "").contains("failover_in_progress")
             && host.equals(state.get("ip"))

@@ -26,7 +26,10 @@ public final class ServerRules {
   /** The most arguments that ElastiCache Serverless accepts in a request. */
   public static final int MAX_ARGUMENTS = 3_999;
 
-  /** The arguments left for messages, after a command's name, script, keys and options. */
+  /**
+   * The number of arguments that a request can use for messages. The rest are reserved for the
+   * command's name, script, keys and options.
+   */
   public static final int MAX_MESSAGE_ARGUMENTS = MAX_ARGUMENTS - 10;
 
   private static final EscapingLogger LOG = EscapingLogger.of(ServerRules.class);

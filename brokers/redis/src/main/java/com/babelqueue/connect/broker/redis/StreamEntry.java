@@ -27,7 +27,8 @@ public record StreamEntry(String id, List<byte[]> fields) {
   /**
    * Reads an entry from a reply.
    *
-   * @param reply the id, then the list of fields, or their size in bytes if they were not loaded
+   * @param reply a list of the entry's id and its fields. If the fields were not loaded, their size
+   *     in bytes replaces them
    */
   public static StreamEntry of(Object reply) {
     List<?> entry = (List<?>) reply;

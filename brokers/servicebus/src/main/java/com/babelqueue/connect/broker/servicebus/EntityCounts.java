@@ -26,7 +26,7 @@ public final class EntityCounts {
   /**
    * Whether the current response has no usable message counts. A throttled namespace omits the
    * counts, and the SDK then reports 0. Also true if the entity is a topic, since the SDK fails
-   * when a queue request returns one. Written by the HTTP client's thread.
+   * when a request for a queue returns a topic. Written by the HTTP client's thread.
    */
   private volatile boolean uncounted;
 

@@ -117,7 +117,8 @@ record HandshakeCheck(
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       tls.setSSLParameters(parameters);
       tls.startHandshake();
-      // Otherwise closing would wait the whole timeout for the server to close too.
+      // Shorten the read timeout, since closing the socket waits that long for the server to close
+      // its side.
       tls.setSoTimeout(1);
     } catch (NoSuchAlgorithmException e) {
       throw new IOException(e);

@@ -42,7 +42,7 @@ public final class ServiceBusClients {
 
   /**
    * The longest retry delay. The SDK adds four seconds to some delays, and fails if the sum exceeds
-   * this.
+   * this limit.
    */
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(10);
 

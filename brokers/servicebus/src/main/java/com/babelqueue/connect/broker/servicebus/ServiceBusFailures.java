@@ -48,8 +48,8 @@ public final class ServiceBusFailures {
   private static final String SESSION_ID = "SessionId";
 
   /**
-   * The word that distinguishes the error for a batch with mixed partitions, which also contains
-   * {@link #SESSION_ID}.
+   * The word that identifies the error for a batch with mixed partitions. That error also contains
+   * {@link #SESSION_ID}, so it could be mistaken for a missing session id.
    */
   private static final String MESSAGE_ID = "MessageId";
 

@@ -393,8 +393,8 @@ public final class SqsClients implements AutoCloseable {
       if (sts != null) {
         throw failures.of("assuming the role of " + SqsSettings.ROLE_ARN, e);
       }
-      // This is an outage, since an unavailable credentials service looks the same as no
-      // credentials.
+      // This is an outage, since an unavailable credentials service cannot be distinguished from
+      // missing credentials.
       throw BrokerException.outage(
           "no credentials: "
               + SqsSettings.ACCESS_KEY_ID

@@ -169,7 +169,7 @@ public record SqsProjection(
    * A header that is not sent.
    *
    * @param name the header's name
-   * @param reason a phrase that follows the name in a message
+   * @param reason a phrase that follows the header's name in a log or error message
    */
   public record Dropped(String name, String reason) {}
 

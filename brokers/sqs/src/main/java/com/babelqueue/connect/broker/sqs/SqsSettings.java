@@ -105,8 +105,8 @@ public final class SqsSettings {
               "The most connections that one task uses at once; 0 means no limit. Use 0 for a source with a wildcard, since each queue needs a connection.");
 
   /**
-   * The longest timeout of a call, as a multiple of {@link #REQUEST_TIMEOUT}. The sink extends it
-   * further after a send timeout.
+   * The longest timeout of a call, as a multiple of {@link #REQUEST_TIMEOUT}. After a send has
+   * timed out, the sink may exceed this limit.
    */
   public static final int MAX_TIMEOUT_MULTIPLE = 8;
 

@@ -14,7 +14,9 @@ import org.apache.qpid.jms.policy.JmsPrefetchPolicy;
  */
 public abstract class ConsumerWindows implements JmsPrefetchPolicy {
 
-  /** The prefetch by address. A consumer without an entry pulls each message. */
+  /**
+   * The prefetch by address. If an address has no entry, its consumer pulls one message at a time.
+   */
   private final Map<String, Integer> windows = new ConcurrentHashMap<>();
 
   /** The consumers by address, registered at their first message. */

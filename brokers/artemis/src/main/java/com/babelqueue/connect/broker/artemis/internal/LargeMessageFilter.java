@@ -58,8 +58,8 @@ public final class LargeMessageFilter implements FrameHandler {
   }
 
   /**
-   * Defers a multi-frame message's payload to its last frame. Earlier frames are passed on empty,
-   * since the client counts frames.
+   * Defers a multi-frame message's payload to its last frame. Earlier frames reach the client
+   * without a payload, since the client counts frames.
    */
   private TransportFrame filtered(TransportFrame frame, Transfer transfer) {
     Link link = new Link(frame.getChannel(), transfer.getHandle());

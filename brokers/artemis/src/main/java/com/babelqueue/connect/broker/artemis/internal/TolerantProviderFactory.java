@@ -58,9 +58,9 @@ public final class TolerantProviderFactory extends AmqpProviderFactory {
   }
 
   /**
-   * Lets the operating system size a socket buffer. The client fixes it at 64 KiB, and TCP carries
-   * about one buffer per round trip. A size of -1 keeps the system's default, but the setters
-   * refuse that value. A large fixed size would not help, since Linux caps it.
+   * Lets the operating system size a socket buffer. The client sets a fixed size of 64 KiB, and TCP
+   * carries about one buffer per round trip. A size of -1 keeps the system's default, but the
+   * setters refuse that value. A large fixed size would not help, since Linux caps it.
    */
   private static void letGrow(TransportOptions options, String buffer)
       throws ReflectiveOperationException {

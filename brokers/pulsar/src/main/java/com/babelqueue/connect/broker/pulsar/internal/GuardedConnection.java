@@ -40,7 +40,8 @@ final class GuardedConnection extends ClientCnx {
     if (!(registered.get(command.getConsumerId()) instanceof ConsumerImpl<?> consumer)) {
       return;
     }
-    // The client would discard messages stored before the broker's maxMessageSize was lowered.
+    // Lift the client's size limit. Otherwise the client would discard large messages that were
+    // stored before the broker's maxMessageSize was lowered.
     consumer.getConnectionHandler().setMaxMessageSize(Integer.MAX_VALUE);
     ByteBuf payload = entry.duplicate();
     // Allow at least the broker's size limit, since a batch may exceed the limit for one message.

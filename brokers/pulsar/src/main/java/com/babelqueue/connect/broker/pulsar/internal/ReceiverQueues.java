@@ -4,10 +4,10 @@ package com.babelqueue.connect.broker.pulsar.internal;
  * The size of the client's receiver queues for one subscription, and how many prefetched messages
  * they can hold.
  *
- * <p>A topic without partitions has one queue, and the client requests no more than fits. A
- * partitioned topic has a queue for each partition and a common queue that merges them. For each
- * partition, the common queue may overflow by half a partition queue, and at least one message. The
- * cluster counts messages in any of these queues as delivered.
+ * <p>A topic without partitions has one queue, and the client requests only as many messages as fit
+ * into it. A partitioned topic has a queue for each partition and a common queue that merges them.
+ * Each partition may overfill the common queue by half the size of a partition's queue, or by one
+ * message if that is more. The cluster counts messages in any of these queues as delivered.
  *
  * @param size the client's receiver queue size, which applies to each queue but the common one
  * @param reserve the most messages in all queues together; a producer's batch arrives whole and may

@@ -126,7 +126,7 @@ public final class SourceClient extends PulsarClientImpl {
                   first.getTopicNames().stream()
                       .map(topic -> probe(settings, schema, topic))
                       .toList();
-              // No topics to probe means that listing the pattern's topics failed.
+              // If there are no topics to probe, the client failed to list the pattern's topics.
               return probes.isEmpty()
                   ? CompletableFuture.failedFuture(failure)
                   : FutureUtil.waitForAll(probes)

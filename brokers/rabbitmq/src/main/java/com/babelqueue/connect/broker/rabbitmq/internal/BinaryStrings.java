@@ -44,7 +44,10 @@ public final class BinaryStrings {
   public static final String TYPE = "type";
   public static final String APP_ID = "app.id";
 
-  /** The field that holds the timestamp property as a number if it overflows a {@code Date}. */
+  /**
+   * The field of {@link #HEADER} that holds the timestamp property as a number if the timestamp
+   * overflows a {@code Date}.
+   */
   public static final String TIMESTAMP = "timestamp";
 
   /** The record header that carries a timestamp property that overflows a {@code Date}. */
@@ -114,7 +117,10 @@ public final class BinaryStrings {
         : decoded;
   }
 
-  /** A delivery's header table as it was published, and its {@link #TIMESTAMP_HEADER}. */
+  /**
+   * Returns a delivery's header table as it was published. Adds {@link #TIMESTAMP_HEADER} if the
+   * timestamp property overflows a {@code Date}.
+   */
   public static Map<String, Object> headers(Map<String, Object> decoded) {
     if (!(decoded.get(HEADER) instanceof Map<?, ?> fields)) {
       return decoded;

@@ -98,7 +98,8 @@ public final class ExactTables {
       return largeTimestamp(in.getLong());
     }
     ReadableHeaders.value(in.position(from), 0);
-    // The client reads a value only as part of a table: here one field with an empty name.
+    // The client reads a value only as part of a table, so wrap the value in a table that has one
+    // field with an empty name.
     int length = in.position() - from;
     ByteBuffer table = ByteBuffer.allocate(Integer.BYTES + 1 + length);
     table.putInt(1 + length).put((byte) 0).put(in.slice(from, length));

@@ -145,7 +145,8 @@ public class BoundedConnection extends Connection {
     try {
       return largest == null ? Protocol.read(in) : read(in, largest);
     } catch (JedisDataException e) {
-      // Redis repeats the arguments of an unknown command, which may be a payload or a password.
+      // Redis quotes an unknown command's arguments in its error. Remove them, since they may hold
+      // a payload or a password.
       String error = String.valueOf(e.getMessage());
       int arguments = error.indexOf(", with args beginning with");
       throw arguments < 0 ? e : new JedisDataException(error.substring(0, arguments));

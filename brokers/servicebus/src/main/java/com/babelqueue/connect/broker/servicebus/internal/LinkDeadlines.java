@@ -49,8 +49,8 @@ public final class LinkDeadlines {
   }
 
   /**
-   * Adds a timeout to each link's first token request. Renewals keep their retries, since a failure
-   * ends the link.
+   * Adds a timeout to each link's first token request. Token renewals keep the SDK's retries, since
+   * a failed renewal ends the link.
    */
   static void limitTokens(ServiceBusReactorAmqpConnection connection, Duration limit) {
     TokenManagerProvider provider = (TokenManagerProvider) TOKENS.get(connection);

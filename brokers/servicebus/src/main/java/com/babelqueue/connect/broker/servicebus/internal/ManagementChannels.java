@@ -30,8 +30,8 @@ public final class ManagementChannels {
   private ManagementChannels() {}
 
   /**
-   * Builds a client whose management channels are closed with each of its connections, including
-   * the SDK's own reconnects.
+   * Builds a client whose management channels are closed whenever one of its connections ends. This
+   * includes connections that the SDK opens when it reconnects.
    *
    * @param linkTimeout the timeout for the connections' {@link LinkDeadlines}
    * @param build builds a client from this builder, without connecting

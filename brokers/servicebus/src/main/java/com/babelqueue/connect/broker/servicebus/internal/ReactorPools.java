@@ -14,7 +14,8 @@ import reactor.core.scheduler.Schedulers;
 final class ReactorPools implements Schedulers.Factory {
   /**
    * The thread limits by pool name. {@code receiverPump} threads only buffer messages. Calls may
-   * block in {@code boundedElastic}, so that pool gets its default size for one core.
+   * block in {@code boundedElastic}, so that pool gets ten threads, Reactor's default on a machine
+   * with one core.
    */
   static final Map<String, Integer> MAX_THREADS = Map.of("receiverPump", 2, "boundedElastic", 10);
 

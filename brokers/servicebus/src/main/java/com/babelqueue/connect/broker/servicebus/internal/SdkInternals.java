@@ -55,7 +55,7 @@ public final class SdkInternals {
 
   /**
    * Returns a builder whose clients use {@link WholeBodies} and {@link ExactSerializer}. Fails if
-   * the SDK is an unsupported version.
+   * the SDK lacks a private member that this class or {@link BodilessMessages} uses.
    */
   public static ServiceBusClientBuilder builder() {
     WholeBodies.install();
@@ -76,9 +76,9 @@ public final class SdkInternals {
 
   /**
    * Extends the SDK's timeout for accepting a session well beyond the server-side timeout. By
-   * default the margin is one second, which the round trips before the request also use up. The SDK
-   * cannot cancel a timed-out request, so a session granted late stays locked with no receiver
-   * (azure-sdk-for-java pull request 42838).
+   * default the SDK waits only one second longer than the server, and the round trips before the
+   * request count against that second. The SDK cannot cancel a timed-out request, so a session
+   * granted late stays locked with no receiver (azure-sdk-for-java pull request 42838).
    */
   public static void outwaitService(ServiceBusSessionReceiverAsyncClient client, Duration margin) {
     Object acquirer = ACQUIRER.get(client);

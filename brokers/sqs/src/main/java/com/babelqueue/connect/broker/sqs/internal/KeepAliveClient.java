@@ -308,7 +308,8 @@ public final class KeepAliveClient implements SdkHttpClient {
 
     @Override
     public boolean streamClosed(InputStream body) throws IOException {
-      // A caller that read all the JSON may not have reached the end of the stream.
+      // A caller that read all the JSON may not have reached the end of the stream, so read once
+      // more. The connection is reused only if the stream has ended.
       boolean atEnd = false;
       try {
         atEnd = body.read() < 0;

@@ -28,7 +28,7 @@ public final class ObservedEndpoint implements ExecutionInterceptor {
             .uri(seen.getUri())
             .putHeader("Content-Type", "application/x-amz-json-1.0")
             .putHeader("User-Agent", seen.matchingHeaders("User-Agent"))
-            // Asks for the error codes that the SDK's client gets.
+            // Makes SQS return its Query API error codes, as it does for the SDK's client.
             .putHeader("x-amzn-query-mode", "true")
             .build();
     last = new Endpoint(post, attributes.getAttribute(AwsExecutionAttribute.AWS_REGION).id());

@@ -217,8 +217,8 @@ final class SignedCalls {
       throw new IOException("the response was not read in time", e);
     } finally {
       TIMEOUTS.remove(request);
-      // Reading to the end returns the connection to the pool. Abort otherwise, since closing the
-      // stream would keep reading.
+      // Reading the response to its end returns the connection to the pool. Abort a partly read
+      // response, since closing the stream would keep reading.
       if (!complete) {
         request.abort();
       }
