@@ -55,8 +55,8 @@ final class ArtemisQueueListing implements SelectiveListing {
   }
 
   /**
-   * Notes the cluster's other nodes in the survey even if a wildcard matches no queue, when {@link
-   * ArtemisSurvey#describe} is not called.
+   * Notes the cluster's other nodes in the survey here, because {@link ArtemisSurvey#describe} is
+   * not called if a wildcard matches no queue.
    */
   @Override
   public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {

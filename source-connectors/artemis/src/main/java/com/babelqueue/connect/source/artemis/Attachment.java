@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param toTopics whether {@code artemis.queues} names topics
  * @param subscription the durable subscription; null for a subscription that ends with its consumer
  * @param selector which messages to read; null for all
- * @param names the broker's name for configured names with a prefix
+ * @param names maps a configured name that has a prefix to the name on the broker
  */
 record Attachment(
     boolean toTopics,

@@ -99,8 +99,8 @@ final class Prefixes {
   }
 
   /**
-   * Refuses a prefix that contradicts the subscription setting. A qualified queue can be read
-   * whatever its routing type.
+   * Refuses a prefix that contradicts the subscription setting. A queue named as {@code
+   * address::queue} can be read whatever its routing type.
    */
   private static void checkKind(DestinationName name, Attachment attachment)
       throws BrokerException {

@@ -99,7 +99,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     this.closeTimeout = connection.getCloseTimeout();
     if (closeTimeout > 0) {
       // The close timeout also applies to closing a consumer, which the broker confirms only after
-      // all prefetched messages. Timing out would end the connection and cause duplicates.
+      // sending all prefetched messages. Timing out would end the connection and cause duplicates.
       connection.setCloseTimeout(Math.max(closeTimeout, connection.getRequestTimeout()));
     }
   }
@@ -156,8 +156,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     // capacity to receive.
     int reserved =
         consumers.areWithoutPrefetch() ? 0 : Math.min(credit.reserved(), maxInFlight / 2);
-    // A paused queue's messages may fill maxInFlight. The engine then adds capacity for the other
-    // queues to maxMessages.
+    // A paused queue's messages may fill maxInFlight. The engine then raises maxMessages, so that
+    // the other queues can be read.
     int free = credit.hasPaused() ? maxMessages : maxInFlight - unsettled - reserved;
     if (free <= 0) {
       signals.signal.await(wait);

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * reading stops, and the consumers are replaced. The broker then redelivers the message's chunks,
  * and this time they are not evicted.
  *
- * <p>A message that gets no more chunks (is stalled) is requested again once, since another
- * consumer may have received or acknowledged the missing chunks. If the message stays incomplete,
- * its chunks are delivered one by one as unreadable.
+ * <p>A message is stalled if it gets no more chunks. Its redelivery is then requested once, since
+ * another consumer may have received or acknowledged the missing chunks. If the message stays
+ * incomplete, its chunks are delivered one by one as unreadable.
  *
  * <p>Guarded by the receiver's lock.
  */

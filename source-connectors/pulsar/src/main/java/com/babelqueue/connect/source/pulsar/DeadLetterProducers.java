@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * messages that were delivered too often (PUL-4, GATE-7). Body, schema, properties, keys and event
  * time are kept; the reason is an added property.
  *
- * <p>The dead-letter topic gets a subscription, since otherwise a cluster keeps no messages, and by
- * default deletes the topic.
+ * <p>The dead-letter topic gets a subscription, since otherwise a cluster does not keep the topic's
+ * messages, and by default deletes the topic.
  *
  * <p>Producers are created on first use and live as long as the client. The settling thread and the
  * client's threads both use them, under this object's lock.
@@ -125,6 +125,8 @@ final class DeadLetterProducers {
   }
 
   /**
+   * The cache key of a producer.
+   *
    * @param schema the value of the schema header; null for plain bytes
    */
   private record Target(String topic, @Nullable String schema) {}

@@ -115,7 +115,7 @@ final class ListedTopics {
     }
   }
 
-  /** Returns the topics found since the last call, in the form of {@link #find}. Never waits. */
+  /** Returns the topics found since the last call, with their partition counts. Never waits. */
   Map<String, Integer> appeared(long now) throws BrokerException {
     if (awaited.isEmpty() || (askedAt != null && now - askedAt < POLL_INTERVAL.toNanos())) {
       return Map.of();

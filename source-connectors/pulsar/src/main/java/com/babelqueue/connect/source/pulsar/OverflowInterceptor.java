@@ -19,7 +19,10 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
   private final ByteBudget budget;
   private final ChunkPins pins;
 
-  /** The number of messages still in the client's queue, or discarded after an overflow. */
+  /**
+   * The number of messages that are still in the client's queue or were discarded after an
+   * overflow.
+   */
   private final AtomicInteger waiting = new AtomicInteger();
 
   OverflowInterceptor(ByteBudget budget, ChunkPins pins) {

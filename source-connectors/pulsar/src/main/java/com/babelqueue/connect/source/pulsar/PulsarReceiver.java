@@ -228,8 +228,8 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   }
 
   /**
-   * Takes the next message. A failure is thrown only for the {@code first} message of a receive, so
-   * that earlier messages are returned first.
+   * Takes the next message. A failure is thrown only for the {@code first} message of a receive.
+   * Otherwise this method returns null, so that the messages already taken reach the engine.
    */
   private @Nullable Taken next(boolean first) throws BrokerException {
     try {

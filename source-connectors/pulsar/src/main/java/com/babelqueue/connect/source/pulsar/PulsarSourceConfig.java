@@ -105,8 +105,8 @@ public final class PulsarSourceConfig extends SourceConfig {
   private static final int DEFAULT_IN_FLIGHT = 10_000;
 
   /**
-   * The key of the client's limit of incomplete chunked messages. {@link ChunkAssembler}, not the
-   * client, applies this limit and {@code CHUNK_EXPIRY}.
+   * The setting key that limits the number of incomplete chunked messages. {@link ChunkAssembler},
+   * not the client, applies this limit and {@code CHUNK_EXPIRY}.
    */
   private static final String MAX_PENDING_CHUNKED =
       PassThrough.CONSUMER.prefix() + "maxPendingChunkedMessage";

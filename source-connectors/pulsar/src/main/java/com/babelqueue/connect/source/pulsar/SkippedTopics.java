@@ -53,7 +53,7 @@ final class SkippedTopics {
     }
   }
 
-  /** May be called from any thread. */
+  /** Returns the skipped topics. May be called from any thread. */
   List<SkippedMatches> current() {
     return skipped.current();
   }

@@ -107,7 +107,8 @@ final class TopicSubscription {
             .intercept(new OverflowInterceptor[] {overflow})
             .startPaused(true)
             .enableBatchIndexAcknowledgment(true)
-            // Acknowledgements are already batched, and the receipt says whether they are stored.
+            // The engine already batches acknowledgements. The broker's receipt says whether they
+            // are stored.
             .acknowledgmentGroupTime(0, TimeUnit.MILLISECONDS)
             .isAckReceiptEnabled(true)
             .negativeAckRedeliveryDelay(REDELIVERY_DELAY_MS, TimeUnit.MILLISECONDS);
@@ -213,8 +214,8 @@ final class TopicSubscription {
   }
 
   /**
-   * Wakes the waiting caller when the future is done. The caller must check that future: the one
-   * from {@code whenComplete} completes only after the wake-up.
+   * Wakes the waiting caller when the future is done. The caller must check the given future,
+   * because the future that {@code whenComplete} returns completes only after the wake-up.
    */
   private void signalAfter(CompletableFuture<?> future) {
     CompletableFuture<?> unused = future.whenComplete((result, failure) -> wakeup.wakeup());
@@ -229,7 +230,7 @@ final class TopicSubscription {
   @Nullable Message<byte[]> take(PulsarClients clients) throws BrokerException {
     if (asked == null && queue.hasCommon()) {
       // Receive asynchronously. A synchronous receive would race with the client's thread, which
-      // would then request more from the partitions than their shared queue holds.
+      // would then request more messages from the partitions than their shared queue holds.
       ask();
     }
     if (asked != null && !asked.isDone()) {

@@ -105,7 +105,10 @@ final class WriterSchemas {
   }
 
   /**
-   * @param ledger distinguishes a topic from a deleted one of the same name and version numbers
+   * The cache key of a schema.
+   *
+   * @param ledger distinguishes a topic from a deleted topic that had the same name and schema
+   *     versions
    */
   private record Version(String topic, long ledger, String number) {}
 }

@@ -57,7 +57,10 @@ final class BrokerLimits {
     }
   }
 
-  /** How many queues a channel may serve, leaving one consumer for {@link WaitingRedeliveries}. */
+  /**
+   * How many queues a channel may serve, reserving one of the channel's consumers for {@link
+   * WaitingRedeliveries}.
+   */
   int queuesPerChannel() {
     return Math.max(1, (fewChannels ? consumers : Math.min(consumers, ASSUMED_CONSUMERS)) - 1);
   }

@@ -226,7 +226,7 @@ final class ChannelConsumers {
 
   /**
    * Tells the allocator which queues' windows stay full of unsettled messages. Windows normally
-   * grow with throughput, so these would never grow.
+   * grow with throughput, so these windows would otherwise never grow.
    */
   private void reportStarved() {
     long now = System.nanoTime();
@@ -265,7 +265,7 @@ final class ChannelConsumers {
     }
   }
 
-  /** Returns the running consumer that received a delivery; null if it has ended. */
+  /** Returns the running consumer that received a delivery; null if that consumer has ended. */
   private @Nullable Running consumerOf(Delivery delivery) {
     Running consumer = running.get(delivery.queue());
     return consumer != null && consumer.consumer.received(delivery) ? consumer : null;

@@ -189,8 +189,8 @@ final class ChannelSession implements PushReceiver.Session {
 
   /**
    * Whether the messages that the full buffer refused may be requeued now; the buffer must be empty
-   * first. Closing the channels requeues them. Only closing keeps them in order with messages in
-   * transit, and raises each delivery count by exactly one.
+   * first. Closing the channels requeues them. No other way of requeuing both keeps them in order
+   * with the messages in transit and raises each delivery count by exactly one.
    */
   @Override
   public boolean mayRequeueOverflow() {

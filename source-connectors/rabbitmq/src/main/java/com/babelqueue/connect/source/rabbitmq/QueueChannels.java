@@ -75,8 +75,8 @@ final class QueueChannels {
   }
 
   /**
-   * Returns how many channels to open. {@code channel_max} is known, and so overrides {@code
-   * queuesPerChannel}, which may be a guess.
+   * Returns how many channels to open. The broker reports {@code channel_max}, so that limit
+   * overrides {@code queuesPerChannel}, which may be a guess.
    */
   private static int count(int queues, int queuesPerChannel, Connection connection) {
     int wanted = (queues - 1) / queuesPerChannel + 1;

@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Called on the client's threads, one call at a time and in wire order.
  */
 final class QueueConsumer extends DefaultConsumer {
-  /** The consumer argument for a stream's start, and the header with each message's offset. */
+  /**
+   * The name of both the consumer argument for a stream's start position and the header with each
+   * message's offset.
+   */
   private static final String STREAM_OFFSET = "x-stream-offset";
 
   /** The approximate heap bytes of a Delivery and its lists. */

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The relevant properties with which a queue was declared.
  *
  * <p>A client cannot query them. But the broker refuses a mismatched declaration, and names the
- * first difference with both values. Each probe is a declaration that also gives a number for a
- * non-numeric argument, so it is always refused and never creates a queue. The arguments tried for
- * this are, in order, {@code x-queue-leader-locator} (quorum queues only), {@code
+ * first difference with both values. Each probe is a declaration that sets one non-numeric argument
+ * to a number, so it is always refused and never creates a queue. The arguments set to a number
+ * are, in order, {@code x-queue-leader-locator} (quorum queues only), {@code
  * x-single-active-consumer} and {@code x-dead-letter-exchange}; RabbitMQ compares them in the
  * reverse order.
  *
@@ -67,8 +67,9 @@ record QueueProperties(
       // Other brokers word the refusal differently, and may also close the connection.
       return Optional.empty();
     }
-    // A round of probes fails at an argument whose value cannot be reproduced. The next round ends
-    // at an argument that RabbitMQ compares earlier.
+    // A round of probes repeats each value that a refusal reveals, until the refusal names the
+    // argument "last". If a value cannot be reproduced, the next round uses a "last" that RabbitMQ
+    // compares earlier.
     List<String> lasts = List.of(LEADER_LOCATOR, SINGLE_ACTIVE_CONSUMER, DEAD_LETTER_EXCHANGE);
     for (String last : lasts.subList(quorum ? 0 : 1, lasts.size())) {
       Map<String, String> known = new HashMap<>();
@@ -119,7 +120,7 @@ record QueueProperties(
   }
 
   /**
-   * Returns the broker's reason for refusing the declaration; empty if it is not about the
+   * Returns the broker's reason for refusing the declaration; empty if the refusal is not about the
    * properties.
    *
    * @param last the argument that is sent as a number, so that the declaration always fails

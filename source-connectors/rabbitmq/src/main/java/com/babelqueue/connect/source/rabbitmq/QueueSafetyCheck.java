@@ -226,7 +226,7 @@ final class QueueSafetyCheck {
 
   /**
    * Checks that streams were not recreated. A new stream numbers its messages from 0, and the
-   * broker would skip all below the stored offset.
+   * broker would skip all messages below the stored offset.
    *
    * @param next each stream's next offset, whose message need not exist yet
    */
@@ -378,7 +378,10 @@ final class QueueSafetyCheck {
     }
   }
 
-  /** Whether the source rejects messages, and no policy is said to set a dead-letter exchange. */
+  /**
+   * Whether the source rejects messages, and the settings do not say that a policy sets a
+   * dead-letter exchange.
+   */
   private boolean drops() {
     return config.rejects() && !RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY.of(config);
   }

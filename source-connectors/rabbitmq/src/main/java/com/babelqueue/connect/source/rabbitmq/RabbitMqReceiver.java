@@ -67,7 +67,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   @Override
   protected ChannelSession connect() throws BrokerException {
     // With many queues, the allocator may exceed its limit by one message per queue, so subtract
-    // those.
+    // the number of queues.
     int max = Math.max(1, limits.unacknowledged() - config.queues().size());
     allowed =
         max < SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config)

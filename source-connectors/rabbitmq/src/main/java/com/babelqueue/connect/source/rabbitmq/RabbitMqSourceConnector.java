@@ -51,7 +51,8 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
     if (config.readsLogs()) {
       config.broker().warnOfUnsupportedStreams(RabbitMqSourceConfig.STREAM_OFFSET.key());
     }
-    // AMQP limits unsettled messages per queue, so each queue needs credit for at least one.
+    // AMQP limits unsettled messages per queue, so each queue needs credit for at least one
+    // message.
     if (SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config) < config.largestShare()) {
       problems.add(
           SourceConfig.MAX_IN_FLIGHT_MESSAGES.key(),

@@ -254,8 +254,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   }
 
   /**
-   * Turns reading one message at a time on or off. If a message breaks the connection, the messages
-   * before it then still arrive.
+   * Turns reading one message at a time on or off. In that mode, the messages before a message that
+   * breaks the connection still arrive.
    */
   @Override
   public void isolate(boolean oneAtATime) {
@@ -297,7 +297,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     return List.of();
   }
 
-  /** Always throws; validation refuses the settings that would reject. */
+  /** Always throws; validation refuses any setting that would reject a stream's messages. */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) {
     throw new UnsupportedOperationException(

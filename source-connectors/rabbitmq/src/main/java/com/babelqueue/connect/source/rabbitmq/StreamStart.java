@@ -49,7 +49,7 @@ final class StreamStart {
    * @param since how long ago reading began
    */
   static Object again(Object position, Duration since) {
-    // An offset such as "5s" means that long ago, by the broker's own clock.
+    // An offset such as "5s" means five seconds ago, by the broker's own clock.
     return position.equals("next") || position.equals("last")
         ? since.toSeconds() + 1 + "s"
         : position;

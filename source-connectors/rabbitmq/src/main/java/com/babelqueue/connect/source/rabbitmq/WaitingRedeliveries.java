@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Keeps a quorum queue's order when a task stops twice in quick succession. The queue puts a closed
  * channel's messages behind those still waiting from an earlier requeue. So before a channel
- * closes, this class consumes the remaining redeliveries; closing then requeues all together. Owned
- * by the engine's thread.
+ * closes, this class consumes the remaining redeliveries; closing then requeues all messages
+ * together. Owned by the engine's thread.
  */
 final class WaitingRedeliveries {
   /**
@@ -37,12 +37,12 @@ final class WaitingRedeliveries {
    */
   private static final Duration QUIET_PERIOD = Duration.ofMillis(500);
 
-  /** The queues whose latest delivery was a redelivery that is not near its limit. */
+  /** The queues whose latest delivery was a redelivery that is not near the delivery limit. */
   private final Set<String> queues = new LinkedHashSet<>();
 
   /**
-   * Records a delivery; call it for each, in queue order. Only quorum queues are recorded, since
-   * others report no delivery count.
+   * Records a delivery; call it for every delivery, in queue order. Only quorum queues are
+   * recorded, since other queues report no delivery count.
    */
   void note(Delivery delivery) {
     if (delivery.isRedelivered()

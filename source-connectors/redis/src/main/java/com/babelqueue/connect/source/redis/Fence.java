@@ -153,8 +153,8 @@ final class Fence {
   }
 
   /**
-   * Returns an upper bound, in ms, of the time since this owner value's heartbeat; empty for no
-   * owner.
+   * Returns an upper bound, in ms, of the time since the heartbeat in an owner key's value; empty
+   * if the queue has no owner.
    */
   static Optional<Long> silence(@Nullable String value, Clock clock) {
     Matcher parts = VALUE.matcher(String.valueOf(value));
@@ -250,7 +250,7 @@ final class Fence {
   /**
    * Starts a script call, to which the caller adds the arguments.
    *
-   * @param keys at least one unless the fence is active
+   * @param keys the script's keys; may be empty only if the fence is active
    */
   CommandArguments script(byte[] guarded, List<byte[]> keys) {
     CommandArguments call = new CommandArguments(Command.EVAL).add(guarded).add(1 + keys.size());

@@ -23,7 +23,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 final class ListMove {
   /**
    * The script that moves elements. It pushes first, so that a refusal loses nothing. An element
-   * too large to load is found by its size. It is usually the oldest element, and is then moved
+   * too large to load is found by its size. If that element is the oldest, as is usual, it is moved
    * with LMOVE, which avoids replicating its bytes.
    *
    * <p>An out-of-memory server refuses a move unless the script has already written. So the script

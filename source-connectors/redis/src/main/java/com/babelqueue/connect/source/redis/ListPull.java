@@ -280,7 +280,7 @@ final class ListPull {
     try {
       Replies.read(count, connection::skimOne);
     } catch (JedisDataException e) {
-      // Only the recovery after a reconnect finds the remaining elements.
+      // Force a reconnect, since only recovery finds the elements that were not requeued.
       throw new JedisException(
           "requeuing elements from the processing list failed; they are recovered after a reconnect",
           e);

@@ -240,7 +240,7 @@ final class OpenConnections {
 
   /**
    * Returns an earlier connection's queue, which identifies its node. If that queue is no longer
-   * read, the node is unknown, so returns one queue per node.
+   * read, the node is unknown, so this method returns one queue per node.
    */
   private List<String> queuesOnNodeOf(Member member) {
     if (nodes.containsKey(member.queue())) {

@@ -53,10 +53,10 @@ final class ProcessingList {
 
   /**
    * The script that removes settled elements. The first argument is the settlement's number (see
-   * {@link Fence}). The second is the number of the settlement that must already have run, if any:
-   * the owner key stores only one number, which also confirms all lower ones. Three arguments per
-   * element follow: key index, search direction and content. An out-of-memory server stores the
-   * number only once the script has removed something.
+   * {@link Fence}). The second is the number of the settlement that must already have run, if any.
+   * Settlements must run in order, because the one number in the owner key confirms all lower
+   * numbers too. Three arguments per element follow: key index, search direction and content. An
+   * out-of-memory server stores the settlement's number only once the script has removed something.
    */
   private static final byte[] REMOVE =
       Fence.guarded(

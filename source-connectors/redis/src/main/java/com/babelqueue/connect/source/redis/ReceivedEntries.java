@@ -85,8 +85,8 @@ final class ReceivedEntries {
   /**
    * The id of a stream entry.
    *
-   * @param time the server's time in epoch ms; unsigned, like the number
-   * @param number the sequence number within that time
+   * @param time the server's time in epoch ms; unsigned
+   * @param number the sequence number within that millisecond; unsigned
    */
   private record EntryId(long time, long number) implements Comparable<EntryId> {
     static EntryId of(String id) {
@@ -96,7 +96,7 @@ final class ReceivedEntries {
           Long.parseUnsignedLong(id.substring(dash + 1)));
     }
 
-    /** Returns the greatest id below this one, which must not be 0-0. */
+    /** Returns the greatest id below this id. Do not call it on 0-0. */
     EntryId previous() {
       return number == 0 ? new EntryId(time - 1, -1) : new EntryId(time, number - 1);
     }

@@ -111,7 +111,10 @@ final class RedisQueueListing implements SelectiveListing {
     }
   }
 
-  /** Returns a pattern for a template's list names, with the queue as the first group. */
+  /**
+   * Returns a regex that matches a template's list names; its first group captures the queue's
+   * name.
+   */
   private static Pattern lists(String template, String connector) {
     String quoted = Pattern.quote(template);
     return Pattern.compile(

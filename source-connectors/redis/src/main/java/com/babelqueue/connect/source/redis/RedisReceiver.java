@@ -45,7 +45,8 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
 
   /**
    * The divisor that limits one pull to a third of the in-flight limit, but not below {@link
-   * #SETTLEMENT_BATCH}. The rest is for messages that await Kafka or are being settled.
+   * #SETTLEMENT_BATCH}. The remaining capacity is for messages that await Kafka or are being
+   * settled.
    */
   private static final int PARTS = 3;
 
@@ -168,7 +169,8 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
             .computeIfAbsent(lists.queue(), queue -> new Fence(config, lists, started, clock))
             .sendClaim(opened.settling(lists.queue()));
       }
-      // Continue after a failure, so that all fences start timing their owner's silence together.
+      // Continue after a failure, so that all fences start timing the other owner's missing
+      // heartbeat at the same moment.
       for (String queue : config.queues()) {
         try {
           warnOfNoFence(fence(queue).awaitClaim(opened.settling(queue), connections.failures()));

@@ -228,8 +228,8 @@ public final class RedisSourceConfig extends SourceConfig {
   }
 
   /**
-   * Returns the lists of former readers, in case more tasks used to read this queue. Only reader 0
-   * recovers them; other readers get an empty result.
+   * Returns the lists that former tasks may have left, if more tasks used to read this queue. Only
+   * the queue's reader number 0 recovers those lists; other readers get an empty result.
    */
   List<QueueLists> formerLists(String queue) {
     QueueReader reader = readerOf(queue);

@@ -106,8 +106,8 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
   /**
    * The script that acknowledges entries and deletes those that no group needs any more. If the
    * stream has other groups, an entry may have to wait for their acknowledgements. The third key
-   * holds the id of the first such entry, from which later calls continue deleting. Earlier entries
-   * are never deleted, since they may not be in Kafka.
+   * holds the id of the first such entry, from which later calls continue deleting. Those calls
+   * never delete entries before that id, since they may not be in Kafka.
    */
   private static final byte[] ACKNOWLEDGE_AND_DELETE =
       Fence.guarded(
@@ -288,7 +288,7 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
     return of(Command.XRANGE, key(), "(" + id, "+", "COUNT", 1);
   }
 
-  /** Queries how many entries were deleted undelivered, and the last delivered id. */
+  /** Queries how many entries were deleted before delivery, and the last delivered id. */
   CommandArguments countDeleted() {
     return countDeleted(group);
   }

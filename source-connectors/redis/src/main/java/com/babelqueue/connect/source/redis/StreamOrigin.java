@@ -87,8 +87,8 @@ final class StreamOrigin {
   }
 
   /**
-   * Reads the stream's tag, or assigns one. Later tasks find the tag as the suffix of an unused
-   * consumer's name; the server deletes that consumer with the stream.
+   * Reads the stream's tag, or assigns one. The tag is stored for later tasks as the name suffix of
+   * a consumer that never reads; the server deletes that consumer with the stream.
    */
   void findTag(Connection connection) {
     String own = commands.consumer();

@@ -66,7 +66,7 @@ final class StreamPull {
   /** The id at which a new group starts if nothing was received. */
   private String start;
 
-  /** Whether the group existed at the last check; always true for a named stream. */
+  /** Whether the group existed at the last check; always true for a stream listed by name. */
   private volatile boolean joined;
 
   /**
@@ -240,8 +240,8 @@ final class StreamPull {
             reached);
       }
     } catch (JedisDataException e) {
-      // An out-of-memory server refuses the command without checking whether a named stream's group
-      // exists.
+      // An out-of-memory server refuses XGROUP CREATE even if the group exists. Ignore that refusal
+      // for a stream listed by name.
       if (!String.valueOf(e.getMessage()).startsWith("BUSYGROUP")
           && (matched || !RedisFailures.cannotMove(e))) {
         throw e;

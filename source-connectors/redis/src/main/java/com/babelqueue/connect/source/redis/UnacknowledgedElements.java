@@ -70,8 +70,8 @@ final class UnacknowledgedElements {
 
   /**
    * Whether to search from the tail. Messages that wait for Kafka gather at the head, and every
-   * search from there would scan them. Both distances are upper bounds, since settled elements have
-   * left gaps.
+   * search from there would scan them. The computed distances to head and tail are upper bounds,
+   * since settled elements have left gaps.
    */
   private boolean isNearerToTail(Delivery delivery) {
     Long number = held.get(delivery);

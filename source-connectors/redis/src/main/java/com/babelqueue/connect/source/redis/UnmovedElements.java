@@ -35,7 +35,7 @@ final class UnmovedElements {
   /**
    * Removes an element that is about to be settled; {@link #settled} must follow.
    *
-   * @return false if it was moved normally
+   * @return false if the element was moved to the processing list as usual
    */
   synchronized boolean take(byte[] element) {
     boolean taken = elements.remove(element);

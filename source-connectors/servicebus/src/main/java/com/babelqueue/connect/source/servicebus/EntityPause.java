@@ -76,8 +76,8 @@ final class EntityPause {
   }
 
   /**
-   * Records that a failed entity is being read again. If nothing arrives, it counts as readable
-   * only after the link timeout plus {@link #PAUSE}.
+   * Records that a failed entity is being read again. If nothing arrives, the entity counts as
+   * readable only after the link timeout plus {@link #PAUSE}.
    *
    * @param delivers whether the new link has delivered a message or a session
    */

@@ -70,8 +70,8 @@ final class Inbox {
 
   /**
    * Adds a message, on an SDK thread. A message at its delivery limit is kept even beyond the byte
-   * budget, since a requeue would dead-letter it. This excludes session messages, whose delivery
-   * count a requeue does not raise.
+   * budget, since a requeue would dead-letter it. Session messages get no such exemption, since a
+   * requeue does not raise their delivery count.
    */
   void add(MessageStream stream, ServiceBusReceivedMessage message) {
     int size = size(message);

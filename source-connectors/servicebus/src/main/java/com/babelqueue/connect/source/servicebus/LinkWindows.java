@@ -122,8 +122,8 @@ final class LinkWindows {
   }
 
   /**
-   * Returns a link's window. A session's window is capped, since a message that the engine holds
-   * back blocks the session, whose other messages then occupy capacity.
+   * Returns a link's window. A session's window is capped, because if the engine holds back one
+   * message, the session's other messages wait and occupy capacity.
    */
   private int window(CreditedLink link, MessageStream stream) {
     int window = allocator.window(link);

@@ -28,8 +28,8 @@ final class LockedSession implements CreditedLink {
   private static final Duration LAST_MESSAGES = Duration.ofSeconds(1);
 
   /**
-   * The minimum time between renewals, whatever the local clock says, and the wait after a failed
-   * renewal.
+   * The minimum time between lock renewals, even if the local clock is wrong. It is also the wait
+   * after a failed renewal.
    */
   private static final Duration MIN_RENEWAL_INTERVAL = Duration.ofMillis(500);
 
@@ -96,8 +96,8 @@ final class LockedSession implements CreditedLink {
   }
 
   /**
-   * Never revokes credit: the lock would end with the link, and an idle session is released soon
-   * anyway.
+   * Never revokes credit: revoking closes the link, which would end the session's lock, and an idle
+   * session is released soon anyway.
    */
   @Override
   public boolean revokeCredit() {

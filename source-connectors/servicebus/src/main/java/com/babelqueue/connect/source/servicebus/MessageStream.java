@@ -158,8 +158,8 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   }
 
   /**
-   * Pauses or resumes the link. A paused link gets no credit, and does not count as a concurrent
-   * session.
+   * Pauses or resumes the link. A paused link gets no credit, and its session does not count
+   * towards the limit of concurrent sessions.
    */
   void pause(boolean pause) {
     paused = pause;

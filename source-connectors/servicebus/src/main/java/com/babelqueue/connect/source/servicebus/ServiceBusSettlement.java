@@ -54,8 +54,8 @@ final class ServiceBusSettlement {
   private static final int THROTTLED_SETTLEMENTS = 50;
 
   /**
-   * The number of retries of a throttled renewal. It is low because they block the engine, which
-   * also retries.
+   * The number of retries of a throttled renewal. It is low because the retries block the engine,
+   * which also retries.
    */
   private static final int THROTTLED_RENEWALS = 6;
 
@@ -109,7 +109,8 @@ final class ServiceBusSettlement {
       }
     }
     if (!single.isEmpty()) {
-      // Renew through the receiving client, since Service Bus detaches an idle link.
+      // Renew through the receiving client, since Service Bus detaches that client's link if it
+      // gets no calls.
       Map<Delivery, Outcome> outcomes =
           sendWhileThrottled(
               single,

@@ -36,7 +36,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
               "How many messages the SDK prefetches for each queue or session, on top of"
                   + " max.in.flight.messages. The locks of prefetched messages are not renewed; a message whose lock expires is redelivered.");
 
-  /** The upper limit is Service Bus's longest lock duration. */
+  /** The lock duration, up to Service Bus's five-minute limit. */
   static final Setting<Duration> LOCK_DURATION =
       Setting.number("servicebus.lock.duration.ms", 0, Range.between(0, 300_000))
           .as(Duration::ofMillis)

@@ -61,7 +61,7 @@ final class SessionSource implements EntitySource {
   private long askedAt;
 
   /**
-   * Whether Service Bus has ever reported "no session" within {@link #usualLimit}. If so, that
+   * Whether Service Bus has ever reported "no session" within {@link #usualLimit}. If so, that time
    * limit applies to later accepts.
    */
   private boolean punctual;

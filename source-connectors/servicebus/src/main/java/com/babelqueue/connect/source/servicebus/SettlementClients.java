@@ -71,7 +71,8 @@ final class SettlementClients implements AutoCloseable {
     }
     try {
       for (Map.Entry<EntityPath, CompletableFuture<?>> peek : peeks.entrySet()) {
-        // Each peek gets its own timeout, since a thousand responses may not arrive within one.
+        // Each peek gets its own timeout, since a thousand responses may not arrive within a single
+        // timeout.
         failures.awaitLookup(peek.getKey(), peek.getValue(), config.settings().operationTimeout());
       }
     } finally {

@@ -78,7 +78,10 @@ final class PollWaits {
     }
   }
 
-  /** Returns the wanted wait, capped at what is allowed now. */
+  /**
+   * Returns the wanted wait, capped at {@link #SHORT} while the queue has unsettled messages, and
+   * otherwise at the longest wait.
+   */
   Duration bounded(String queue, Duration wanted) {
     Duration limit = holds(queue) ? SHORT : longest;
     return wanted.compareTo(limit) < 0 ? wanted : limit;

@@ -9,7 +9,10 @@ import java.time.Duration;
  * Thread-safe.
  */
 final class Receipt {
-  /** The longest that SQS hides a message after its receive; it refuses a renewal beyond that. */
+  /**
+   * The longest that SQS hides a message after the message was received; SQS refuses a renewal
+   * beyond that.
+   */
   private static final Duration MAX_INVISIBLE = Duration.ofHours(12);
 
   private final ResolvedQueue queue;
@@ -50,7 +53,7 @@ final class Receipt {
 
   /**
    * Returns the visibility timeout, in whole seconds, for a renewal that reaches SQS by the given
-   * time, capped by SQS's 12-hour limit.
+   * time. The timeout is capped by SQS's 12-hour limit.
    */
   long renewalSeconds(long by) {
     return Math.min(
@@ -64,8 +67,8 @@ final class Receipt {
   }
 
   /**
-   * Records a renewal. One that began after the timeout expired is ignored, since another task may
-   * have the message.
+   * Records a renewal. A renewal that began after the timeout expired is ignored, since another
+   * task may have the message.
    */
   void renewed(long begun, long answered) {
     if (!hasExpired(begun)) {

@@ -223,8 +223,9 @@ final class ReceiveCalls implements AutoCloseable {
       this.queue = queue;
 
       this.reservation = budget.new Reservation(queue.visibilityTimeout());
-      // If an earlier response was left unread, this call must end before those messages become
-      // visible again, or else reserve capacity. Otherwise they could be left unread twice.
+      // If an earlier response was left unread, this call must either end before that response's
+      // messages become visible again, or reserve capacity in advance. Otherwise the messages could
+      // be left unread twice.
       Duration ordinary =
           Duration.ofNanos(unread.nanosToVisible(queue.name(), begun)).minus(SHORT_WAIT);
       this.reservedAhead = ordinary.compareTo(SHORT_WAIT) < 0 || (blocking && hasOneReceive());
@@ -268,7 +269,7 @@ final class ReceiveCalls implements AutoCloseable {
           .messageAttributeNames("All")
           .messageSystemAttributeNames(MessageSystemAttributeName.ALL)
           // If the response is lost, the SDK's retry with the same id gets the same messages.
-          // Otherwise their groups would stay locked until the visibility timeout expires.
+          // Otherwise their message groups would stay locked until the visibility timeout expires.
           .receiveRequestAttemptId(queue.fifo() ? UUID.randomUUID().toString() : null);
     }
 
@@ -323,7 +324,8 @@ final class ReceiveCalls implements AutoCloseable {
       }
       budget.received(deliveries);
       // An empty response proves an empty queue only if the call waited (otherwise SQS samples only
-      // some servers) and no in-flight message blocks its group.
+      // some servers) and the task holds no message of the queue, which could block a message
+      // group.
       unread.received(
           queue.name(),
           begun,

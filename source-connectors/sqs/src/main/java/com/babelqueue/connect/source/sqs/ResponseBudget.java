@@ -119,8 +119,8 @@ final class ResponseBudget {
 
     /**
      * Creates a reservation whose response may wait for a third of its messages' visibility
-     * timeout. The timeout keeps running during the wait, and the engine first renews it half a
-     * timeout after reading the response.
+     * timeout. The timeout keeps running during the wait, and the engine's first renewal comes half
+     * a timeout after the response is read.
      */
     Reservation(Duration visibilityTimeout) {
       this.maxWaitNanos = visibilityTimeout.toNanos() / 3;
@@ -150,7 +150,8 @@ final class ResponseBudget {
      * Requests capacity for a response.
      *
      * @param mayWait false if the response must be read, even beyond the limit
-     * @return completes when it may be read, and fails if it never will
+     * @return a future that completes when the response may be read, and fails if the response is
+     *     abandoned
      */
     CompletableFuture<Void> request(long bytes, boolean mayWait) {
       synchronized (ResponseBudget.this) {

@@ -80,8 +80,8 @@ final class SqsQueueListing implements QueueListing {
   }
 
   /**
-   * Whether a queue is not a dead-letter queue. A queue that cannot be checked is left out, without
-   * failing the search.
+   * Whether a queue is not a dead-letter queue. Returns false for a missing or forbidden queue;
+   * other failures, such as an outage, fail the search.
    */
   private static boolean isOrdinary(
       SqsClients clients, String queue, Map<String, SkipReason> reasons) throws BrokerException {

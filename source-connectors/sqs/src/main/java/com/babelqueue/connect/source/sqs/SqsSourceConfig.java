@@ -154,8 +154,8 @@ public final class SqsSourceConfig extends SourceConfig {
   }
 
   /**
-   * Applies the configured visibility timeout, or else the queue's, and refuses a queue if both are
-   * zero.
+   * Returns the queue with the configured visibility timeout, or with its own if none is
+   * configured. Throws if both timeouts are zero.
    */
   ResolvedQueue withTimeout(ResolvedQueue queue) throws BrokerException {
     Duration timeout =

@@ -45,8 +45,8 @@ final class UnreadResponses {
   }
 
   /**
-   * Nanoseconds until a queue's unread messages may be visible again; {@link Long#MAX_VALUE}
-   * without any.
+   * Nanoseconds until a queue's unread messages may be visible again; {@link Long#MAX_VALUE} if the
+   * queue has none.
    */
   synchronized long nanosToVisible(String queue, long now) {
     OfQueue ofQueue = queues.get(queue);
@@ -62,7 +62,7 @@ final class UnreadResponses {
    * Records the result of a receive call.
    *
    * @param begun the ticker's value when the call was made
-   * @param exhausted whether it proves that the queue has no visible message
+   * @param exhausted whether the response proves that the queue has no visible message
    */
   synchronized void received(
       String queue, long begun, List<Delivery> deliveries, boolean exhausted) {
