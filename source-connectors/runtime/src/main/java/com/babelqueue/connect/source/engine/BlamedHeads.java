@@ -11,10 +11,10 @@ import java.util.Set;
  * <em>blamed</em> when judged bad. A <em>run</em> is the heads blamed since a record was last
  * written in order.
  *
- * <p>Probes should be rare, since each that Kafka accepts may cause a duplicate. But with only one
- * probe for a run, an outage that begins inside the run would dead-letter the whole backlog. So a
- * probe is due for the 1st, 2nd, 4th, 8th... head, and such an outage dead-letters at most as many
- * good messages as the run had bad ones. Owned by the engine's thread.
+ * <p>Probes should be rare, since each probe that Kafka accepts may cause a duplicate. But with
+ * only one probe for a run, an outage that begins inside the run would dead-letter the whole
+ * backlog. So a probe is due for the 1st, 2nd, 4th, 8th... head, and such an outage dead-letters at
+ * most as many good messages as the run had bad records. Owned by the engine's thread.
  */
 final class BlamedHeads {
   /**

@@ -61,7 +61,7 @@ final class Deduplication {
   /** Whether ids of written records have yet to be stored. */
   private boolean unremembered;
 
-  /** The ticker value at which pending ids are stored, even if no settlement has triggered that. */
+  /** The ticker value at which pending ids are stored if no settlement has stored them earlier. */
   private long rememberAt;
 
   Deduplication(

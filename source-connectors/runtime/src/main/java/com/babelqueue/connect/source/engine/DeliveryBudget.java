@@ -4,8 +4,8 @@ import com.babelqueue.connect.source.Delivery;
 
 /**
  * Decides what the broker's delivery limit still allows for a message (SOURCE-14). A requeue raises
- * the delivery count. So can holding a message, since a timeout or a restart meanwhile redelivers
- * it.
+ * the delivery count. Holding a message can raise the count too, since a timeout or restart during
+ * the hold causes a redelivery.
  *
  * <p>The last quarter of the limit is a reserve for crashes and restarts ({@link
  * Delivery#isNearDeliveryLimit}). With a limit of 20 the reserve begins at the 15th delivery.
@@ -20,8 +20,8 @@ final class DeliveryBudget {
   }
 
   /**
-   * Whether the message may be retried. Retries without a requeue, as of an ordered group's first
-   * message, count as deliveries.
+   * Whether the message may be retried. A retry without a requeue counts as a delivery; an ordered
+   * group's first message is retried that way.
    */
   static boolean allowsRetry(Delivery delivery, int retries) {
     return !delivery.isNearDeliveryLimit(retries);
@@ -48,8 +48,8 @@ final class DeliveryBudget {
 
   /**
    * Whether a message whose record was refused may wait for a retry. False near the delivery limit,
-   * unless the broker itself dead-letters at that limit. Without this exception, a restart during a
-   * short outage would dead-letter all messages in flight.
+   * unless the broker itself dead-letters at that limit. Such brokers are exempt because otherwise
+   * a restart during a short outage would dead-letter all messages in flight.
    */
   static boolean allowsWait(Delivery delivery) {
     return delivery.isKeptAtLimit() || !delivery.isNearDeliveryLimit();
@@ -58,8 +58,8 @@ final class DeliveryBudget {
   /**
    * Whether the delivery limit lets the message be held for this reason. Most holds allow one
    * delivery more than {@code allowsWait}, because the task's last requeue takes a message into the
-   * limit's reserved last quarter. They are also allowed on a first delivery, however low the limit
-   * is.
+   * limit's reserved last quarter. These holds are also allowed on a first delivery, however low
+   * the limit is.
    */
   static boolean allowsHold(Delivery delivery, Hold.Reason reason) {
     return switch (reason) {

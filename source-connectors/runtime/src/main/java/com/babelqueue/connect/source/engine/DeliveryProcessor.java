@@ -30,14 +30,15 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryProcessor {
   /**
    * How long an oversized message is held, and how long a record's refusal may be treated as an
-   * outage. Meanwhile a restart with a higher size limit can deliver the message. This time is
-   * below the half hour after which some brokers close a connection with an unacknowledged message.
+   * outage. During the hold, a task restarted with a higher size limit can write the oversized
+   * message. This time is below the half hour after which some brokers close a connection with an
+   * unacknowledged message.
    */
   static final Duration HOLD = Duration.ofMinutes(10);
 
   /**
-   * The number of records per handoff, so that the task's thread sends some while the next are
-   * mapped.
+   * The number of records per handoff, so that the task's thread sends records while later messages
+   * are mapped.
    */
   private static final int RECORDS_PER_HANDOFF = 100;
 
@@ -101,8 +102,8 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Processes deliveries in order. Once the task has failed, they are only tracked for a later
-   * requeue.
+   * Processes deliveries in order. Once the task has failed, deliveries are only tracked for a
+   * later requeue.
    *
    * @param requestedAt ticker value before the receive call
    */
@@ -151,7 +152,7 @@ final class DeliveryProcessor {
     process(message, mapper.map(message.delivery(), () -> mayRetry(message)), mapped);
   }
 
-  /** Resumes the messages whose hold is over, and those that waited behind them. */
+  /** Resumes the messages whose hold is over, and the messages that waited behind them. */
   void resume() {
     held.due().forEach(this::endHold);
     List<InFlightMessage> mapped = new ArrayList<>();
@@ -331,8 +332,8 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Removes a message from its stopped queue after it lost its lock or connection; it will be
-   * redelivered.
+   * Takes a message out of its stopped queue because its lock or connection was lost. The broker
+   * will redeliver the message.
    */
   void lost(InFlightMessage message) {
     leaveStop(message);
@@ -474,7 +475,7 @@ final class DeliveryProcessor {
 
   /**
    * Retries an ordered group's first message, if possible without a requeue. A requeue would have
-   * to include the later messages, and all would reach the delivery limit together.
+   * to include the later messages, and all of them would reach the delivery limit together.
    */
   private void retry(InFlightMessage message) {
 
@@ -523,8 +524,8 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Counts and logs a dead letter, except that of a refused record, which is counted once Kafka has
-   * it.
+   * Counts and logs a dead letter. The dead letter of a refused record is instead counted later,
+   * once Kafka has it.
    */
   private void countDeadLetter(InFlightMessage message, @Nullable Poison poison, String outcome) {
     message.poison = poison;
@@ -583,8 +584,8 @@ final class DeliveryProcessor {
 
   /**
    * Whether an ordered group's first message has an incomplete body and no attempts left. Such a
-   * message is normally retried without a requeue, so the broker dead-letters it only if it is
-   * rejected.
+   * message is normally retried without a requeue, so the broker dead-letters it only if the task
+   * rejects it.
    */
   private boolean hasUsedUpGroupAttempts(InFlightMessage message) {
     Delivery delivery = message.delivery();

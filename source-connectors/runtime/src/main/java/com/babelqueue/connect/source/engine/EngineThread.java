@@ -146,8 +146,8 @@ public final class EngineThread implements Runnable {
   }
 
   /**
-   * Ends the engine and waits up to {@code STOP_WAIT} until it has requeued everything. Task's
-   * thread.
+   * Ends the engine and waits up to {@code STOP_WAIT} until it has requeued its unsettled messages.
+   * Task's thread.
    */
   public void stop() {
     stopping = true;

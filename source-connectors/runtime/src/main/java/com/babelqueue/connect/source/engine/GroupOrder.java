@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 final class GroupOrder {
   /**
    * How long messages that the broker has already sent may still arrive after their group is
-   * paused. Waiting this long keeps them from overtaking requeued messages.
+   * paused. Waiting this long keeps those messages from overtaking requeued messages.
    */
   static final Duration TRANSIT = Duration.ofSeconds(1);
 
@@ -44,14 +44,13 @@ final class GroupOrder {
   /** The blocked groups by {@link Delivery#orderedGroup}, oldest first. */
   private final Map<String, Group> blocked = new LinkedHashMap<>();
 
-  /** The ticker value of the last capacity check. */
   private long checkedAt;
 
   /**
    * Creates the group tracker.
    *
-   * @param oneAtATime whether followers wait until Kafka has the preceding message, which is held
-   *     if Connect drops its record
+   * @param oneAtATime whether followers wait until Kafka has the preceding message. This is needed
+   *     if a message is held for a retry when Connect drops its record
    */
   GroupOrder(
       Receiver receiver,

@@ -15,15 +15,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that wait for a retry, unsettled and with their locks renewed. Without that delay a
+ * The messages that wait for a retry, unsettled and with their locks renewed. Without this wait, a
  * requeued message would be redelivered thousands of times a second.
  *
- * <p>Together they may take half of the in-flight limits. Beyond that the task is <em>crowded</em>:
- * holds are shortened, so that other messages are never blocked for long. Owned by the engine's
- * thread.
+ * <p>Held messages together may take half of the in-flight limits. Beyond that the task is
+ * <em>crowded</em>: holds are shortened, so that other messages are never blocked for long. Owned
+ * by the engine's thread.
  */
 final class HeldMessages {
-  /** The delay before a message's first requeue; it doubles with each further one. */
+  /** The delay before a message's first requeue; it doubles with each further requeue. */
   static final Duration FIRST_DELAY = Duration.ofSeconds(1);
 
   /**
@@ -47,7 +47,7 @@ final class HeldMessages {
   /** The ticker value at which the earliest hold ends; meaningless while nothing is held. */
   private long due;
 
-  /** Replaces {@link #due} while the task is crowded. */
+  /** The value that applies instead of {@link #due} while the task is crowded. */
   private long dueIfCrowded;
 
   private boolean crowded;
@@ -154,7 +154,10 @@ final class HeldMessages {
     dueIfCrowded = first || hold.end(true) - dueIfCrowded < 0 ? hold.end(true) : dueIfCrowded;
   }
 
-  /** Identifies a message across redeliveries. A collision only lengthens the backoff. */
+  /**
+   * Identifies a message across redeliveries. If two messages share an identity, their backoff only
+   * gets longer.
+   */
   record Identity(String queue, @Nullable String messageId, int body) {
     static Identity of(Delivery delivery) {
       return new Identity(delivery.queue(), delivery.messageId(), Arrays.hashCode(delivery.body()));

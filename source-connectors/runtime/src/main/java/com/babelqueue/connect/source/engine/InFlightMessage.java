@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class InFlightMessage extends WatchedMessage {
   /**
    * The states of a message, in their usual order. A message may skip states, and returns to {@link
-   * #HELD} if its record is retried after a drop or the broker refuses its rejection.
+   * #HELD} if its dropped record is to be retried, or if the broker fails to reject the message.
    */
   enum State {
     /**
@@ -36,7 +36,7 @@ final class InFlightMessage extends WatchedMessage {
      * RecordHandoff}.
      */
     WRITING,
-    /** Waits in a {@link StoppedQueue} to be written, perhaps again. */
+    /** Waits in a {@link StoppedQueue} to be written, for the first time or again. */
     STOPPED,
     /**
      * The message's settlement is decided, and waits in {@link Settlements} to be sent in a batch.
@@ -51,7 +51,7 @@ final class InFlightMessage extends WatchedMessage {
     CLOSED
   }
 
-  /** Orders messages by receipt. It compares differences, since the numbers wrap around. */
+  /** Orders messages by receipt. It compares differences, since sequence numbers wrap around. */
   static final Comparator<InFlightMessage> AS_RECEIVED =
       (one, other) -> Integer.signum(one.number - other.number);
 
@@ -71,7 +71,7 @@ final class InFlightMessage extends WatchedMessage {
 
   /**
    * The position of the message's last record among all records that Connect has polled; 0 until
-   * then. Written by the task's thread.
+   * that record is polled. Written by the task's thread.
    */
   private volatile long takenAs;
 
@@ -90,8 +90,8 @@ final class InFlightMessage extends WatchedMessage {
   int refusals;
 
   /**
-   * The topic of the message's record, not of its dead letter, when it was last in a {@link
-   * StoppedQueue}.
+   * The topic of the message's record when the message was last in a {@link StoppedQueue}. It is
+   * never the dead-letter topic.
    */
   String refusedTopic = "";
 
@@ -116,7 +116,7 @@ final class InFlightMessage extends WatchedMessage {
    * Wraps a new delivery.
    *
    * @param number its sequence number within the task
-   * @param receivedAt ticker value
+   * @param receivedAt the ticker value at receipt
    */
   InFlightMessage(Delivery delivery, int number, long receivedAt) {
     super(delivery);
@@ -265,8 +265,8 @@ final class InFlightMessage extends WatchedMessage {
   }
 
   /**
-   * Whether both messages go to the same topic: after the transforms if both destinations are
-   * known, otherwise as mapped.
+   * Whether both messages go to the same topic. Compares the topics after the transforms if both
+   * are known, and otherwise the topics that the mapper chose.
    */
   boolean sharesTopicWith(InFlightMessage other) {
     String own = destination();

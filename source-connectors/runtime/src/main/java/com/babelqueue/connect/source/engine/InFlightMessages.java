@@ -33,7 +33,6 @@ final class InFlightMessages {
 
   private long now;
 
-  /** How many messages wait for the broker's response to their settlement. */
   private int awaitingResponse;
 
   InFlightMessages(int maxMessages, long maxBytes, SourceMetrics metrics) {
@@ -69,8 +68,8 @@ final class InFlightMessages {
   }
 
   /**
-   * Notes that the message's settlement is being sent. It counts against the limits until the
-   * response.
+   * Notes that the message's settlement is being sent. The message counts against the in-flight
+   * limits until the broker responds.
    */
   void settling(InFlightMessage message) {
     if (open.remove(message)) {
@@ -79,7 +78,7 @@ final class InFlightMessages {
     }
   }
 
-  /** Returns a {@link #settling} message to the unsettled ones, as the newest. */
+  /** Returns a {@link #settling} message to the end of the unsettled messages. */
   void reopen(InFlightMessage message) {
     message.resumed();
     awaitingResponse--;
@@ -123,7 +122,7 @@ final class InFlightMessages {
     return arrivedBytes;
   }
 
-  /** The mean size of the messages in flight when the last one arrived; at least 1. */
+  /** The mean size of the messages in flight when the latest message arrived; at least 1. */
   long meanBytes() {
     return meanBytes;
   }

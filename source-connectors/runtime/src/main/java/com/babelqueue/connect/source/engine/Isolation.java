@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
  * connection raises the delivery count of every prefetched message; in isolation only the message
  * that causes the loss is affected.
  *
- * <p>Settlements do not count as progress, since a dead channel discards acknowledgements without
- * an error. Owned by the engine's thread.
+ * <p>Settlements do not prove that a connection works, since a dead channel discards
+ * acknowledgements without an error. Owned by the engine's thread.
  */
 final class Isolation {
   /**
@@ -24,7 +24,7 @@ final class Isolation {
 
   /**
    * The task receives one message at a time after this many consecutive short-lived connections.
-   * New messages do not reset the count, since other queues may deliver while one is stuck.
+   * New messages do not reset the count, since other queues may deliver while one queue is stuck.
    */
   private static final int MAX_LOSSES = 5;
 
@@ -67,15 +67,18 @@ final class Isolation {
     firstDeliveries = metrics.firstDeliveries();
   }
 
-  /** Ends isolation, or forgets the losses, once the connection has lasted long enough. */
+  /**
+   * Ends isolation, or resets the counts of lost connections, once the connection has lasted long
+   * enough.
+   */
   void check() {
     Duration age = Duration.ofNanos(ticker.getAsLong() - since);
     if (losses == 0 || age.compareTo(Reconnector.LASTING.multipliedBy(on ? 1L << rounds : 1)) < 0) {
       return;
     }
     if (on) {
-      // The message that breaks connections may still be queued; then the next loss starts
-      // isolation again, for twice as long.
+      // The message that breaks connections may still be queued; if so, the next lost connection
+      // starts isolation again, for twice as long.
       on = false;
       rounds = Math.min(rounds + 1, MAX_DOUBLINGS);
       since = ticker.getAsLong();

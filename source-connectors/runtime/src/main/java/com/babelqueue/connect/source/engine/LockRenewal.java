@@ -52,8 +52,8 @@ final class LockRenewal {
   /**
    * Schedules the first renewal of a message that was just received.
    *
-   * @param requestedAt ticker value before the broker was asked, since the lock may have started
-   *     then
+   * @param requestedAt the ticker value before the receive call, since the lock may have started
+   *     that early
    */
   void track(InFlightMessage message, long requestedAt) {
     long lock = receiver.lockDuration().toNanos();

@@ -37,7 +37,7 @@ final class ProducerMetrics {
   }
 
   /**
-   * Reads a metric; NaN if the producer has a custom {@code client.id} or no JMX.
+   * Reads a metric; NaN if the producer has a custom {@code client.id} or does not report to JMX.
    *
    * @param task the connector's name, a dash and the task's number
    */

@@ -25,7 +25,7 @@ final class ProducerWatch {
    */
   static final Duration SILENCE_THRESHOLD = Duration.ofSeconds(90);
 
-  /** How long the producer must limit the task before the log says so. */
+  /** How long the producer must limit the task's throughput before a warning is logged. */
   static final Duration SLOW_PERIOD = Duration.ofMinutes(2);
 
   /** A wait for an acknowledgement that is longer than this counts as a stall, not as slowness. */
@@ -48,7 +48,9 @@ final class ProducerWatch {
 
   private final String task;
 
-  /** A suffix for the stall warning that names a setting that may be the cause; may be empty. */
+  /**
+   * Text appended to the stall warning. It names a setting that may cause the stall, or is empty.
+   */
   private final String risk;
 
   private final RecordHandoff handoff;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Polls the broker for the depths of a task's queues. It has its own thread and connection, so that
- * a slow or refused request does not affect the messages.
+ * a slow or refused request does not affect message delivery.
  */
 public final class QueueDepths implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueDepths.class);
@@ -95,7 +95,7 @@ public final class QueueDepths implements AutoCloseable {
     }
   }
 
-  /** Updates the metrics; false after a failure that is not retriable. */
+  /** Updates the metrics; returns false after a failure that is not retriable. */
   boolean measure() {
     boolean allowed = true;
     try {

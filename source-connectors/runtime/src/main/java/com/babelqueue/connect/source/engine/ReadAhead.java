@@ -8,9 +8,10 @@ import java.util.function.DoubleSupplier;
  * engine's thread.
  *
  * <p>Reading more than Kafka can take adds no throughput, and the garbage collector copies the
- * waiting bodies repeatedly. So a task begins with a part of {@code max.in.flight.bytes}, and
- * measures what those bytes wait for. If they mostly wait for round trips to the broker or Kafka,
- * the read-ahead doubles. If they mostly queue in the producer, it shrinks by a quarter.
+ * waiting message bodies repeatedly. So a task begins with a part of {@code max.in.flight.bytes},
+ * and measures what those bytes wait for. If they mostly wait for round trips to the broker or
+ * Kafka, the read-ahead doubles. If they mostly queue in the producer, the read-ahead shrinks by a
+ * quarter.
  */
 final class ReadAhead {
   /** The shortest measuring period; it covers several round trips to a distant broker. */
@@ -29,7 +30,8 @@ final class ReadAhead {
   private static final long MIN_BYTES = 8L << 20;
 
   /**
-   * The initial read-ahead is the byte limit divided by this, if that exceeds {@link #MIN_BYTES}.
+   * The initial read-ahead is {@code max.in.flight.bytes} divided by this, but at least {@link
+   * #MIN_BYTES}.
    */
   private static final int INITIAL_DIVISOR = 8;
 
@@ -51,8 +53,8 @@ final class ReadAhead {
   private long bytes;
 
   /**
-   * The ticker value at which this round began. A round lasts until {@link #bytes} have arrived,
-   * and at least one {@link #PERIOD}.
+   * The ticker value at which this measuring round began. A round lasts until {@link #bytes} have
+   * arrived, and for at least one {@link #PERIOD}.
    */
   private long roundStart;
 
@@ -95,8 +97,8 @@ final class ReadAhead {
       counted = taken;
       countedAt = now;
     }
-    // Counting the current period lets the read-ahead double with each round trip after an idle
-    // time.
+    // Counting the current period's records lets the read-ahead double with each round trip after
+    // an idle time.
     return (int) Math.max(batch, Math.max(takenLastPeriod, taken - counted));
   }
 

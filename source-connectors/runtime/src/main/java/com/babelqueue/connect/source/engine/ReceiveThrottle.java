@@ -79,8 +79,8 @@ final class ReceiveThrottle {
   }
 
   /**
-   * Receives if there is capacity. Otherwise takes only the deliveries that arrived anyway, since
-   * their locks must be renewed.
+   * Receives if there is capacity. Otherwise takes only the deliveries that arrived late ({@link
+   * Receiver#late}), since their locks must be renewed.
    *
    * @param wait how long to wait for messages
    * @return whether there was capacity
@@ -141,8 +141,8 @@ final class ReceiveThrottle {
     int free = connection.isIsolating() ? (inFlight.isIdle() ? 1 : 0) : inFlight.freeMessages();
     Intake intake = intake(free, ahead);
     metrics.intake(intake);
-    // Blame the producer for a reached in-flight limit only if most messages wait for Kafka; others
-    // may be held or wait for the broker.
+    // At an in-flight limit, the producer counts as the cause only if most messages wait for Kafka.
+    // Messages may instead be held or wait for the broker.
     watch.holdsBack(
         intake == Intake.KAFKA_SLOW
             || (intake == Intake.BOUND_REACHED && handoff.unreported() * 2 > inFlight.count()));

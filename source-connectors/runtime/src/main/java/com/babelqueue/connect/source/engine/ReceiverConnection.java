@@ -64,8 +64,8 @@ final class ReceiverConnection {
   }
 
   /**
-   * Schedules a reconnect for a queue that does not deliver its messages; it happens once Kafka has
-   * the messages in flight.
+   * Schedules a reconnect for a queue that does not deliver its messages; the reconnect waits until
+   * Kafka has the messages in flight.
    */
   void replace(String queue) {
     warnings.warn(

@@ -26,12 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes records from the engine's thread to Connect's threads, and Connect's reports (written or
- * dropped) back. Records go out through {@link #add} and {@link #take}, which throws the engine's
- * failure, if any, after the last record. Connect's reports come back through {@link #report} and
- * {@link #drainReports}.
+ * dropped) back. Records go out through {@link #add} and {@link #take}. If the engine has failed,
+ * {@code take} throws that failure after the last record. Connect's reports come back through
+ * {@link #report} and {@link #drainReports}.
  *
- * <p>It is unbounded: {@link ReceiveThrottle} receives only within the in-flight limits, and only
- * while Connect polls. The absence of polls is a task's only sign of a pause (CONNECT-8).
+ * <p>The handoff needs no size limit, because {@link ReceiveThrottle} receives only within the
+ * in-flight limits, and only while Connect polls. The absence of polls is a task's only sign of a
+ * pause (CONNECT-8).
  */
 public final class RecordHandoff {
   /**
@@ -41,9 +42,9 @@ public final class RecordHandoff {
   static final Duration POLL_LEASE = Duration.ofSeconds(1);
 
   /**
-   * The shorter {@link #POLL_LEASE} after a transaction, when Connect polls again at once unless
-   * paused. Used if redeliveries are recognized by content, since a message prefetched during a
-   * pause could later be mistaken for a redelivery.
+   * The shorter {@link #POLL_LEASE} after a transaction; Connect then polls again at once unless
+   * the task is paused. It applies only if redeliveries are recognized by content, since a message
+   * prefetched during a pause could later be mistaken for a redelivery.
    */
   static final Duration SHORT_LEASE = Duration.ofMillis(100);
 
@@ -212,8 +213,8 @@ public final class RecordHandoff {
   public boolean pollBegins() {
     takenBeforePoll = taken;
     boolean wake = confirmDrops();
-    // Set after confirming the drops, or the engine would see the dropped records as unreported and
-    // count them twice.
+    // Set this field after confirming the drops, or the engine would see the dropped records as
+    // unreported and count them twice.
     finished = inEndedTransactions;
     polling = true;
     return wake;
@@ -252,7 +253,7 @@ public final class RecordHandoff {
   }
 
   /**
-   * Waits for {@code max} records, for {@code wait} at most. Task's thread.
+   * Waits until {@code max} records are available, but no longer than {@code wait}. Task's thread.
    *
    * @param lull the time without a new record that also ends the wait, since the broker may send no
    *     more until earlier messages are settled
@@ -409,8 +410,8 @@ public final class RecordHandoff {
   }
 
   /**
-   * Sets how many record reports wake the engine. Earlier reports cause no wake-up, so check {@link
-   * #hasReports} before waiting. Engine's thread.
+   * Sets how many record reports wake the engine. Reports that arrived before this call cause no
+   * wake-up, so check {@link #hasReports} before waiting. Engine's thread.
    */
   void wakeAt(int count) {
     wakeAt = count;

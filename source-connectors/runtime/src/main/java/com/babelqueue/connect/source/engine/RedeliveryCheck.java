@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class RedeliveryCheck {
   /**
    * How long a possible redelivery waits to be compared with the next delivery. Redeliveries arrive
-   * together, so none is expected later.
+   * together, so no further redelivery is expected after this time.
    */
   private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
 
@@ -46,8 +46,8 @@ final class RedeliveryCheck {
 
   /**
    * Checks whether a delivery is already in Kafka, and passes it on if not. If the queue's previous
-   * delivery is waiting for this one, it is checked first. This delivery may in turn wait for the
-   * next.
+   * delivery is waiting to be compared with this delivery, the previous delivery is checked first.
+   * This delivery may in turn wait for the next.
    */
   void offer(InFlightMessage message, Consumer<InFlightMessage> now) {
     String queue = message.delivery().queue();

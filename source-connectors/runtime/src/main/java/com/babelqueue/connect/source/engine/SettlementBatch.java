@@ -45,8 +45,8 @@ final class SettlementBatch {
   private final AtomicBoolean claimed = new AtomicBoolean();
 
   /**
-   * The messages that the broker refused. Written, like {@link #failure}, by the thread that makes
-   * the call.
+   * The messages that the broker refused to settle. Written, like {@link #failure}, by the thread
+   * that makes the call.
    */
   private List<Unsettled> unsettled = List.of();
 
@@ -57,7 +57,7 @@ final class SettlementBatch {
    *
    * @param part what its messages have in common: the reason of a rejection, or their queue if a
    *     call settles only one queue's messages
-   * @param due ticker value at which it is sent even if not full
+   * @param due the ticker value at which the batch is sent even if not full
    */
   SettlementBatch(Kind kind, String part, long due) {
     this.kind = kind;
@@ -85,7 +85,7 @@ final class SettlementBatch {
     return due;
   }
 
-  /** The messages, in the order in which they were decided. */
+  /** The messages, in the order in which their settlements were decided. */
   List<InFlightMessage> messages() {
     return messages;
   }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A message counts as in flight until its call has a response. A failed settlement is counted
  * and logged, never repeated: the broker redelivers the message (SET-2). A settlement for a message
  * from an earlier connection is dropped, since the delivery's handle is no longer valid. Owned by
- * the engine's thread, which each response wakes.
+ * the engine's thread. Each response from the broker wakes that thread.
  */
 final class Settlements {
   /**
@@ -42,13 +42,15 @@ final class Settlements {
   static final Duration LINGER = Duration.ofMillis(20);
 
   /**
-   * The most partial batches that are sent without lingering when no further message can join them.
+   * The maximum number of incomplete batches that are sent without lingering once no further
+   * message can join them.
    */
   private static final int MAX_EARLY_BATCHES = 4;
 
   /**
-   * The most full batches in one call if there are several settle threads. One call for all
-   * messages of a Kafka transaction would leave the other threads idle, and time out.
+   * The maximum size of one call, as a multiple of {@link Receiver#settlementBatch()}, if there are
+   * several settle threads. One call for all messages of a Kafka transaction would leave the other
+   * threads idle, and time out.
    */
   private static final int MAX_BATCHES_PER_CALL = 8;
 
@@ -143,8 +145,8 @@ final class Settlements {
 
   /**
    * Notes whether acknowledgements come fast enough to wait for fuller batches ({@link #steady}).
-   * It is false if the linger is short, or if a batch would use most of the in-flight limits and
-   * stall the queue.
+   * The flag is false if the linger is short, or if a batch would use most of the in-flight limits
+   * and stall the queue.
    */
   private void notePace(Duration linger, Delivery delivery) {
     long now = ticker.getAsLong();
@@ -216,8 +218,8 @@ final class Settlements {
 
   /**
    * Returns how many more record reports should wake the engine: enough to fill the waiting batch,
-   * but no more than the undecided messages. The result is at least 1, and exactly 1 if no batch
-   * waits.
+   * but no more than the number of messages without a decided settlement. The result is at least 1,
+   * and exactly 1 if no batch waits.
    */
   int missing() {
     if (decided == 0) {
@@ -332,8 +334,8 @@ final class Settlements {
   }
 
   /**
-   * Abandons a call without a response. A call that never started is made on the next connection,
-   * since its messages might otherwise never be redelivered.
+   * Abandons a call without a response. A call that never started is postponed to the next
+   * connection, since its messages might otherwise never be redelivered.
    */
   private void giveUp(SettlementBatch batch, FutureTask<?> call) {
     if (batch.claim()) {

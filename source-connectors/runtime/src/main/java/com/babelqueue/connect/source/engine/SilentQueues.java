@@ -20,8 +20,8 @@ final class SilentQueues {
   private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
 
   /**
-   * Maps a queue's name in the settings, which depths use, to its name in deliveries. They differ
-   * on Pulsar.
+   * Maps a queue's name in the settings to its name in deliveries. Queue depths use the first name.
+   * The names differ on Pulsar.
    */
   private final Map<String, String> deliveryNames = new HashMap<>();
 
@@ -69,11 +69,10 @@ final class SilentQueues {
 
   /**
    * Returns the queues that have just reached their time limit without a delivery. The limit then
-   * doubles, since another consumer may hold the messages. Time counts only while this method is
-   * called, so a pause is excluded.
+   * doubles, since another consumer may hold the messages. Idle time accumulates only while this
+   * method is called regularly, so a pause is excluded.
    *
-   * @param skipped queues that the receiver cannot read on this connection, which count as
-   *     non-empty
+   * @param skipped queues that the receiver cannot read on this connection; they count as non-empty
    */
   List<String> overdue(long now, Supplier<Set<String>> skipped) {
     if (now - checkedAt < INTERVAL) {

@@ -73,7 +73,6 @@ public final class SourceEngine {
    */
   private @Nullable BrokerException postponed;
 
-  /** The ticker value at which {@link #postponed} was set. */
   private long postponedAt;
 
   SourceEngine(
@@ -153,7 +152,8 @@ public final class SourceEngine {
   }
 
   /**
-   * Does what is due, and receives if Connect polls and there is capacity.
+   * Runs the lock renewals, retries and settlements that are due, and receives if Connect polls and
+   * there is capacity.
    *
    * @return how long the caller may wait before the next step; zero when there may be more to do
    */
@@ -221,8 +221,8 @@ public final class SourceEngine {
   }
 
   /**
-   * Settles what Kafka has acknowledged, requeues everything else, newest first, and disconnects.
-   * Called once, instead of further steps.
+   * Settles the messages whose records Kafka has acknowledged, requeues the others, newest first,
+   * and disconnects. Called once, instead of further steps.
    */
   void shutDown() throws InterruptedException {
     try {
@@ -244,12 +244,13 @@ public final class SourceEngine {
   }
 
   /**
-   * Whether a planned reconnect is due. A reconnect requeues all unsettled messages, so it waits
-   * for Kafka's acknowledgements.
+   * Whether a planned reconnect is due. A reconnect requeues all unsettled messages, so it first
+   * waits for Kafka to acknowledge the records in flight.
    */
   private boolean isTimeToReconnect() {
     if (connection.isOutdated() && watch.isSilent()) {
-      // Do not wait: one queue's stalled topic must not keep the task from reading other queues.
+      // Reconnect without waiting for Kafka: one queue's stalled topic must not keep the task from
+      // reading other queues.
       return true;
     }
     return (connection.isOutdated() || receiver.needsReconnect())
@@ -331,8 +332,8 @@ public final class SourceEngine {
   private void settle() throws BrokerException {
     boolean done = settlements.applyResponses();
     if (settlements.isDue()) {
-      // Store the idempotency ids before acknowledging, so that redeliveries after a crash in
-      // between are skipped.
+      // Store the idempotency ids before acknowledging, so that redeliveries are skipped after a
+      // crash between the two steps.
       deduplication.remember();
       done |= settlements.settleDue();
     }

@@ -69,8 +69,8 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   private long receivedAtLookup;
 
   /**
-   * The ticker value since which every lookup has found messages; null if the last found none.
-   * Written by the thread of {@link QueueDepths}.
+   * The ticker value since which every depth lookup has found messages; null if the last lookup
+   * found none. Written by the thread of {@link QueueDepths}.
    */
   private volatile @Nullable Long backlogSince;
 
@@ -173,8 +173,8 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   }
 
   /**
-   * Returns how long Connect has dropped every record; zero once their messages are no longer
-   * retried.
+   * Returns how long Connect has been dropping every record; zero once the dropped records'
+   * messages are no longer retried.
    */
   Duration dropping() {
     Drops current = currentDrops();
@@ -303,7 +303,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
 
   /**
    * Whether a queue has messages that could be received. If depths include deferred messages, only
-   * a growing depth shows that.
+   * a growing depth proves that there are receivable messages.
    */
   private boolean hasReceivableMessages() {
     if (!includesDeferred) {

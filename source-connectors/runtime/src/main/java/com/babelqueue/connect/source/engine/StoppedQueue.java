@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Connect does not say whether a bad record or an outage caused a refusal. So each round tries
  * the first message, the head, and if that is refused, a later message of the same topic as a
  * probe. If Kafka takes the probe and then refuses the head again, the head is blamed (judged bad).
- * If Kafka takes neither, the queue backs off. {@link BlamedHeads} saves most probes in a run of
+ * If Kafka takes neither, the queue backs off. {@link BlamedHeads} avoids most probes in a run of
  * bad records. Owned by the engine's thread.
  */
 final class StoppedQueue {
@@ -28,8 +28,8 @@ final class StoppedQueue {
   private static final long SEARCH = Duration.ofSeconds(2).toNanos();
 
   /**
-   * The idle time that ends a run of bad records. A broker delivers a FIFO group's next messages
-   * sooner.
+   * The idle time that ends a run of bad records. It is longer than a broker takes to deliver a
+   * FIFO group's next messages.
    */
   private static final long RUN_GAP = Duration.ofSeconds(5).toNanos();
 
@@ -46,8 +46,8 @@ final class StoppedQueue {
     PROBE_SENT,
     LAST_PROBE_SENT,
     /**
-     * Kafka refused the first message and any probe, and also the dead letter if the first message
-     * had waited for {@link DeliveryProcessor#HOLD}.
+     * Kafka refused the first message and every probe. If the first message had waited for {@link
+     * DeliveryProcessor#HOLD}, Kafka refused its dead letter too.
      */
     ROUND_FAILED,
     BACKOFF,
@@ -71,7 +71,7 @@ final class StoppedQueue {
 
   /**
    * The last message that Kafka accepted in order. A later message whose record was sent before
-   * this one's must be written again.
+   * this message's record must be written again.
    */
   private @Nullable InFlightMessage lastAcknowledged;
 
@@ -121,8 +121,8 @@ final class StoppedQueue {
   }
 
   /**
-   * Removes and returns the first message if Kafka wrote its record after those of all earlier
-   * messages; otherwise returns null.
+   * Removes and returns the first message if Kafka wrote its record after the records of all
+   * earlier messages; otherwise returns null.
    */
   @Nullable InFlightMessage pollWritten() {
     if (messages.isEmpty() || !messages.first().isOpen() || !isWrittenInOrder(messages.first())) {
@@ -143,7 +143,7 @@ final class StoppedQueue {
   }
 
   /**
-   * Whether the queue is no longer stopped. It stays stopped across a lost connection, so that
+   * Whether the queue is no longer stopped. A queue stays stopped across a lost connection, so that
    * Connect does not get all redeliveries at once.
    */
   boolean isOver(long now) {
@@ -192,8 +192,8 @@ final class StoppedQueue {
 
   /** Sends messages in batches again, up to the first message that needs a batch of its own. */
   private void resume(DeliveryProcessor processor, InFlightMessage first) {
-    // Send singly during a run of bad records. A batch would write the probe message again, and a
-    // refused batch would reset the count of bad records.
+    // Send messages one at a time during a run of bad records. A batch would write the probe
+    // message again, and a refused batch would reset the count of bad records.
     if (first.alone || isSentInOrder(first) || blamed.isInRun()) {
       phase = Phase.NEW_HEAD;
       return;
@@ -290,8 +290,8 @@ final class StoppedQueue {
                         && message.sharesTopicWith(first))
             .findFirst();
     phase = untried.isPresent() ? Phase.PROBE_SENT : Phase.LAST_PROBE_SENT;
-    // Without an untried message, pick the newest with the fewest refusals, which most likely lies
-    // beyond the run of bad records.
+    // If no untried message was chosen, pick the newest of the least often refused messages. It
+    // most likely lies beyond the run of bad records.
     untried
         .or(
             () ->

@@ -151,8 +151,8 @@ final class StoppedQueues {
           .filter(message -> (!message.isOpen() || message.lockLost) && !handoff.has(message))
           .toList()
           .forEach(processor::lost);
-      // Stop once a message leaves, since the next may already be in Kafka and need only an
-      // acknowledgement.
+      // Stop once a message leaves the queue, since the next message may already be in Kafka and
+      // need only an acknowledgement.
       int size = queue.messages.size();
       while (queue.messages.size() == size && nanosToDue(queue) <= 0) {
         queue.advance(processor, ticker.getAsLong());
@@ -184,8 +184,8 @@ final class StoppedQueues {
   }
 
   /**
-   * Returns the queues to stop fetching from: those in backoff with several waiting messages. Empty
-   * until these messages use a quarter of the in-flight limits.
+   * Returns the queues to stop fetching from: those in backoff with several waiting messages. The
+   * result is empty until these messages use a quarter of the in-flight limits.
    */
   Set<String> queuesToPause(InFlightMessages inFlight) {
     Map<String, LongSummaryStatistics> sizes = new HashMap<>();

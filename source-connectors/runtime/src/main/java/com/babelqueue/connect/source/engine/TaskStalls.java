@@ -23,14 +23,14 @@ public final class TaskStalls {
   static final Duration KAFKA_GRACE_PERIOD = Duration.ofSeconds(20);
 
   /**
-   * The time after which dropped records and held messages count as a stall; that is about a
-   * message's third attempt.
+   * The time after which dropped records and held messages count as a stall; a message has its
+   * third attempt at about that time.
    */
   private static final Duration DROP_GRACE_PERIOD = Duration.ofSeconds(2);
 
   /**
-   * The time after which a backlog without deliveries counts as a stall; SQS' count may lag by a
-   * minute.
+   * The time after which a backlog without deliveries counts as a stall; the queue depth that SQS
+   * reports may lag by a minute.
    */
   private static final Duration DEPTH_GRACE_PERIOD = Duration.ofMinutes(1);
 
@@ -42,8 +42,8 @@ public final class TaskStalls {
    */
   public static Optional<Config> asValidation(Map<String, String> settings) {
     String connector = settings.get(CheckKey.TASKS.key());
-    // Command-line releases that request DEPTH read stalls, with their codes, from the task reports
-    // instead.
+    // If the command line also requests DEPTH, it reads the stalls and their codes from the task
+    // reports instead.
     if (connector == null || CheckKey.DEPTH.isAskedIn(settings)) {
       return Optional.empty();
     }

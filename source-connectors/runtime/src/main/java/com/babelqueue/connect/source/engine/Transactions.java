@@ -12,8 +12,8 @@ import org.apache.kafka.connect.source.TransactionContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls for a task whose records Connect writes in transactions, and decides where each transaction
- * ends. Owned by the task's thread.
+ * Implements {@code poll} for a task whose records Connect writes in transactions, and decides
+ * where each transaction ends. Owned by the task's thread.
  *
  * <p>Each batch is one transaction, since a transaction left open between two polls would stay open
  * during a pause (CONNECT-21). A poll without records also requests a commit; otherwise a batch
@@ -120,8 +120,9 @@ public final class Transactions {
 
   /**
    * Returns records that only carry corrected source offsets, and are then aborted. Connect stores
-   * an offset only for a record that it sends. With transforms or keys they copy the last committed
-   * record, since a transform might drop an empty record and a compacted topic would refuse it.
+   * an offset only for a record that it sends. If the connector has transforms or the last
+   * committed record has a key, the returned records are copies of that record, since a transform
+   * might drop an empty record and a compacted topic would refuse it.
    */
   private List<SourceRecord> corrections() {
     boolean busy = handoff.size() > 0;

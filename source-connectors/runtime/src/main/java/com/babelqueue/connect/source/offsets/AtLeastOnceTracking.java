@@ -37,7 +37,8 @@ class AtLeastOnceTracking implements DeliveryTracking {
   }
 
   /**
-   * A source offset that hashes the message's identity only when the offset is read, since few are.
+   * A source offset that hashes the message's identity only when the offset is read, since few
+   * offsets are ever read.
    */
   private static final class Named extends AbstractMap<String, Object> {
     private final String identity;

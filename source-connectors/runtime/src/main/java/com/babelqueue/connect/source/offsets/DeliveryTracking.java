@@ -80,8 +80,8 @@ public interface DeliveryTracking {
       TrackedDelivery message, boolean last);
 
   /**
-   * Called when Connect is done with the message's records. Runs the action as soon as it is safe
-   * to acknowledge the message.
+   * Called when Connect is done with the message's records. Runs {@code acknowledge} as soon as it
+   * is safe to acknowledge the message.
    */
   default void whenSafe(TrackedDelivery message, Runnable acknowledge) {
     acknowledge.run();
@@ -112,8 +112,8 @@ public interface DeliveryTracking {
   }
 
   /**
-   * Called after each receive with the queues that had credit left. Without credit, a silent queue
-   * may not be empty.
+   * Called after each receive; {@code queue} tests whether a queue had prefetch credit left. A
+   * queue without credit may deliver nothing although it has messages.
    */
   default void mayDeliver(Predicate<String> queue) {}
 
@@ -144,8 +144,8 @@ public interface DeliveryTracking {
   default void unwritten(TrackedDelivery message) {}
 
   /**
-   * Called when the message's record may have been written with a garbled value, so that no offset
-   * may count the message as written. Task's thread.
+   * Called when the message's record may have been written with a garbled value. No offset may then
+   * count the message as written. Task's thread.
    */
   default void unverified(TrackedDelivery message) {}
 
@@ -166,7 +166,7 @@ public interface DeliveryTracking {
    * Returns the records for a transaction that will be aborted; they are written only so that
    * Connect stores their offsets. Task's thread.
    *
-   * @param like the template for their topic, key, value and headers
+   * @param like the template for the records' topic, key, value and headers
    * @param busy whether records of any queue are waiting for Connect
    */
   default List<SourceRecord> corrections(SourceRecord like, boolean busy) {

@@ -55,8 +55,8 @@ final class Doubt {
   private boolean hasVersion1;
   private boolean newIdsCame;
 
-  // passed: a redelivery that matched none of these messages has become a record. passedById: such
-  // a redelivery had an id.
+  // "passed" is true once a redelivery that matched none of these messages has become a record.
+  // "passedById" is true once such a redelivery had an id.
   private boolean passed;
   private boolean passedById;
 
@@ -79,9 +79,10 @@ final class Doubt {
    */
   static Doubt ofOffset(StoredOffset offset, long now, boolean followed) {
     Doubt doubt = new Doubt(offset.start(), now, false);
-    // With "followed", an unwritten message on the queue separates the listed messages from any new
-    // ones. So an equal delivery that comes before it is a redelivery even without the flag,
-    // provided that it has an id and ids count as unique.
+    // If "followed" is true, an unwritten message on the queue separates the listed messages from
+    // any new ones. So an equal delivery that comes before the unwritten message is a redelivery
+    // even without the redelivery flag, provided that the delivery has an id and ids count as
+    // unique.
     doubt.mayComeAsNew = followed;
     doubt.unconfirmed = offset.evidence().equals(Evidence.NONE);
     return doubt;
@@ -100,8 +101,8 @@ final class Doubt {
   }
 
   /**
-   * Adds a message; call it in the order of delivery. Of equal messages, only one is kept, unless
-   * several are owed.
+   * Adds a message; call it in the order of delivery. Only one of several equal messages is kept,
+   * except that all owed messages are kept.
    *
    * @param owed whether the message was never acknowledged, so that the broker must redeliver it
    */
@@ -121,8 +122,8 @@ final class Doubt {
   }
 
   /**
-   * Removes the message in doubt that equals the delivery, and returns it if the delivery counts as
-   * its redelivery.
+   * Removes the message in doubt that equals the delivery, and returns that message if the delivery
+   * counts as its redelivery.
    *
    * @return null if no message is equal, or if there is too little evidence of a redelivery
    */
@@ -139,8 +140,8 @@ final class Doubt {
             && (delivery.isRedelivered() ? isInOrder(delivery, message) : isExpected(message));
     if (!certain && !assumed) {
       // The delivery may be a new, equal message, so it is written. Also forget the messages that
-      // are not owed and have the same hasId. Otherwise the next task could find them in an offset
-      // and skip a new message.
+      // are not owed and whose hasId equals this message's. Otherwise the next task could find them
+      // in an offset and skip a new message.
       keep(other -> other.owed || other.message.hasId != message.hasId);
       return null;
     }
@@ -151,8 +152,8 @@ final class Doubt {
 
   /**
    * Whether the order of redeliveries allows this match. The order is ignored for a message with a
-   * sender-chosen identity: Artemis may delay each redelivery differently. That is safe because
-   * Artemis does not flag a message that a stop has requeued.
+   * sender-chosen identity: Artemis may delay each redelivery differently. Ignoring the order is
+   * safe because Artemis sets no redelivery flag on a message that a stopping task has requeued.
    */
   private boolean isInOrder(Delivery delivery, RecordedMessage message) {
     return !(message.hasId ? passedById : passed) || delivery.isIdentityFromSender();
@@ -173,8 +174,8 @@ final class Doubt {
 
   /**
    * Called when a delivery that matched no message in doubt becomes a record. Offsets may omit
-   * messages without ids, so an unmatched delivery without an id does not rule out later matches by
-   * id.
+   * messages without ids, so an unmatched delivery without an id does not rule out later matches
+   * for messages with ids.
    */
   void passedBy(Delivery other, boolean hasId) {
     newIdsCame |= hasId;

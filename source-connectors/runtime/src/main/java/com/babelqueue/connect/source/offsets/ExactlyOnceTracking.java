@@ -27,8 +27,8 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
  */
 final class ExactlyOnceTracking implements DeliveryTracking {
   /**
-   * The most settled messages that a task remembers, in case a broker crash undoes their
-   * acknowledgements.
+   * The maximum number of settled messages that a task remembers, in case a broker crash undoes
+   * their acknowledgements.
    */
   private static final int UNSAVED = 20_000;
 
@@ -66,13 +66,14 @@ final class ExactlyOnceTracking implements DeliveryTracking {
    */
   private final Set<QueueOffset> sampling = ConcurrentHashMap.newKeySet();
 
-  // Both are set before the first message. For maxUnsaved, see UNSAVED.
+  // The next two fields are set before the first message. maxUnsaved is UNSAVED if the broker may
+  // lose acknowledgements, otherwise 0.
   private volatile String connector = "";
   private volatile int maxUnsaved;
 
   /**
-   * Whether to suppress the warning about {@code identical.messages}: the user has set it, or the
-   * engine's thread has already warned.
+   * Whether to suppress the warning about {@code identical.messages}: the user has set that option,
+   * or the engine's thread has already warned.
    */
   private volatile boolean asked;
 
@@ -218,13 +219,13 @@ final class ExactlyOnceTracking implements DeliveryTracking {
    * Returns the records for a transaction that will be aborted. Connect still stores their offsets
    * (CONNECT-23), and a {@code read_committed} consumer never sees the records.
    *
-   * <p>An offset needs such a correction in two cases. First, it lists messages that have been
-   * settled since it was stored. If a producer sends one of them again, byte for byte, and the task
-   * dies before the copy is in Kafka, the next task would mistake the copy for a redelivery.
+   * <p>An offset needs such a correction in two cases. First, the offset lists messages that have
+   * been settled since it was stored. If a producer sends one of them again, byte for byte, and the
+   * task dies before the copy is in Kafka, the next task would mistake the copy for a redelivery.
    * Second, the broker may have crashed, and the offset does not list the messages whose
    * acknowledgements the broker may have lost. Task's thread.
    *
-   * @param like the template for their topic, key, value and headers
+   * @param like the template for the records' topic, key, value and headers
    * @return empty if no offset needs a correction, or if the rate limit allows none
    */
   @Override

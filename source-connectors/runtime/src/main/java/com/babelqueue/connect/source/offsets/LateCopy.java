@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a new message (the copy) from being lost when it equals a message that the last stored
  * offset lists (the original). If the original were acknowledged and the task then ended, the next
- * task would mistake the copy for its redelivery and skip it. So the original is not acknowledged
- * until the copy is in Kafka. If the task ends before that, the broker redelivers both, and only
- * one is skipped. Guarded by the lock of its {@link QueueOffset}.
+ * task would mistake the copy for the original's redelivery and skip the copy. So the original is
+ * not acknowledged until the copy is in Kafka. If the task ends before that, the broker redelivers
+ * both, and only one is skipped. Guarded by the lock of its {@link QueueOffset}.
  */
 final class LateCopy {
   private Set<String> named = Set.of();
@@ -46,8 +46,8 @@ final class LateCopy {
   }
 
   /**
-   * Returns whether a message's acknowledgement has to wait. If so, it runs once the copy's record
-   * is written or dropped.
+   * Returns whether a message's acknowledgement has to wait. If so, {@code acknowledge} runs once
+   * the copy's record is written or dropped.
    */
   boolean delays(RecordedMessage message, Runnable acknowledge) {
     if (copy == null || !isAwaited() || !copy.identity.equals(message.identity)) {

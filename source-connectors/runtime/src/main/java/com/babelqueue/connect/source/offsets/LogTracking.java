@@ -23,8 +23,8 @@ final class LogTracking extends AtLeastOnceTracking {
   }
 
   /**
-   * Returns the stream position as the offset. Only a message's last record advances it past that
-   * message.
+   * Returns the stream position as the offset. Only a message's last record advances the offset
+   * past that message.
    */
   @Override
   public Map.Entry<Map<String, String>, Map<String, Object>> offsetOf(
@@ -36,7 +36,7 @@ final class LogTracking extends AtLeastOnceTracking {
     String queue = message.delivery().queue();
     long next = last ? position + 1 : position;
     // Compute the offset only when Connect stores it. By then Connect has reported all earlier
-    // records, so any unwritten one is known.
+    // records, so any unwritten record is known.
     return Map.entry(
         StoredPosition.of(queue, next).getKey(),
         new AbstractMap<>() {

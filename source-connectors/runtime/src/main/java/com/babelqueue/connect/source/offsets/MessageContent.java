@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Feeds a digest with the parts of a message that are the same in every delivery: ids, body,
  * headers and properties. Each value goes in with its type and length, so different contents never
- * give the same bytes. Offsets store these digests: a change needs a new version in {@link
- * MessageIdentity}. Used by one thread.
+ * give the same bytes. Offsets store these digests: any change to this encoding needs a new version
+ * in {@link MessageIdentity}. Used by one thread.
  */
 final class MessageContent {
   /**
@@ -56,8 +56,8 @@ final class MessageContent {
   private final ByteBuffer prefix = ByteBuffer.allocate(1 + Integer.BYTES);
 
   /**
-   * The lists being encoded, innermost first. Recursion could overflow the stack on a deeply nested
-   * header.
+   * The lists being encoded, innermost first. This deque replaces recursion, which could overflow
+   * the call stack on a deeply nested header.
    */
   private final Deque<Iterator<?>> open = new ArrayDeque<>();
 

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  *
  * <p>A digest begins with {@code #} if it includes {@link Delivery#identity}, else with {@code ~}.
- * From version 2 on, the version and a dot follow. Version 1 left out headers and properties.
+ * From version 2 on, the version number and a dot follow that character. Version 1 left out headers
+ * and properties.
  */
 public final class MessageIdentity {
   /** The longest identity. Identities must be short, since an offset can list thousands of them. */
@@ -83,8 +84,8 @@ public final class MessageIdentity {
   }
 
   /**
-   * Whether the identity is a digest of content that includes an id and a timestamp that the sender
-   * chose.
+   * Whether the identity is a content digest of a message whose sender chose both an id and a
+   * timestamp.
    */
   static boolean isOfSender(String identity) {
     return identity.startsWith(DIGESTED + VERSION + ".");
@@ -104,7 +105,10 @@ public final class MessageIdentity {
     return isOfContent(identity) && identity.indexOf('.') < 0;
   }
 
-  /** The version of a digest that this release cannot compute; null for any other identity. */
+  /**
+   * Returns the identity's digest version if this release cannot compute that version; otherwise
+   * null.
+   */
   static @Nullable String unknownVersion(String identity) {
     int dot = identity.indexOf('.');
     if (dot < 0 || (identity.charAt(0) != CONTENT && identity.charAt(0) != DIGESTED)) {

@@ -32,7 +32,7 @@ final class NumberedMessages {
 
   /**
    * The messages that earlier task runs wrote to Kafka and may not have settled, earliest run
-   * first. Settled ones are removed lazily.
+   * first. Settled messages are removed lazily.
    */
   private final Deque<RecordedMessage> leftOver = new ArrayDeque<>();
 
@@ -96,7 +96,7 @@ final class NumberedMessages {
 
   /**
    * Removes a settled message at once. Pruning when the next offset is built would leak memory,
-   * since none is built while a transform drops every record.
+   * since no offset is built while a transform drops every record.
    */
   void settled(RecordedMessage message) {
     unsettled.remove(message);
@@ -154,7 +154,8 @@ final class NumberedMessages {
   }
 
   /**
-   * Returns the messages that an offset must list when it commits the records up to this position.
+   * Returns the messages that an offset must list when it is committed with the records up to this
+   * position.
    */
   List<RecordedMessage> named(long position) {
     unsettled.removeIf(message -> message.forgotten);

@@ -9,9 +9,9 @@ import java.util.Map;
 /**
  * The rules for each queue's offset, derived from the task's settings.
  *
- * @param maxNamed the most unsettled messages that an offset lists
- * @param minSettled the fewest settled messages that are remembered, since a redelivery can arrive
- *     after its message was settled
+ * @param maxNamed the maximum number of unsettled messages that an offset lists
+ * @param minSettled the minimum number of settled messages that are remembered, since a redelivery
+ *     can arrive after its message was settled
  * @param brokerForgets see {@link SourceConfig#mayLoseAcknowledgements}
  * @param mayDuplicate see {@link ExactlyOnceSettings#IDENTICAL_MESSAGES}
  * @param mayDrop whether a message with a record may be acknowledged although Connect stores no

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Its invariants:
  *
  * <ul>
- *   <li><b>Complete.</b> A stored offset, with those of earlier task runs that it refers to, lists
- *       every recognizable message that is in Kafka and not certainly settled.
+ *   <li><b>Complete.</b> A stored offset and the earlier task runs' offsets that it refers to
+ *       together list every recognizable message that is in Kafka and not certainly settled.
  *   <li><b>Committed only.</b> A record's offset lists no message whose last record comes later.
  * </ul>
  *
- * <p>Called by the engine's thread, and by the task's when Connect stores an offset. Guarded by its
- * own lock.
+ * <p>Called by the engine's thread, and by the task's thread when Connect stores an offset. Guarded
+ * by its own lock.
  */
 final class QueueOffset {
   /**
@@ -56,8 +56,8 @@ final class QueueOffset {
   private final SettledMessages settled = new SettledMessages();
 
   /**
-   * By producer batch, the settled messages that the broker keeps until their whole batch is
-   * settled.
+   * The settled messages that the broker keeps until their whole producer batch is settled, keyed
+   * by that batch.
    */
   private final Map<String, List<RecordedMessage>> batches = new HashMap<>();
 
@@ -84,7 +84,7 @@ final class QueueOffset {
   /**
    * Restores a queue's state from its stored offsets.
    *
-   * @param queue as {@link Delivery#queue} names it
+   * @param queue the queue's name, as in {@link Delivery#queue}
    * @param earlier the offsets that earlier task runs wrote, oldest first
    * @param isSettled whether all messages that an offset lists are known to be acknowledged
    */

@@ -36,7 +36,10 @@ final class RecordedMessage {
   /** Whether the broker has confirmed the message's acknowledgement. */
   boolean settled;
 
-  /** When the message was settled or, if unsettled, was left to be redelivered; in epoch ms. */
+  /**
+   * When the message was settled, in epoch ms. For an unsettled message, when it was left for
+   * redelivery.
+   */
   long since;
 
   /** Whether the message is no longer tracked, so that its redelivery counts as new. */

@@ -26,13 +26,13 @@ final class Repeats {
 
   /**
    * How many consecutive receives with unused credit prove a queue empty. One is not enough,
-   * because it may be the receive that brought the latest message or that granted the credit.
+   * because that receive may have brought the latest message or granted the credit.
    */
   private static final int FREE_RECEIVES = 2;
 
   private final boolean mayDuplicate;
 
-  /** The latest message of each identity that has a record and is not forgotten. */
+  /** For each identity, the latest message that has a record and is not forgotten. */
   private final Map<String, RecordedMessage> recent = new HashMap<>();
 
   private boolean contentRepeats;
@@ -96,7 +96,7 @@ final class Repeats {
 
   /**
    * Called after waiting for more messages to compare; {@code drained} says whether the wait ended
-   * because none came. The queue then counts as empty, unless it lacked credit.
+   * because no message came. The queue then counts as empty, unless it lacked credit.
    */
   void sampleTaken(boolean drained) {
     sampling = false;

@@ -19,15 +19,15 @@ final class SettledMessages {
   static final Duration UNTIL_DURABLE = Duration.ofSeconds(10);
 
   /**
-   * The most settled messages that an offset lists. A RabbitMQ classic queue writes to disk after
-   * 4,096 acknowledgements.
+   * The maximum number of settled messages that an offset lists. A RabbitMQ classic queue writes to
+   * disk after 4,096 acknowledgements.
    */
   static final int MAX_NAMED = 5_000;
 
   /**
    * The lowest rate, in messages per second, at which offsets also list settled messages. Below
-   * this rate a transaction holds only a few messages, and such offsets would be many times the
-   * size of their records.
+   * this rate a transaction holds only a few messages, and offsets that list settled messages would
+   * be many times the size of their records.
    */
   private static final int BUSY = 500;
 
@@ -86,7 +86,7 @@ final class SettledMessages {
   }
 
   /**
-   * Called for each new connection. If the previous one was lost, returns the messages whose
+   * Called for each new connection. If the previous connection was lost, returns the messages whose
    * acknowledgements the broker may have forgotten.
    *
    * @param rolledBack whether the broker is known to have rolled back; all remembered messages are

@@ -51,9 +51,9 @@ public record StoredOffset(
    * unique ids.
    *
    * @param withoutId how many of the messages have no id; -1 where the offset does not say
-   * @param followed whether the listed messages are followed on the queue by one that has an id and
-   *     is not in Kafka. That message stays on the queue until another offset is stored, so it is
-   *     redelivered before any new message that equals a listed one
+   * @param followed whether the listed messages are followed on the queue by a message that has an
+   *     id and is not in Kafka. That message stays on the queue until another offset is stored, so
+   *     it is redelivered before any new message that equals a listed message
    * @param idsUntilUnique how many more messages with an id have to come without a repeat until ids
    *     count as unique
    * @param contentRepeats whether the queue has ever had two equal messages without an id
@@ -75,7 +75,7 @@ public record StoredOffset(
    * Returns the source partition for one task run's offset. The map has one entry only, since
    * Connect compares keys by their bytes (CONNECT-16).
    *
-   * @param queue as {@link Delivery#queue} names it
+   * @param queue the queue's name, as in {@link Delivery#queue}
    */
   public static Map<String, String> partition(String queue, long start) {
     return Map.of(QUEUE, queue + "/" + start % STARTS);
@@ -154,7 +154,7 @@ public record StoredOffset(
   /**
    * Checks that an offset of any kind has version 1, which is the default.
    *
-   * @param what the subject of the error's sentence
+   * @param what how the error message names the offset, such as "An exactly-once offset"
    * @throws ConnectException if the offset has another version
    */
   public static void requireKnownVersion(String what, Map<String, ?> fields) {

@@ -204,8 +204,8 @@ final class UnnumberedMessages {
 
   /**
    * Finds the messages that the broker would deliver first if those that match {@code gone} were
-   * acknowledged. The result is not reliable if such a message can vanish without another offset
-   * being stored, or if other messages can overtake it.
+   * acknowledged. The result is not reliable if a found message can leave the queue without another
+   * offset being stored, or if other messages can overtake it.
    */
   private Following following(Iterable<RecordedMessage> messages, Predicate<RecordedMessage> gone) {
     Set<String> first = new HashSet<>();
@@ -233,8 +233,8 @@ final class UnnumberedMessages {
   Named named(long position, List<RecordedMessage> settled) {
     dropUnwritten();
     Following following = following(received, message -> message.isWrittenBy(position));
-    // List a message without an id only if this offset will soon be replaced. Otherwise an equal
-    // message could be skipped, however much later it comes.
+    // List a message without an id only if this offset will soon be replaced. Otherwise the next
+    // task could skip a new, equal message, however much later it comes.
     boolean soonReplaced = rules.corrects() || (following.any() && !rules.mayDrop());
     List<String> all = new ArrayList<>();
     List<String> withoutId = new ArrayList<>();
@@ -271,7 +271,9 @@ final class UnnumberedMessages {
     return !received.isEmpty();
   }
 
-  /** Whether a message is in Kafka, or may be, and its broker has not confirmed that it is gone. */
+  /**
+   * Whether any message may be in Kafka although the broker has not confirmed its acknowledgement.
+   */
   boolean mayComeAgain() {
     return received.stream().anyMatch(RecordedMessage::isWithConnect) || !ofThisStart().isEmpty();
   }
@@ -301,7 +303,7 @@ final class UnnumberedMessages {
   /**
    * The messages that stay on the queue once the written messages are acknowledged.
    *
-   * @param first their identities, up to the first message with a record and an id
+   * @param first their identities, up to and including the first message with a record and an id
    * @param any whether one of them has a record
    * @param reliably see {@link Evidence#followed}
    */
