@@ -72,7 +72,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
 
   /**
    * Asks the broker whether the destination requires a session id on each message. The default
-   * {@link #describeQueues} reports the result. Any thread.
+   * {@link #describeQueues} reports the result. Callable from any thread.
    *
    * @return false by default, and if the broker does not say
    */
@@ -82,8 +82,8 @@ public abstract class BridgeSinkConnector extends SinkConnector {
 
   /**
    * Reads the destinations' state from the broker for the report of the commands {@code check} and
-   * {@code apply}. Must not modify the broker. A failure only leaves the report incomplete. Any
-   * thread.
+   * {@code apply}. Must not modify the broker. A failure only leaves the report incomplete.
+   * Callable from any thread.
    *
    * @param names the destinations known from the settings alone; at least one
    */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class BridgeSinkTask extends SinkTask {
   private static final EscapingLogger LOG = EscapingLogger.of(BridgeSinkTask.class);
 
-  /** Null until {@code start}, like the fields below. */
+  /** The engine. This field and the fields below are unset until {@code start}. */
   private SinkEngine engine;
 
   /** The producer, or null if the connector itself writes nothing to Kafka. */

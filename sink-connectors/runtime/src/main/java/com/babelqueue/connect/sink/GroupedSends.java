@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * the engine, which resends them in order.
  *
  * <p>Thread-safe. The engine may make one more {@link Sender#send} call before it sees a failure,
- * but no more, since failures are reported under the lock. A {@link Fence} returns that call's
- * messages to the engine if they would overtake the failed message.
+ * but no more, since failures are reported under the lock. A {@link Fence} returns that extra
+ * call's messages to the engine if they would overtake the failed message.
  *
  * @param <M> the broker-specific message type
  */
@@ -64,7 +64,8 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
     }
     fences.clear();
     if (!returned.isEmpty()) {
-      // Checked first, since clear() wipes an identity map's whole table even when it is empty.
+      // isEmpty() is checked first, since clear() wipes an identity map's whole table even when the
+      // map is empty.
       returned.clear();
     }
   }

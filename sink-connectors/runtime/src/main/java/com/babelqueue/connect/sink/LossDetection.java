@@ -27,8 +27,8 @@ public interface LossDetection {
    * after each {@link Sender#open} before anything is sent, and then on each put unless the
    * connector is paused.
    *
-   * @return the offset to rewind to for each partition that lost messages, reported once. The
-   *     offset may be above the committed offset only if this task has sent that record
+   * @return the offset to rewind to for each partition that lost messages. Each loss is reported
+   *     once. The offset may be above the committed offset only if this task has sent that record
    * @throws BrokerException on an outage or a misconfiguration
    * @throws InterruptedException if the task is being stopped
    */
@@ -39,7 +39,7 @@ public interface LossDetection {
    * committed offset.
    *
    * @return null until the previous owner's checkpoint is read; nothing is committed meanwhile, so
-   *     that it is not overwritten
+   *     that this checkpoint is not overwritten
    */
   @Nullable String checkpoint(TopicPartition partition);
 }

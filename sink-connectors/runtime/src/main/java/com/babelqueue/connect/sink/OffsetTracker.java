@@ -145,8 +145,8 @@ public final class OffsetTracker {
 
   /**
    * Returns the stalled partitions, and how long each has stalled. A partition stalls if its first
-   * unfinished record stays the same for {@code atLeast}. Waiting for a first send is no stall
-   * while older records of other partitions complete.
+   * unfinished record stays the same for {@code atLeast}. A record that waits for its first send
+   * does not stall its partition as long as older records of other partitions are completing.
    */
   Map<TopicPartition, Duration> stalled(Duration atLeast) {
     Map<TopicPartition, Duration> stalled = new HashMap<>();

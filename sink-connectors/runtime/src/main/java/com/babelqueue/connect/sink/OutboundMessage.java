@@ -125,10 +125,10 @@ public final class OutboundMessage {
   }
 
   /**
-   * Whether this is an ordinary message of {@code message.format} raw or auto, or a tombstone. Such
-   * a message gets none of the default properties of an envelope, such as its content type. False
-   * for an invalid envelope that {@code poison.policy=forward} sends under {@code
-   * message.format=babelqueue}.
+   * Whether this is an ordinary message (not an envelope) under {@code message.format} raw or auto,
+   * or a tombstone. Such a message gets none of the default properties of an envelope, such as its
+   * content type. False for an invalid envelope that {@code poison.policy=forward} sends under
+   * {@code message.format=babelqueue}.
    */
   public boolean isRaw() {
     return raw;
@@ -185,7 +185,7 @@ public final class OutboundMessage {
    * Renders a group, session, partition key or routing key. The task warns of the first record that
    * lacks a value for a variable.
    *
-   * @param template null if it is not set, which returns null
+   * @param template the template, or null if none is set; the result is then null
    */
   public @Nullable String renderGroup(@Nullable NameTemplate template) {
     if (template == null) {

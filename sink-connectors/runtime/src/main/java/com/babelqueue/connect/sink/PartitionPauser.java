@@ -19,8 +19,8 @@ final class PartitionPauser {
   private static final int BLOCKED_FACTOR = 10;
 
   /**
-   * The limit of messages that wait for blocked destinations. Each uses about 1 KB more heap than
-   * {@link OutboundMessage#size} counts.
+   * The limit of messages that wait for blocked destinations. Each such message uses about 1 KB
+   * more heap than {@link OutboundMessage#size} counts.
    */
   private static final int MAX_BLOCKED = 20_000;
 
@@ -82,8 +82,8 @@ final class PartitionPauser {
   }
 
   /**
-   * Whether the backlog of blocked destinations is full, so that their further records must stay in
-   * Kafka.
+   * Whether the backlog of blocked destinations is full, so that further records for those
+   * destinations must stay in Kafka.
    */
   boolean defers(Backlog blocked) {
     return severalDestinations && isFull(blocked);
@@ -117,7 +117,8 @@ final class PartitionPauser {
    */
   boolean hasCapacityFor(Backlog flowing, Backlog blocked) {
     // When a destination becomes blocked, its existing backlog counts as blocked, and may exceed
-    // the limit for blocked destinations.
+    // the limit for blocked destinations. The excess bytes count against the limit for working
+    // destinations.
     return flowing.messages() < maxMessages
         && flowing.bytes() + Math.max(0, blocked.bytes() - maxBlockedBytes) < maxBytes
         && (severalDestinations ? blocked.messages() < maxBlocked + MAX_BLOCKED : !isFull(blocked));

@@ -23,8 +23,8 @@ final class SendLinger {
   private static final double SHRINK_FACTOR = 7.0 / 8;
 
   /**
-   * The time in ns between a read and the next send after which the task counts as idle. With a
-   * backlog, Connect delivers records sooner.
+   * The task counts as idle if more than this many ns pass between reading responses and the next
+   * send. With a backlog, Connect delivers records sooner.
    */
   private static final long IDLE_NANOS = Duration.ofMillis(1).toNanos();
 
@@ -59,7 +59,7 @@ final class SendLinger {
    * accepted.
    *
    * @param gathers whether there is capacity for more records; even after an empty put, the next
-   *     fetch may bring some
+   *     fetch may bring records
    * @return whether all responses are read
    */
   boolean readAnswers(BooleanSupplier gathers) throws BrokerException {

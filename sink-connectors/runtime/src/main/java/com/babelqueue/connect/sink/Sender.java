@@ -25,7 +25,7 @@ public interface Sender extends AutoCloseable {
   /**
    * Connects, and checks that every fixed destination exists.
    *
-   * @param lost receives a connection failure that occurs outside any call; any thread
+   * @param lost receives, on any thread, a connection failure that occurs outside a call
    * @throws BrokerException if the broker is unreachable or refuses the settings
    */
   void open(Consumer<BrokerException> lost) throws BrokerException;

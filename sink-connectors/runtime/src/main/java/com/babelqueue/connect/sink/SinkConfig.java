@@ -196,7 +196,7 @@ public abstract class SinkConfig extends BridgeConfig {
 
   /**
    * The minimum of each byte limit derived from {@code max.in.flight.bytes}, unless that setting is
-   * lower. Less would hold too few messages and save little heap.
+   * lower. A smaller limit would hold too few messages and save little heap.
    */
   private static final long MIN_PART_BYTES = 4L << 20;
 

@@ -197,8 +197,8 @@ final class SinkEngine {
     partitionPauser.update(flowing(), pipeline.blocked(), pipeline::isBlocked);
     if (paused) {
       connection.returnUnsent();
-      // A paused task gets no confirmations, so end an outage once the connection has stayed open
-      // long enough.
+      // A paused task gets no confirmations, so treat an outage as over once the connection has
+      // stayed open long enough.
       connection.isProvenIdle();
       pause.awaitResume(offsets::hasOpen, partitionPauser::restore);
     }
@@ -343,8 +343,8 @@ final class SinkEngine {
    * @param more whether Connect may have more records. If so, this method waits for outcomes only
    *     once the backlog is full. Brokers confirm in bursts, so enough messages must be queued to
    *     refill the send window
-   * @return whether the time ran out while sending. The limit lets Connect pause the task, which it
-   *     does only between puts
+   * @return whether the time ran out while sending. The time limit is needed because Connect can
+   *     pause the task only between puts
    */
   private boolean send(boolean more) throws BrokerException {
     long begin = ticker.getAsLong();
@@ -440,10 +440,10 @@ final class SinkEngine {
   /**
    * Schedules the next put, since Connect otherwise calls only when it has records.
    *
-   * @param gathering whether this call skipped waiting for confirmations, in case Connect has more
-   *     records. The next put then follows at once and waits for the confirmations, so that queued
-   *     messages are sent promptly. A full send window also causes an immediate put, since each put
-   *     waits only briefly
+   * @param gathering whether this put did not wait for confirmations, because Connect may have more
+   *     records or the put ran out of time. The next put then follows at once and waits for the
+   *     confirmations, so that queued messages are sent promptly. A full send window also causes an
+   *     immediate put, since each put waits only briefly
    */
   private void callAgain(boolean gathering, boolean paused) {
     if (failure.isPresent()

@@ -68,8 +68,9 @@ final class SinkKafkaRules {
           .equals(TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)) {
         needing.add(SinkConfig.DEAD_LETTER_TOPIC.key());
       }
-      // Without Connect's dead-letter queue, refuse kafka.bootstrap.servers if it is set only for
-      // dead letters, or if dynamic routing needs dead letters.
+      // Unless Connect's dead-letter queue is configured, refuse kafka.bootstrap.servers in two
+      // cases: dead letters are its only purpose (at-least-once delivery), or dynamic routing needs
+      // dead letters.
       if (needing.isEmpty()
           && (parsed.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE
               || parsed.chooser() == Chooser.RECORD)

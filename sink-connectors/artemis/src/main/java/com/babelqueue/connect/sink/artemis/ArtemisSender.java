@@ -89,7 +89,7 @@ final class ArtemisSender implements Sender {
     }
     if (connection.isClassic() && !warnedOfClassic) {
       warnedOfClassic = true;
-      // Warn on every Classic broker: the sink can neither read nor override the broker's
+      // Warn about every ActiveMQ Classic broker, since the sink can neither read nor override its
       // transport.transformer.
       LOG.warn(
           "The broker is ActiveMQ Classic, which by default gives OpenWire and STOMP consumers the"
@@ -116,7 +116,7 @@ final class ArtemisSender implements Sender {
 
   /**
    * Sets the send timeout's multiplier. It is capped, since a send without credit blocks for the
-   * whole timeout, which could drop the task out of its consumer group.
+   * whole timeout, and a long block could drop the task out of its consumer group.
    */
   @Override
   public void patience(int times) {
@@ -146,7 +146,7 @@ final class ArtemisSender implements Sender {
     }
   }
 
-  /** Returns the counters of headers that JMS could not carry. Any thread. */
+  /** Returns the counters of headers that JMS could not carry. Callable from any thread. */
   OutboundHeadersMXBean headers() {
     return headers;
   }

@@ -172,8 +172,8 @@ final class DestinationProducer {
               ? DeliveryMode.NON_PERSISTENT
               : DeliveryMode.PERSISTENT,
           config.priority(own),
-          // Add the delay: JMS counts the time to live from the send, so the message could expire
-          // before it is due.
+          // Add the delay to the time to live, which JMS counts from the send. Otherwise the
+          // message could expire before it is due.
           timeToLive == 0 ? 0 : timeToLive + delayMs,
           new Completion(send));
       handedOver = true;

@@ -30,7 +30,7 @@ final class Losses extends ConnectionLoss {
     report(failures.inUse("the connection was lost", cause));
   }
 
-  /** Records and reports a failure if it is the first. Any thread. */
+  /** Records and reports a failure if it is the first. Callable from any thread. */
   void report(BrokerException failure) {
     synchronized (this) {
       if (ignoring || first != null) {

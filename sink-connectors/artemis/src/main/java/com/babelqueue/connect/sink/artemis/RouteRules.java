@@ -94,8 +94,8 @@ final class RouteRules {
       throws JMSException, BrokerException {
     if (named != null && named.routingType() == ANYCAST) {
       Route direct = toQueues(named.qualifiedName(), List.of(named));
-      // Send to the queue's address if this is its only anycast queue, since address::queue
-      // bypasses diverts and the cluster's other nodes.
+      // Send to the queue's address if that address has no other anycast queue, since
+      // address::queue bypasses diverts and the cluster's other nodes.
       return lookup.queuesOf(named.address()).stream()
               .allMatch(
                   queue -> queue.routingType() != ANYCAST || queue.name().equals(named.name()))

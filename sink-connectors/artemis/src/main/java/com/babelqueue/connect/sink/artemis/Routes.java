@@ -59,7 +59,7 @@ final class Routes {
   /**
    * Returns the route to a name. Call {@link #endLookups} afterwards.
    *
-   * @param now the ticker's value
+   * @param now the monotonic time in ns
    * @throws BrokerException if no message would arrive; retriable if that may be temporary
    * @throws JMSException if the connection has failed
    */
@@ -79,7 +79,8 @@ final class Routes {
     if (route == null) {
       route = before == null ? guess(written) : before.route();
     }
-    // Check a changed name against the reserved names, since the engine checked only the original.
+    // The engine checked only the configured or rendered name against the reserved names, so check
+    // the resolved name too.
     if (!route.name().equals(written) && config.isReserved(route.name())) {
       throw BrokerException.unusable(SETTING, route.name() + " is reserved by the broker", null);
     }
@@ -93,8 +94,8 @@ final class Routes {
 
   /**
    * Renews the cached routes whose target is unchanged. All routes share one {@link
-   * ManagementLookup}, since opening it stalls sending for about ten round trips. Changed routes
-   * are looked up when they are next used.
+   * ManagementLookup}, since opening a lookup stalls sending for about ten round trips. Changed
+   * routes are looked up when they are next used.
    */
   private void renewAll(long now) throws JMSException {
     renewedAt = now;

@@ -135,7 +135,7 @@ final class SendingConnection {
    * Opens the destination's producer, unless the destination is a template.
    *
    * @param mayCreate false for a validation, which must not make the broker create the destination
-   * @param now the ticker's value
+   * @param now the monotonic time in ns
    */
   void attachFixed(boolean mayCreate, long now) throws BrokerException {
     if (!config.destination().isFixed()) {
@@ -175,8 +175,8 @@ final class SendingConnection {
     try {
       sendEach(sends, now);
     } finally {
-      // Flush before ending the lookups: the batch also holds the acknowledgements of management
-      // replies.
+      // Flush before ending the lookups: the write batch also holds the acknowledgements of
+      // management replies.
       batch.close();
       routes.endLookups();
     }
@@ -364,7 +364,8 @@ final class SendingConnection {
       head = ArtemisProperties.withCoreId(head);
     }
     // A record with the body kind header came from an AMQP 1.0 message, so its consumers support
-    // all AMQP types. Convert only other messages for Core consumers.
+    // all AMQP types. Records without that header are converted to the types that Core consumers
+    // support.
     return message.header(MessageProperty.BODY_KIND.header()) == null
         ? ArtemisProperties.forCore(head)
         : head;

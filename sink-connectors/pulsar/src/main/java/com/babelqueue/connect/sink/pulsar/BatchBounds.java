@@ -6,7 +6,8 @@ package com.babelqueue.connect.sink.pulsar;
  */
 final class BatchBounds {
   /**
-   * Half the client's batch size, since the client counts more than bodies, keys and properties.
+   * The bytes after which a new batch is predicted. This is half the client's limit, since the
+   * client counts more than bodies, keys and properties.
    */
   private static final int BYTES = PulsarSinkConfig.BATCH_BYTES / 2;
 

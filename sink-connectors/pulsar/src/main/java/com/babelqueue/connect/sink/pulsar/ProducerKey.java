@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  *     null for an unnamed producer
  */
 record ProducerKey(String topic, @Nullable String name, @Nullable TopicPartition from) {
-  /** Returns the key of an unnamed producer, without deduplication. */
   static ProducerKey unnamed(String topic) {
     return new ProducerKey(topic, null, null);
   }

@@ -261,7 +261,8 @@ public final class PulsarSinkConfig extends SinkConfig {
           .messageRouter(new OnePartition(key.from().partition()))
           .batchingMaxMessages(BATCH_MESSAGES);
     }
-    // Every send ends with a flush; the delay only has to be long enough not to cut batches short.
+    // Every send ends with a flush; the batching delay only has to be long enough not to cut
+    // batches short.
     return batched
         ? builder
             .batchingMaxBytes(BATCH_BYTES)

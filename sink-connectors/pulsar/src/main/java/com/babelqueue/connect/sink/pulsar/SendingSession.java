@@ -230,7 +230,7 @@ final class SendingSession {
     return config.destination().isFixed();
   }
 
-  /** Reports to the engine, once, that this session has failed. Any thread. */
+  /** Reports to the engine, once, that this session has failed. Callable from any thread. */
   void lost(BrokerException cause) {
     if (!closed && loss.compareAndSet(null, cause)) {
       lost.accept(cause);

@@ -69,7 +69,7 @@ final class TopicProducer {
   /** Whether this producer must be replaced. Set by any thread. */
   private volatile boolean unusable;
 
-  /** Whether a batch was refused, possibly for just one of its messages. Any thread. */
+  /** Whether a batch was refused, possibly for just one of its messages. Set by any thread. */
   private volatile boolean batchRefused;
 
   /** Whether {@link #retire} has closed the producer. The task thread sets it before closing. */
@@ -226,8 +226,8 @@ final class TopicProducer {
       send.retry("an earlier message of topic " + topic + " failed");
       return;
     }
-    // Flush before and after a large message: the client counts only bodies, so large headers could
-    // overfill a batch.
+    // Flush before and after a large message: the client's batch size counts only bodies, so large
+    // headers could overfill a batch.
     boolean alone = batched && isLarge(send.message());
     if (alone) {
       flush();
@@ -249,9 +249,9 @@ final class TopicProducer {
   }
 
   /**
-   * Waits for all outcomes if the message starts a new batch. If Pulsar refused a batch and stored
-   * the next, it would drop the first batch's resend as a duplicate, because of its lower sequence
-   * ids.
+   * Waits for all outcomes if the message starts a new batch. Otherwise Pulsar could refuse one
+   * batch and store the next. It would then drop the resent batch as a duplicate, because that
+   * batch has lower sequence ids.
    */
   private void awaitPreviousBatch(OutboundMessage next, @Nullable EncodedSchema schema)
       throws BrokerException, InterruptedException {

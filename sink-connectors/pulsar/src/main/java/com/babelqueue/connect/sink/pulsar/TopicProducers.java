@@ -21,7 +21,7 @@ final class TopicProducers {
   private final SendingSession session;
   private final Clock clock;
 
-  /** Least recently used first. */
+  /** The producers, least recently used first. */
   private final Map<ProducerKey, TopicProducer> producers = new LinkedHashMap<>(16, 0.75f, true);
 
   TopicProducers(SendingSession session, Clock clock) {

@@ -17,11 +17,11 @@ import java.util.concurrent.TimeoutException;
  * Declares the queue that holds messages of one delay until they expire into their destination
  * queue (DLY-3).
  *
- * <p>A delay queue with {@code x-expires} has to be classic, because redeclaring restarts the
- * expiry timer only of a classic queue. A quorum queue's timer is restarted only by a fetch
- * (basic.get), which lets later messages overtake the fetched one. Releases up to 1.4.0 left the
- * type to the virtual host, so an existing delay queue may be a quorum queue. New messages then go
- * to a <em>substitute</em>: a classic queue with another name. Owned by the task's thread.
+ * <p>A delay queue with {@code x-expires} has to be classic, because only a classic queue restarts
+ * its expiry timer when it is redeclared. A quorum queue's timer is restarted only by a fetch
+ * (basic.get), which lets later messages overtake the fetched one. Releases up to 1.4.0 used the
+ * virtual host's default queue type, so an existing delay queue may be a quorum queue. New messages
+ * then go to a <em>substitute</em>: a classic queue with another name. Owned by the task's thread.
  */
 final class DelayQueueDeclaration {
   private static final EscapingLogger LOG = EscapingLogger.of(DelayQueueDeclaration.class);
@@ -74,8 +74,9 @@ final class DelayQueueDeclaration {
    * Returns the queue to publish to.
    */
   Target chooseAndDeclare(String name) throws BrokerException {
-    // With quorum_relaxed_checks_on_redeclaration, as on Amazon MQ, a quorum queue accepts both
-    // types. So only a refused quorum declaration proves that the queue is classic.
+    // With quorum_relaxed_checks_on_redeclaration, as on Amazon MQ, a quorum queue accepts a
+    // declaration of either type. So only a refused quorum declaration proves that the queue is
+    // classic.
     if (acceptsType(name, CLASSIC) && refusesQuorumType(name)) {
       return new Target(name, true);
     }
@@ -113,8 +114,8 @@ final class DelayQueueDeclaration {
   }
 
   /**
-   * Keeps using the quorum queue when no substitute is possible. Each renewal then fetches a
-   * message.
+   * Keeps using the quorum queue when no substitute is possible. Restarting its expiry timer then
+   * requires fetching a message.
    */
   private Target keepQuorumQueue(String name, boolean renewed, String reason)
       throws BrokerException {

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * the task thread.
  */
 final class DelayQueues {
-  /** How long a queue outlives its last declaration, in addition to its delay. */
+  /** The time that is added to a queue's delay to give its {@code x-expires}. */
   private static final long EXPIRY_MARGIN_MS = Duration.ofHours(2).toMillis();
 
   /** The time after which a queue is redeclared before the next message. */

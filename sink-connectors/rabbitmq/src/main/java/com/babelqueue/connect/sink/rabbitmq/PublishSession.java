@@ -43,7 +43,10 @@ final class PublishSession {
   private final Topology topology;
   private final Routing routing;
 
-  /** Whether the broker closed the channel for a publish without permission. Any thread. */
+  /**
+   * Whether the broker closed the channel because the user lacked permission for a publish. Set by
+   * any thread.
+   */
   private volatile boolean closedByForbiddenRoute;
 
   /** Why the broker has blocked the connection, or null. Written by the client's thread. */
@@ -184,7 +187,8 @@ final class PublishSession {
             .propertySettings()
             .addTo(RabbitMqProperties.write(projected, message.properties()), message);
     if (message.delay() != null && config.delayMode().usesQueues()) {
-      // An expiration would end the delay early, and RabbitMQ removes it on dead-lettering anyway.
+      // An expiration would end the delay early, and RabbitMQ removes the expiration on
+      // dead-lettering anyway.
       return properties.builder().expiration(null).build();
     }
     if (route.delayMs() == null) {
@@ -203,7 +207,7 @@ final class PublishSession {
     Optional<String> refusal = failures.forbidden(failure).filter(this::isChosenByRecords);
     refusal.ifPresent(forbidden::add);
     // Never clear the flag: the task thread and the client's thread may both handle the shutdown,
-    // and only the first finds the forbidden messages.
+    // and only the first of them finds the forbidden messages.
     closedByForbiddenRoute |= refusal.isPresent() && channel.unconfirmed().forbidden(refusal.get());
     if (closedByForbiddenRoute) {
       return failures.inUse(

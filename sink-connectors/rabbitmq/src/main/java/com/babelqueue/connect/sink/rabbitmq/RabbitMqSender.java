@@ -30,7 +30,7 @@ final class RabbitMqSender implements Sender {
   private final DelayQueues delayQueues;
   private final ForbiddenRoutes forbidden;
 
-  /** Null while closed. */
+  /** The connection, or null while closed. */
   private @Nullable Connection connection;
 
   private @Nullable PublishSession session;

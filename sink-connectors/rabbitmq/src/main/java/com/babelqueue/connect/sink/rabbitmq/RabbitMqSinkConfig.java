@@ -97,7 +97,10 @@ public final class RabbitMqSinkConfig extends SinkConfig {
                   + " A record that would exceed this limit is dead-lettered."
                   + " With rabbitmq.delay=queue, an unused queue is deleted after its delay plus about two hours.");
 
-  /** The default is RabbitMQ's own default limit before version 4, which lowered it to 16 MiB. */
+  /**
+   * The message size limit. Its default is that of RabbitMQ before version 4; version 4 lowered the
+   * broker's default to 16 MiB.
+   */
   private static final Setting<Integer> MAX_MESSAGE_BYTES =
       Setting.integer(
               "rabbitmq.max.message.bytes",
@@ -178,8 +181,8 @@ public final class RabbitMqSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns the routing key's template, or null without an exchange. A key without a binding blocks
-   * only its own messages.
+   * Returns the routing key's template, or null without an exchange. A routing key without a
+   * binding blocks only the messages with that key.
    */
   @Override
   public @Nullable NameTemplate route() {

@@ -28,12 +28,12 @@ final class Routing {
 
   private final RabbitMqSinkConfig config;
 
-  /** Null in a preview, which declares nothing. */
+  /** The topology, or null in a preview, which declares nothing. */
   private final @Nullable Topology topology;
 
   private final boolean drops;
 
-  /** Null if all routing keys are allowed. */
+  /** The allowed routing keys, or null if all are allowed. */
   private final @Nullable AllowedNames routingKeys;
 
   Routing(RabbitMqSinkConfig config, @Nullable Topology topology) {

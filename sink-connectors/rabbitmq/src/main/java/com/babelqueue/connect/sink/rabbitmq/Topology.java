@@ -106,7 +106,7 @@ final class Topology {
     }
   }
 
-  /** Records that a queue was deleted or has expired. Any thread. */
+  /** Records that a queue was deleted or has expired. Callable from any thread. */
   void markMissing(String queue) {
     if (gone.size() < MAX_KNOWN) {
       gone.add(queue);

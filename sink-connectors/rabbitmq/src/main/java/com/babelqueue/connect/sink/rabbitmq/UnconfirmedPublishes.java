@@ -57,7 +57,8 @@ final class UnconfirmedPublishes {
       Map.Entry<Long, Publish> nearest = null;
       int fewest = Integer.MAX_VALUE;
       for (Map.Entry<Long, Publish> entry : publishes.tailMap(lastReturned, false).entrySet()) {
-        // A plugin may have added a header, so the closest match counts, even if it is not equal.
+        // A plugin may have added a header, so choose the publish with the most similar properties,
+        // even if they differ.
         int differences =
             entry.getValue().is(message)
                 ? entry.getValue().differences(message.getProperties())
@@ -153,8 +154,8 @@ final class UnconfirmedPublishes {
     private final BasicProperties properties;
 
     /**
-     * Why the message was returned, or null. Guarded by the lock, and after removal read by the
-     * client's thread.
+     * Why the message was returned, or null. Guarded by the lock until the publish is removed from
+     * the map; the client's thread then reads it.
      */
     private @Nullable String returned;
 

@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If Redis has no offset for a queue, or this class no longer tracks the queue, the rewind
  * position is unknown. Then only the <i>recent</i> records are resent, those of the last one or two
- * {@link #WINDOW}s, since a failover loses only recent writes. If older offsets are missing too, no
- * failover is the cause, and nothing is resent.
+ * {@link #WINDOW}s, since a failover loses only recent writes. If older offsets are missing too,
+ * the cause is not a failover, and nothing is resent.
  *
  * <p>A checkpoint, stored in the committed offset's metadata, is {@code redis/1 <partition id>
- * <recent from> <forgotten up to>}, then {@code <queue>:<first>:<last>} for the most recently
- * written queues, newest first, with URL-encoded names.
+ * <first recent offset> <highest offset of an untracked queue>}, then {@code
+ * <queue>:<first>:<last>} for the most recently written queues, newest first, with URL-encoded
+ * names.
  */
 final class ConfirmedOffsets {
   static final Duration WINDOW = Duration.ofMinutes(10);
@@ -45,7 +46,7 @@ final class ConfirmedOffsets {
 
   /**
    * The most characters for a checkpoint's partition id and queue list on Event Hubs. Event Hubs
-   * limits offset metadata to 1,024 characters, which must also hold a stall report.
+   * limits offset metadata to 1,024 characters, and the metadata must also hold a stall report.
    */
   private static final int MAX_CHARACTERS_ON_EVENT_HUBS = 300;
 
@@ -71,8 +72,8 @@ final class ConfirmedOffsets {
   private long windowBegan;
 
   /**
-   * Parses the checkpoint of the partition's previous owner. Offsets from the committed offset on
-   * are ignored, since those records are resent anyway.
+   * Parses the checkpoint of the partition's previous owner. Offsets at or above the committed
+   * offset are ignored, since those records are resent anyway.
    *
    * @param inUse whether the connector still writes to a queue
    * @throws IllegalArgumentException if the checkpoint is damaged or of another version

@@ -47,9 +47,9 @@ final class LaravelPush extends ListPush {
   }
 
   /**
-   * Returns the job to push: a Laravel job or an envelope. It adds {@code attempts} if that is
-   * missing, as in jobs of Laravel's SQS driver. Without that member, a Laravel worker fails to
-   * increment it after popping the job, and loses the job.
+   * Returns the job to push: a Laravel job or an envelope. The member {@code attempts} is added if
+   * it is missing, as in jobs of Laravel's SQS driver. Without that member, a Laravel worker fails
+   * to increment it after popping the job, and loses the job.
    *
    * @return null if the body is not a JSON object with a job name
    */

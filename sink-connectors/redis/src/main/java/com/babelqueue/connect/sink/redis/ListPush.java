@@ -107,10 +107,7 @@ class ListPush {
     to.sendCommand(command());
   }
 
-  /**
-   * Returns the argument count of the largest command written, counting only the messages'
-   * arguments.
-   */
+  /** Returns how many arguments the messages take up in the largest command written. */
   int largestCommand() {
     return arguments();
   }
@@ -134,9 +131,9 @@ class ListPush {
    *
    * @param fixed whether the list's name is fixed, so that an unusable list is a misconfiguration
    *     and not the record's fault
-   * @throws BrokerException on a refusal that no record caused; nothing is reported
+   * @throws BrokerException on a refusal that no record caused; no outcome is reported
    * @throws JedisAskDataException if the list's slot is migrating to another node, where the push
-   *     must be repeated; nothing is reported
+   *     must be repeated; no outcome is reported
    * @throws redis.clients.jedis.exceptions.JedisException if the connection is lost
    */
   void settle(boolean fixed, RedisFailures failures) throws BrokerException {

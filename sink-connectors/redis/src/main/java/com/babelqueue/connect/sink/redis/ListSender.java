@@ -46,13 +46,13 @@ final class ListSender implements Sender {
   private final RequestLimit limit = new RequestLimit();
   private final TransactionSupport transactions;
 
-  /** Null while closed. */
+  /** The connections, or null while closed. */
   private @Nullable NodeConnections nodes;
 
   /** The deduplication state; null while closed or without deduplication. */
   private OncePush.@Nullable Once once;
 
-  /** Null without deduplication. */
+  /** The loss detection, or null without deduplication. */
   private final @Nullable OffsetAudit audit;
 
   /**

@@ -140,7 +140,10 @@ final class OffsetAudit implements LossDetection {
     }
   }
 
-  /** Returns a partition's confirmed offsets, or null if this task does not own the partition. */
+  /**
+   * Returns a partition's confirmed offsets, or null if this task does not own the partition or has
+   * not yet read its checkpoint.
+   */
   @Nullable ConfirmedOffsets of(TopicPartition partition) {
     return partitions.get(partition);
   }

@@ -28,11 +28,12 @@ class OncePush extends ListPush {
   private static final EscapingLogger LOG = EscapingLogger.of(OncePush.class);
 
   /**
-   * The Lua script. Its arguments are the push command, the confirmed offsets, and for each element
-   * its partition (empty without exactly-once), offset, argument count and arguments. If the server
-   * has lost a confirmed offset, the script pushes nothing, since a push would hide the gap from
-   * {@link OffsetAudit}. The script returns the number of skipped elements. It returns errors
-   * rather than throwing them, since the text of thrown errors varies by server version.
+   * The Lua script that pushes the elements. Its arguments are the push command, the confirmed
+   * offsets, and for each element its partition (empty without exactly-once), offset, argument
+   * count and arguments. If the server has lost a confirmed offset, the script pushes nothing,
+   * since a push would hide the gap from {@link OffsetAudit}. The script returns the number of
+   * skipped elements. It returns errors rather than throwing them, since the text of thrown errors
+   * varies by server version.
    */
   private static final byte[] SCRIPT =
       """

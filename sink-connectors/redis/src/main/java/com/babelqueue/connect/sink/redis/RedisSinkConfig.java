@@ -41,7 +41,7 @@ public final class RedisSinkConfig extends SinkConfig {
                   + " Leaving it out is not the same as setting true: if unset, only BabelQueue"
                   + " envelopes are framed.");
 
-  /** The default is that of the server's {@code proto-max-bulk-len}. */
+  /** The element size limit. Its default is that of the server's {@code proto-max-bulk-len}. */
   static final Setting<Integer> MAX_ELEMENT_BYTES =
       Setting.integer("redis.max.element.bytes", 512 * 1024 * 1024, Range.atLeast(1024))
           .low(

@@ -49,7 +49,10 @@ final class StreamPush extends OncePush {
             .toList();
   }
 
-  /** Whether a message's headers or fields exceed {@link #MAX_HEADERS}. */
+  /**
+   * Whether a message has more than {@link #MAX_HEADERS} headers or, if it has a {@code
+   * redis.layout} header, more than that many entry fields besides the first.
+   */
   static boolean hasTooManyFields(OutboundMessage message, String bodyField) {
     return message.header(EntryFields.HEADER) == null
         ? message.headers().size() > MAX_HEADERS

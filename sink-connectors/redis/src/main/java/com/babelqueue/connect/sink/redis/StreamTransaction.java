@@ -127,7 +127,7 @@ final class StreamTransaction {
   }
 
   /**
-   * Evaluates the replies of a transaction that began; see {@link #read}.
+   * Evaluates the replies after the server accepted MULTI; see {@link #read}.
    *
    * @param refusal the first error while the entries were queued
    * @param results the reply to EXEC
@@ -157,8 +157,8 @@ final class StreamTransaction {
   }
 
   /**
-   * Whether an EXEC error would fail the fallback Lua script too. NOPERM would not, since the
-   * script needs no EXEC.
+   * Whether the cause of an EXEC error would also make the fallback Lua script fail. NOPERM would
+   * not, since the script needs no EXEC.
    */
   private static boolean namesState(JedisDataException ofExec) {
     String code = RedisFailures.code(ofExec);

@@ -110,7 +110,7 @@ final class TransactionSupport {
   /**
    * Limits the size of transactions after a connection loss. Newer servers count a transaction,
    * unlike a script's arguments, towards {@code client-query-buffer-limit}, and close the
-   * connection without an error reply if it is exceeded.
+   * connection without an error reply if that limit is exceeded.
    */
   void lost(String stream, long bytes) {
     if (bytes > largest && !limited) {

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * record fails the task.
  *
  * <p>The reporter returns a completed future both when there is nothing to write and when its
- * producer refused the record (CONNECT-17). With a dead-letter topic, Connect's JMX failure counter
- * tells a refusal from a success. Without JMX, an already completed future counts as a refusal, and
- * the record is reported again, which may duplicate its dead letter. A second refusal fails the
- * task.
+ * producer refused the record (CONNECT-17). With a dead-letter topic, this class uses Connect's JMX
+ * failure counter to distinguish a refusal from a success. Without JMX, an already completed future
+ * counts as a refusal, and the record is reported again, which may duplicate its dead letter. A
+ * second refusal fails the task.
  */
 final class ConnectErrorReporter implements ErrantRecordHandler {
 
@@ -139,7 +139,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
       // take() has already checked that there is a reporter.
       return Objects.requireNonNull(reporter).report(errant.record(), reason);
     } catch (RuntimeException e) {
-      // Connect's reporter throws where errors.tolerance=none.
+      // Connect's reporter throws if errors.tolerance=none.
       throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + remedy, e);
     }
   }

@@ -73,7 +73,10 @@ final class DeadLetterTopic implements ErrantRecordHandler {
         metrics.deadLettered);
   }
 
-  /** Returns the dead letter without the error details, as a fallback if they make it too large. */
+  /**
+   * Returns the dead letter without the error details, as a fallback for when those details make
+   * the dead letter too large.
+   */
   ProducerRecord<byte[], byte[]> asItWasRead(ErrantRecord errant) {
     CarriedRecord carried = RepublishedRecord.carry(errant.record());
     return carried.to(
@@ -83,7 +86,8 @@ final class DeadLetterTopic implements ErrantRecordHandler {
 
   /**
    * Adds the header that addresses a retry or redrive to this sink. The header is omitted if the
-   * record will return to a topic other than the consumed one, which this sink might not read.
+   * record will return to a work topic other than the one it came from, since this sink might not
+   * read that other topic.
    */
   void nameOwner(ProducerRecord<byte[], byte[]> record, WorkTopic work) {
     record.headers().remove(ContractHeaders.SINK);

@@ -35,7 +35,7 @@ public final class KafkaWrites {
 
   private final String task;
 
-  /** Null if the connector itself writes nothing to Kafka. */
+  /** The writer, or null if the connector itself writes nothing to Kafka. */
   private final @Nullable RecordWriter writer;
 
   private final OutcomeQueue outcomes;

@@ -25,7 +25,9 @@ final class TopicWrites {
   private int inFlight;
   private boolean held;
 
-  /** The monotonic time in ns at which the backoff ends; meaningless unless held. */
+  /**
+   * The monotonic time in ns at which the backoff ends; meaningless unless {@link #held} is true.
+   */
   private long heldUntil;
 
   TopicWrites(String task, String name, Backoff backoff) {

@@ -119,7 +119,7 @@ public final class HeaderMapper {
       String name = header.key();
       if (bookkeeping.contains(name) && filter.carries(name) && isOfSender(name, record)) {
         // The original producer set a header with the name of a source's metadata header. Keep the
-        // first value, since the source appends its own after the producer's.
+        // first value, since the source appends its header after the producer's.
         last.putIfAbsent(name, new NativeHeader(name, plain(header.value(), false)));
         continue;
       }

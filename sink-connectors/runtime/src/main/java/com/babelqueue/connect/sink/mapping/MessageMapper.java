@@ -150,7 +150,7 @@ public final class MessageMapper {
     } catch (DataException e) {
       metrics.poison.increment();
       RecordError error = new RecordError(RecordError.VALUE_TYPE, String.valueOf(e.getMessage()));
-      // Without bytes, poison.policy=forward acts like dead-letter.
+      // There are no bytes to forward, so poison.policy=forward dead-letters the record.
       return poisonPolicy == PoisonPolicy.FAIL
           ? fatal(error)
           : new MessageMappingResult.Errant(error);
@@ -173,8 +173,8 @@ public final class MessageMapper {
   }
 
   /**
-   * Whether a source created this null-valued record from a message without a body, so that it is
-   * no deletion.
+   * Whether a source created this null-valued record from a message without a body, so that the
+   * record is not a tombstone.
    */
   private boolean hadNoBody(SinkRecord record) {
     return format != MessageFormat.BABELQUEUE

@@ -18,8 +18,8 @@ final class PlainJson {
     try {
       Object value = PlainData.of(record.valueSchema(), record.value());
       if (RawBody.isData(record.value()) && !RawBody.isData(value)) {
-        // A top-level timestamp or union is still sent as JSON, and a null union is not a
-        // tombstone.
+        // If the whole value is a timestamp or a union, still send it as JSON. A union that holds
+        // null becomes JSON null, not a tombstone.
         value =
             new PayloadText.Fragment(
                 (value == null ? "null" : PayloadText.of(value)).getBytes(UTF_8));

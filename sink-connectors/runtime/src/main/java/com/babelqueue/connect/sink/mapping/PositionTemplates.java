@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Renders the templates of ids, properties and headers, keeping {@code
  * ${topic}-${partition}-${offset}} unique when transforms merge topics (SINK-7). If a template has
  * {@code ${offset}}, its {@code ${topic}} is the name before the transforms. The transformed name
- * is kept where it is unambiguous, since consumers have already stored ids that contain it.
+ * is kept where it is unambiguous, since consumers have already stored ids that contain that name.
  * Immutable.
  */
 final class PositionTemplates {
@@ -29,7 +29,10 @@ final class PositionTemplates {
    */
   private final List<String> workTopics;
 
-  /** For each topic name, the work topics that have that name or that transforms route to it. */
+  /**
+   * Maps a topic name to the work topics whose records can have that name, before or after the
+   * transforms.
+   */
   private final Map<String, Set<String>> topicsByName = new HashMap<>();
 
   PositionTemplates(SinkConfig config) {

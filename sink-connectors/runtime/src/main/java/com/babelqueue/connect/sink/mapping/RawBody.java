@@ -39,8 +39,8 @@ public final class RawBody {
   }
 
   /**
-   * Returns the body: bytes unchanged, text as UTF-8, and anything else as JSON with its members in
-   * order.
+   * Returns the body: bytes unchanged, text as UTF-8, and anything else as JSON, keeping the order
+   * of its members.
    *
    * @param record must have a value
    * @throws org.apache.kafka.connect.errors.DataException if the value has no JSON form

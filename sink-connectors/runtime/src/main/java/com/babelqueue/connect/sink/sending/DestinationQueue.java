@@ -58,8 +58,8 @@ final class DestinationQueue {
   private long heldUntil;
 
   /**
-   * The highest sequence number sent before the last failure. Later messages wait until all up to
-   * it are confirmed.
+   * The highest sequence number sent before the last failure. Later messages wait until all
+   * messages up to this number are confirmed.
    */
   private long recoverUpTo = NOT_RECOVERING;
 
@@ -71,7 +71,7 @@ final class DestinationQueue {
 
   /**
    * The monotonic time in ns of the first failure since the last confirmation; meaningless unless
-   * blocked.
+   * {@link #blocked} is true.
    */
   private long blockedSince;
 
@@ -174,7 +174,7 @@ final class DestinationQueue {
       return;
     }
     held = true;
-    // The failed message no longer counts in inFlight.
+    // Add one, since inFlight no longer includes the failed message.
     window.failed(inFlight + 1);
     if (!progressing) {
       heldUntil = now + backoff.next().toNanos();
@@ -191,8 +191,8 @@ final class DestinationQueue {
   }
 
   /**
-   * Whether the destination refuses messages, is still recovering from a failure (as a nearly full
-   * queue is), or does not respond.
+   * Whether the destination refuses messages, is still recovering from a failure (which is typical
+   * of a nearly full queue), or does not respond.
    */
   boolean isBlocked(long now) {
     return blocked

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class DuplicateDetection {
   private static final EscapingLogger LOG = EscapingLogger.of(DuplicateDetection.class);
 
-  /** Null without an idempotency store. */
+  /** The deduplicator, or null without an idempotency store. */
   private final @Nullable Deduplicator<PendingMessage> deduplicator;
 
   private final StoreRetries store;

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class InFlightSends {
   private static final long MAX_USED_PER_FREE = 3;
 
-  /** How many timeouts a confirmation may take while the connection is known to be alive. */
+  /**
+   * The factor by which the confirmation timeout is extended while the connection is known to be
+   * alive.
+   */
   private static final int TIMEOUT_FACTOR_WHILE_ALIVE = 10;
 
   private final int maxMessages;
@@ -52,7 +55,7 @@ final class InFlightSends {
     this.metrics = metrics;
   }
 
-  /** Whether a message of this size may be sent now; a single one always may. */
+  /** Whether a message of this size may be sent now; always true if nothing is in flight. */
   boolean hasCapacityFor(int size) {
     return attempts.isEmpty()
         || (attempts.size() < maxMessages

@@ -28,8 +28,8 @@ public final class PendingMessage {
   int endings;
 
   /**
-   * The monotonic time in ns when a connection first ended with only this message in flight. It
-   * restarts whenever {@link Suspects} tries a later message first.
+   * The monotonic time in ns when a connection first ended with only this message in flight. {@link
+   * Suspects} resets this time whenever it tries a later message first.
    */
   @Nullable Long failingSince;
 

@@ -14,7 +14,6 @@ final class RateLimit {
     this.filledAt = now;
   }
 
-  /** How many messages may be sent now. */
   int available(long now) {
     tokens = Math.min(perSecond, tokens + (now - filledAt) / 1e9 * perSecond);
     filledAt = now;

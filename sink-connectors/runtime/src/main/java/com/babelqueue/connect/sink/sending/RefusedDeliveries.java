@@ -58,8 +58,8 @@ final class RefusedDeliveries {
   }
 
   /**
-   * Handles throttling. A dynamically routed record is given up only if other destinations accept
-   * messages meanwhile, since the whole broker may be throttled.
+   * Handles throttling. A dynamically routed record goes to a retry or dead-letter topic only if
+   * other destinations accept messages meanwhile, since the whole broker may be throttled.
    */
   void busy(PendingMessage pending, String reason) {
     metrics.retried.increment();
@@ -93,7 +93,7 @@ final class RefusedDeliveries {
             pending.message.attempts(),
             HeaderText.last(pending.record.headers(), ContractHeaders.ATTEMPTS));
     // On the last attempt, the grace period is the previous retry delay: a queue that accepted
-    // messages in that time is only slow.
+    // messages in that time is slow rather than unavailable.
     return attempts < Math.max(1, maxAttempts - 1)
         ? MIN_GRACE_NANOS
         : Math.max(MIN_GRACE_NANOS, tiers.delay(tiers.afterFailure(attempts - 1)).toNanos());

@@ -160,7 +160,7 @@ public final class SendPipeline {
     return queues.backlog().plus(duplicates.waitingMessages(), duplicates.waitingBytes());
   }
 
-  /** See {@link DestinationQueues#blocked}. */
+  /** Returns the backlog of {@linkplain DestinationQueues#blocked blocked} destinations. */
   public Backlog blocked() {
     return queues.blocked(ticker.getAsLong());
   }

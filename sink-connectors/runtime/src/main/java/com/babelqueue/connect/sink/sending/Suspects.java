@@ -66,7 +66,8 @@ final class Suspects {
   private void beginTrial(PendingMessage first, long now) {
     List<PendingMessage> waiting = queues.select(pending -> haveOneDestination(pending, first));
     waiting.sort(Comparator.comparingLong(pending -> pending.sequence));
-    // Each failed trial skips twice as many messages, since several in a row may be at fault.
+    // After a failed trial, skip twice as many messages, since several consecutive messages may be
+    // at fault.
     int count = Math.max(1, Math.min(2 * first.skippedInTrial, waiting.size() - 1));
     List<PendingMessage> passed = waiting.subList(0, count);
     if (!passed.stream().allMatch(pending -> mayBeOvertaken.test(pending.message))) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record HeaderTemplate(String name, String text, NameTemplate template) {
 
-  /** Defined as a string, since an entry of a Connect list cannot contain a comma. */
+  /** The setting is a string, since an entry of a Connect list cannot contain a comma. */
   public static final Setting<String> SETTING =
       Setting.text(
               "headers.set", "", ValueCheck.ofText("name=template, ...", HeaderTemplate::parse))

@@ -69,7 +69,8 @@ public final class MessageDelay {
   }
 
   private static void check(String key, String text) {
-    // Render each variable as a digit, so that a stray unit, as in ${header.wait}s, is refused too.
+    // Render each variable as a digit, so that a template with a unit, such as ${header.wait}s, is
+    // refused.
     if (text.startsWith("-")
         || millis(NameTemplate.parse(key, text, TemplateVariables.ALL).render("1")) == UNREADABLE) {
       throw new ConfigException(key, text, "must be " + FORM);

@@ -105,7 +105,7 @@ final class BatchSend {
 
   private void fill(ServiceBusMessageBatch batch) {
     // Do not count the bytes that the SDK reserves in an empty batch: on a link for large messages,
-    // they alone exceed maxBytes.
+    // those bytes alone exceed maxBytes.
     long limit = (long) batch.getSizeInBytes() + maxBytes;
     for (Outgoing next = group.peek(); next != null; next = group.peek()) {
       boolean first = messages.isEmpty();

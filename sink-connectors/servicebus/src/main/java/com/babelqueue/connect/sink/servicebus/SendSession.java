@@ -94,12 +94,16 @@ final class SendSession implements AutoCloseable {
     run(this::startBatches);
   }
 
-  /** Gives the messages that are not yet in a batch back to the engine. Any thread. */
+  /**
+   * Gives the messages that are not yet in a batch back to the engine. Callable from any thread.
+   */
   void returnUnsent() {
     run(sends::returnUnsent);
   }
 
-  /** Runs an action on the session's thread, unless the session is closed. Any thread. */
+  /**
+   * Runs an action on the session's thread, unless the session is closed. Callable from any thread.
+   */
   void run(Runnable work) {
     try {
       thread.execute(() -> runOrEnd(work));

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceBusSender implements Sender {
   /**
-   * The cap on the send timeout, so that {@link #MAX_TIMEOUT_FACTOR} times as many ms still fit an
-   * AMQP link's 32-bit timeout.
+   * The maximum send timeout. Multiplied by {@link #MAX_TIMEOUT_FACTOR}, its value in ms must still
+   * fit an AMQP link's 32-bit timeout.
    */
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 

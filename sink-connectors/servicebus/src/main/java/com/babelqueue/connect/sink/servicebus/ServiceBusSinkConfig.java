@@ -70,8 +70,8 @@ public final class ServiceBusSinkConfig extends SinkConfig {
           .low("Reply to", "The ReplyTo field of each message: the address for replies.");
 
   /**
-   * The maximum is the Premium tier's batch limit, which is lower than its limit for a single
-   * message.
+   * The batch size limit. Its maximum is the Premium tier's batch limit, which is lower than that
+   * tier's limit for a single message.
    */
   static final Setting<Integer> BATCH_BYTES =
       Setting.integer("servicebus.batch.bytes", 1024 * 1024, Range.between(1024, 1024 * 1024))
@@ -81,7 +81,8 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                   + " KB on the Standard tier). A larger message is sent alone.");
 
   /**
-   * The default sustains throughput at about 20 ms latency when every message has its own session.
+   * The number of parallel batches. The default sustains throughput at about 20 ms latency when
+   * every message has its own session.
    */
   static final Setting<Integer> SEND_CONCURRENCY =
       Setting.integer("servicebus.send.concurrency", 64, Range.between(1, 1_000))

@@ -45,7 +45,8 @@ final class Batch {
 
   /**
    * Whether another group may join the batch. On a high-throughput FIFO queue a group joins only if
-   * it fits completely, since each call counts against the quota of the group's SQS partition.
+   * all its waiting messages fit, since each call counts against the quota of the group's SQS
+   * partition.
    */
   private boolean accepts(GroupedSends<BatchEntry>.Group group) {
     return hasCapacityFor(group.peek())

@@ -129,7 +129,7 @@ final class EntryFactory {
     }
     SqsProjection plain = SqsProjection.ofRaw(headers);
     // Do not pack if only the original message id was dropped: SQS allows ten attributes, so
-    // bq-packed would displace one that the consumer needs.
+    // bq-packed would displace an attribute that the consumer needs.
     boolean suffices =
         plain.dropped().isEmpty() || (config.packsRawByDefault() && plain.dropsOnlyTheId());
     return !packs || (suffices && encoded == null)

@@ -47,7 +47,7 @@ final class SqsSender implements Sender {
 
   private int timeoutFactor = 1;
 
-  /** Null while closed. */
+  /** The session, or null while closed. */
   private @Nullable Session session;
 
   SqsSender(SqsSinkConfig config, Clock clock) {

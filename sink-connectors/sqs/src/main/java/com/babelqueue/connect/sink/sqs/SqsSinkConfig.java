@@ -72,14 +72,17 @@ public final class SqsSinkConfig extends SinkConfig {
                   + " ordinary messages (message.format raw or auto) are packed where needed, and"
                   + " envelopes are not.");
 
-  /** The maximum is SQS's limit for all messages of a batch together. */
+  /** The batch size limit. Its maximum is SQS's limit for all messages of a batch together. */
   static final Setting<Integer> BATCH_BYTES =
       Setting.integer("sqs.batch.bytes", QUEUE_DECIDES, Range.between(0, 1024 * 1024))
           .low(
               "Batch bytes",
               "The byte limit of a batch of up to ten messages, attributes included. 0 means the queue's MaximumMessageSize. A message above this limit is sent alone.");
 
-  /** The default allows about 30,000 messages a second at 20 ms a call. */
+  /**
+   * The number of sending threads. The default allows about 30,000 messages a second at 20 ms a
+   * call.
+   */
   static final Setting<Integer> SEND_THREADS =
       Setting.integer("sqs.send.threads", 64, Range.between(1, 256))
           .low(
