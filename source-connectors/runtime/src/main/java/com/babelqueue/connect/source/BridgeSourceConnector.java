@@ -73,8 +73,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   /**
    * Checks combinations of settings. Called only when every key is valid by itself.
    *
-   * @param parsed the settings
-   * @param problems takes one message per key at fault
+   * @param problems receives one error message for each invalid key
    */
   protected abstract void crossCheck(SourceConfig parsed, ConfigErrors problems);
 
@@ -137,7 +136,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
    * Asks the broker how many consumers would share each queue's messages with this source, for the
    * default {@link #describeQueues}. Any thread.
    *
-   * @return by queue, omitting unknown counts; empty by default
+   * @return the consumer counts by queue, omitting unknown counts; empty by default
    */
   protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
     return Map.of();
@@ -146,8 +145,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   /**
    * Adds the broker's facts about each queue to the survey, keyed as in {@link
    * SourceConfig#queues}. Must not modify the broker. Only the CLI's {@code check} and {@code
-   * apply} trigger it; a failure leaves the survey incomplete. By default it adds depths and
-   * consumer counts. Any thread.
+   * apply} trigger this method; a failure leaves the survey incomplete. By default it adds depths
+   * and consumer counts. Any thread.
    */
   protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
     countConsumers(parsed)
@@ -159,7 +158,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
   /**
    * Runs the queue checks that are too costly for validation, and reports {@link PluginFindings}.
-   * Called like {@link #describeQueues}; does nothing by default.
+   * Called just before {@link #describeQueues}; does nothing by default.
    */
   protected void surveyQueues(SourceConfig parsed) throws BrokerException {}
 
@@ -285,8 +284,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Adds the total queue depth to a validation. Any worker can measure it, even if the task's
-   * worker is down.
+   * Adds the total queue depth to a validation. Any worker can measure the depth, even if the
+   * task's worker is down.
    */
   private Config withDepth(Config checked, SourceConfig parsed) {
     List<ConfigValue> values = new CopyOnWriteArrayList<>(checked.configValues());

@@ -46,8 +46,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   private static final Duration LONG_START = Duration.ofSeconds(10);
 
   /**
-   * How long {@code poll} may block in at-least-once mode. Short, since {@code stop} cannot wake
-   * it.
+   * How long {@code poll} may block in at-least-once mode. The wait is short, since {@code stop}
+   * cannot interrupt it.
    */
   private static final Duration POLL_WAIT = Duration.ofMillis(500);
 
@@ -94,11 +94,11 @@ public abstract class BridgeSourceTask extends SourceTask {
    */
   private volatile @Nullable Thread poller;
 
-  /** Creates a connector of this broker, which parses settings and finds queues for the task. */
+  /** Creates this broker's connector. The task uses it to parse settings and find queues. */
   protected abstract BridgeSourceConnector connector();
 
   /**
-   * Returns the broker's binding, which maps the envelope contract to its native fields.
+   * Returns the broker's binding, which maps the envelope contract to the broker's native fields.
    *
    * @param config the settings, as {@link BridgeSourceConnector#configure} made them
    */

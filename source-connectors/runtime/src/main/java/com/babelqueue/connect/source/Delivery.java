@@ -206,8 +206,8 @@ public final class Delivery {
   }
 
   /**
-   * A key shared by one queue's messages that must stay in order; null for other messages. See
-   * {@link DeliveryBuilder#orderedGroup}.
+   * A key that identifies the message's queue and ordered group; null if the message is in no
+   * ordered group. See {@link DeliveryBuilder#orderedGroup}.
    */
   public @Nullable String orderedGroup() {
     return orderedGroup;
@@ -246,7 +246,7 @@ public final class Delivery {
 
   /**
    * Whether the message is too near its delivery limit to be requeued. The last quarter of the
-   * limit is reserved for crashes, restarts and lost connections.
+   * limit is reserved for redeliveries after crashes, restarts and lost connections.
    */
   public boolean isNearDeliveryLimit() {
     return isNearDeliveryLimit(0);

@@ -73,7 +73,7 @@ public final class DeliveryBuilder {
   /**
    * Marks the body as incomplete. The message is never acknowledged as delivered.
    *
-   * @param reason for the log and for dead-lettering; never the payload
+   * @param reason the cause, for the log and for dead-lettering; must not contain the payload
    */
   public DeliveryBuilder incomplete(String reason) {
     this.whole = false;
@@ -83,7 +83,7 @@ public final class DeliveryBuilder {
   /**
    * Marks the body as complete but unreadable.
    *
-   * @param reason for the log and the dead letter; never the payload
+   * @param reason the cause, for the log and the dead letter; must not contain the payload
    */
   public DeliveryBuilder unreadable(String reason) {
     this.fault = reason;
@@ -114,8 +114,8 @@ public final class DeliveryBuilder {
   }
 
   /**
-   * Sets the broker's redelivered flag. Needed without an {@link #identity}: among messages with
-   * equal content, only a flagged message can be in Kafka already.
+   * Sets the broker's redelivered flag. The flag is needed if there is no {@link #identity}: among
+   * messages with equal content, only a flagged message can be in Kafka already.
    */
   public DeliveryBuilder redelivered(boolean again) {
     this.redelivered = again;
@@ -158,7 +158,9 @@ public final class DeliveryBuilder {
     return this;
   }
 
-  /** Sets the broker metadata, under names with the broker's prefix; the list is not copied. */
+  /**
+   * Sets the broker metadata, whose names must have the broker's prefix; the list is not copied.
+   */
   public DeliveryBuilder metadata(List<NativeHeader> all) {
     this.metadata = all;
     return this;
@@ -171,8 +173,8 @@ public final class DeliveryBuilder {
 
   /**
    * Sets the message group or key whose order the broker guarantees; null for none. While this
-   * message awaits a retry, later ones of the group wait, unless other messages need the in-flight
-   * capacity.
+   * message awaits a retry, later messages of the group wait too, unless other messages need the
+   * in-flight capacity.
    */
   public DeliveryBuilder orderedGroup(@Nullable String name) {
     this.orderedGroup = name;
@@ -181,8 +183,8 @@ public final class DeliveryBuilder {
 
   /**
    * Sets a FIFO group or session: an {@link #orderedGroup} in which no message may overtake one
-   * that awaits a retry. Meanwhile the broker must stop delivering its group, by itself or after
-   * {@link Receiver#pauseGroup}. Each message needs an {@link #identity}.
+   * that awaits a retry. During that wait the broker must stop delivering the group's messages, by
+   * itself or after {@link Receiver#pauseGroup}. Each message needs an {@link #identity}.
    */
   public DeliveryBuilder lockedGroup(@Nullable String name) {
     this.groupLocked = name != null;
@@ -195,7 +197,6 @@ public final class DeliveryBuilder {
     return this;
   }
 
-  /** Sets {@link Delivery#versionField}; null when absent. */
   public DeliveryBuilder versionField(@Nullable Object value) {
     this.versionField = value;
     return this;

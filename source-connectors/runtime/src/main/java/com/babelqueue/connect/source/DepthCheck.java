@@ -4,8 +4,8 @@ import com.babelqueue.connect.broker.BrokerException;
 import java.util.Map;
 
 /**
- * Asks a broker how many messages wait in a source's queues, without taking any. It may keep its
- * client between runs, and is closed after a failure. For one thread.
+ * Asks a broker how many messages wait in a source's queues, without taking any. The check may keep
+ * its client between runs, and is closed after a failure. Not thread-safe.
  */
 @FunctionalInterface
 public interface DepthCheck extends AutoCloseable {

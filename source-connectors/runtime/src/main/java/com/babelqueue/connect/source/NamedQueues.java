@@ -6,8 +6,8 @@ import java.util.Map;
 
 /**
  * Distinguishes the queues that a connector names from those that its wildcards match, since a
- * receiver gets both in one list. A receiver may create a named queue, but never a match
- * (SOURCE-11). Stateless.
+ * receiver gets both in one list. A receiver may create a named queue, but never a queue that a
+ * wildcard matched (SOURCE-11). Stateless.
  */
 public final class NamedQueues {
   /** The internal setting in which a task with wildcards lists its named queues. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Previews one sample: maps it, and passes its records to the command line, which runs the
  * transforms and converters. The command line returns an outcome for each record: {@code dropped},
  * {@code failed} or {@code written}. For {@code written}, the entry {@code transformed} is the
- * transforms' output, and {@code record} is what Kafka would get. For one thread.
+ * transforms' output, and {@code record} is what Kafka would get. Not thread-safe.
  */
 final class PreviewedDelivery {
   private final Delivery delivery;

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The base of receivers whose thread-safe client blocks in its receive call (long polling).
  * Separate threads pull, so waiting for messages never delays a settlement, and the next pull
- * overlaps with settling the last. Each queue has one thread, and up to {@link #extraPulls} threads
- * are added while pulls return full batches and credit is left.
+ * overlaps with settling the previous pull's messages. Each queue has one thread, and up to {@link
+ * #extraPulls} threads are added while pulls return full batches and credit is left.
  *
  * <p>If the broker can report which of many queues have messages, {@link #pullThreads} may be fewer
  * than the queues. The threads then take turns on queues with messages, and one more thread polls
@@ -104,10 +104,10 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
 
   /**
    * Returns those of the idle queues that have messages, without receiving any or waiting. Every
-   * queue is still pulled occasionally, so omitting one only delays its messages.
+   * queue is still pulled occasionally, so omitting a queue only delays its messages.
    *
-   * @throws BrokerException on an outage, but not if only one queue fails; its next pull reports
-   *     that
+   * @throws BrokerException on an outage, but not if only one queue fails; that queue's next pull
+   *     reports the failure
    */
   protected Set<String> filled(List<String> idle) throws BrokerException {
     return Set.copyOf(idle);
@@ -123,7 +123,7 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
 
   /**
    * Called on the engine's thread with the deliveries that the engine takes. Deliveries still
-   * buffered when a connection is lost never get here. Does nothing by default.
+   * buffered when a connection is lost are never passed to this method. Does nothing by default.
    */
   protected void handedOver(List<Delivery> deliveries) {}
 

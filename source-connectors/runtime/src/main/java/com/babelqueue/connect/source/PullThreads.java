@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the pulls of a {@link PullReceiver} between an open and a close. Each pull that ends
- * starts the next. Thread-safe.
+ * Schedules the pulls of a {@link PullReceiver} between an open and a close. When a pull ends, it
+ * starts its queue's next pull. Thread-safe.
  */
 final class PullThreads {
   /**
@@ -59,7 +59,7 @@ final class PullThreads {
   /** Starts the long polls, or polls all idle queues together. */
   private final ExecutorService idleExecutor;
 
-  /** The number of pulls beyond one per queue. */
+  /** The number of extra pulls now running; see {@link PullReceiver#extraPulls}. */
   private final AtomicInteger extra = new AtomicInteger();
 
   /** Queues whose last pull was empty, until {@link #watch} adds them to its idle set. */
@@ -177,8 +177,8 @@ final class PullThreads {
       if (!adaptParallelism(pulls, slots, got.size())) {
         return;
       }
-      // Keep pulling a non-empty queue on this thread unless other queues need it, since switching
-      // threads costs a wakeup.
+      // Keep pulling a non-empty queue on this thread unless other queues need the thread, since
+      // switching threads costs a wakeup.
       if (takesTurns || got.isEmpty()) {
         beginNext(pulls, emptyPulls, got.size());
         return;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushReceiver.Session>
     extends QueueReceiver<C> {
   /**
-   * The flow control. Owned by the engine's thread, or guarded by this if settlement threads use it
-   * too.
+   * The flow control. Owned by the engine's thread, or guarded by this receiver's lock if
+   * settlement threads use it too.
    */
   protected final CreditAllocator<Q> credit;
 

@@ -54,7 +54,7 @@ public interface QueueListing {
   /**
    * Filters out dead-letter queues, for brokers that need one request per queue to recognize them.
    *
-   * @param found at least one queue
+   * @param found the queues to filter; never empty
    * @throws BrokerException when the broker is unavailable or denies the request
    */
   default List<String> withoutDeadLetters(SourceConfig config, List<String> found)
@@ -100,7 +100,8 @@ public interface QueueListing {
 
   /**
    * Whether the task stops reading queues that are no longer listed, even if {@link
-   * #showsEmptyQueues} is false. It drops them only when a new queue forces a reconnect anyway.
+   * #showsEmptyQueues} is false. The task drops those queues only when a new queue forces a
+   * reconnect anyway.
    */
   default boolean dropsMissingQueuesLater(SourceConfig config) {
     return false;

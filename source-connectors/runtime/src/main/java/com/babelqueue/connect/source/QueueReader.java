@@ -3,8 +3,9 @@ package com.babelqueue.connect.source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the tasks that read a queue. The number is per queue, not per task, so a task that takes
- * over the number finds that reader's state on the broker.
+ * One of the tasks that read a queue. Readers are numbered per queue, independently of task ids. So
+ * after a reassignment, the task that gets a reader number finds the state that the broker keeps
+ * for that number.
  *
  * @param number the reader's index, from 0
  * @param count how many tasks read the queue

@@ -18,19 +18,19 @@ import org.jspecify.annotations.Nullable;
  * some brokers have.
  *
  * <p><b>Order of calls.</b> First {@link #open()}, then any of the others, then {@link #close()}. A
- * reconnect opens the same receiver again. A stopping task calls {@link #drain}, settles what it
- * has, and closes.
+ * reconnect opens the same receiver again. A stopping task calls {@link #drain}, settles its
+ * messages, and closes.
  *
  * <p><b>Threads.</b> The engine's thread calls the methods and owns the client. The exceptions are
- * the methods that say that any thread may call them, and settlements if {@link
+ * methods documented as callable by any thread, and the settlement methods if {@link
  * #settlementThreads()} is positive. The engine also runs while the connector is paused, to renew
- * locks. No call may block it for more than about a second; {@link #open()} and {@link #close()}
- * may take a few.
+ * locks. No call may block the engine's thread for more than about a second; {@link #open()} and
+ * {@link #close()} may take a few seconds.
  *
  * <p><b>Failures.</b> After a retriable {@link BrokerException} the engine closes the receiver and
- * opens it again with backoff. A non-retriable one is retried too, and fails the task once it has
- * lasted for {@code fatal.after.ms}. Deliveries of an older {@link #epoch()} are never settled; the
- * broker redelivers them.
+ * opens it again with backoff. A non-retriable failure is retried too, and fails the task once it
+ * has lasted for {@code fatal.after.ms}. Deliveries of an older {@link #epoch()} are never settled;
+ * the broker redelivers them.
  */
 public interface Receiver extends AutoCloseable {
   /**
@@ -53,8 +53,8 @@ public interface Receiver extends AutoCloseable {
   /**
    * Receives messages from the broker.
    *
-   * @param maxMessages the free capacity. Return no more than this, and request no more from the
-   *     broker, except one message for each queue that was empty
+   * @param maxMessages the free capacity in messages. Return no more than this, and request no more
+   *     from the broker, except one message for each queue that was empty
    * @param maxBytes the free capacity in bytes. Brokers count messages, so a receiver may exceed it
    *     by one response
    * @param wait how long to wait for the first message; zero returns at once
@@ -91,8 +91,8 @@ public interface Receiver extends AutoCloseable {
 
   /**
    * Returns messages that arrived late: after the capacity was used up, or after {@link
-   * #suspend()}. The engine needs them to renew their locks. Called periodically while the engine
-   * is not receiving.
+   * #suspend()}. The engine takes them so that it can renew their locks. Called periodically while
+   * the engine is not receiving.
    *
    * @return deliveries in the broker's order; empty by default
    * @throws BrokerException on an outage
@@ -123,9 +123,9 @@ public interface Receiver extends AutoCloseable {
 
   /**
    * How many calls of {@link #accept}, {@link #reject} and {@link #release} may run in parallel, on
-   * threads of their own, while the engine receives. Use it if a settlement waits for a round trip.
-   * The engine waits briefly for those calls before {@link #close()}. The default, zero, settles on
-   * the engine's thread. Must be constant.
+   * threads of their own, while the engine receives. Override this method if a settlement waits for
+   * a round trip. The engine waits briefly for those calls before {@link #close()}. The default,
+   * zero, settles on the engine's thread. Must be constant.
    */
   default int settlementThreads() {
     return 0;
@@ -135,7 +135,7 @@ public interface Receiver extends AutoCloseable {
    * How long a batch for {@link #accept} may wait to fill, for brokers that settle only one queue's
    * messages in a call. Zero by default.
    *
-   * @param delivery a message of the queue in question
+   * @param delivery a message that identifies the batch's queue
    */
   default Duration queueLinger(Delivery delivery) {
     return Duration.ZERO;
@@ -145,16 +145,16 @@ public interface Receiver extends AutoCloseable {
    * Acknowledges messages. With exactly-once it must wait for the broker's confirmation, since the
    * next source offset no longer lists these messages.
    *
-   * @param deliveries of this epoch, in the order in which they were received
-   * @return those that the broker refused to settle, with its reason; usually empty
+   * @param deliveries messages of this epoch, in the order in which they were received
+   * @return the messages that the broker refused to settle, with its reason; usually empty
    * @throws BrokerException when the whole call failed
    */
   List<Unsettled> accept(List<Delivery> deliveries) throws BrokerException;
 
   /**
    * Whether the broker will certainly not redeliver a message that {@link #accept} has settled.
-   * True by default. False while the broker waits for more acknowledgements, as for the rest of a
-   * producer's batch.
+   * True by default. False while the broker waits for more acknowledgements, such as those for the
+   * rest of a producer's batch.
    *
    * @param settled a message of the last {@link #accept} call
    */
@@ -191,9 +191,9 @@ public interface Receiver extends AutoCloseable {
   /**
    * Rejects messages without requeueing them, so that the broker dead-letters them.
    *
-   * @param deliveries of this epoch, in the order in which they were received
+   * @param deliveries messages of this epoch, in the order in which they were received
    * @param reason a short stable code, for brokers that store one
-   * @return those that the broker refused to settle
+   * @return the messages that the broker refused to settle
    * @throws BrokerException when the whole call failed
    */
   List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException;
@@ -210,26 +210,26 @@ public interface Receiver extends AutoCloseable {
   /**
    * Requeues messages, so that any consumer can receive them at once.
    *
-   * @param deliveries of this epoch, newest first, which restores the order on a broker that
-   *     requeues at the head of the queue
-   * @return those that the broker refused to requeue
+   * @param deliveries messages of this epoch, newest first, which restores the order on a broker
+   *     that requeues at the head of the queue
+   * @return the messages that the broker refused to requeue
    * @throws BrokerException when the whole call failed
    */
   List<Unsettled> release(List<Delivery> deliveries) throws BrokerException;
 
   /**
    * Pauses or resumes fetching for the {@link Delivery#orderedGroup} of a message that awaits a
-   * retry. Does nothing by default, which suits a broker that delivers no more of a group while one
-   * of its messages is in flight.
+   * retry. Does nothing by default, which suits a broker that delivers no further message of a
+   * group while one is in flight.
    */
   default void pauseGroup(Delivery held, boolean paused) {}
 
   /**
-   * Stops fetching from these queues, whose records are refused, so that the others keep their
-   * capacity (SOURCE-18). Messages in transit may still arrive. Called before each {@link
-   * #receive}, usually with an empty set; must not call the broker. Does nothing by default.
+   * Stops fetching from these queues, whose records are refused, so that the other queues keep
+   * their in-flight capacity (SOURCE-18). Messages in transit may still arrive. Called before each
+   * {@link #receive}, usually with an empty set; must not call the broker. Does nothing by default.
    *
-   * @param queues as {@link Delivery#queue()} names them
+   * @param queues the queues to pause, spelled as in {@link Delivery#queue()}
    */
   default void pauseQueues(Set<String> queues) {}
 
@@ -254,8 +254,8 @@ public interface Receiver extends AutoCloseable {
    * Extends the locks of messages by {@link #lockDuration()}. Also called while the connector is
    * paused.
    *
-   * @param deliveries of this epoch, oldest first
-   * @return those whose lock could not be extended
+   * @param deliveries messages of this epoch, oldest first
+   * @return the messages whose lock could not be extended
    * @throws BrokerException when the whole call failed
    */
   default List<Unsettled> renew(List<Delivery> deliveries) throws BrokerException {
@@ -266,7 +266,7 @@ public interface Receiver extends AutoCloseable {
    * Whether a queue may hold messages that should have been delivered by now, as when the client
    * has lost its credit or the broker has dropped a consumer (SOURCE-13). Called after minutes
    * without a message; true makes the engine reconnect. True by default, for brokers that cannot
-   * report it.
+   * report waiting messages.
    *
    * @throws BrokerException on an outage
    */
@@ -345,7 +345,7 @@ public interface Receiver extends AutoCloseable {
    * Returns {@code session}, or throws if it is null. For calls that may race with {@link
    * #close()}.
    *
-   * @param session null while closed
+   * @param session the current connection; null while closed
    * @throws BrokerException an outage, if the receiver is closed
    */
   static <S> S connected(@Nullable S session) throws BrokerException {
@@ -362,7 +362,6 @@ public interface Receiver extends AutoCloseable {
   /**
    * A message that the broker refused to settle or renew.
    *
-   * @param delivery the message
    * @param reason the broker's response, for the log
    */
   record Unsettled(Delivery delivery, String reason) {}

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A sample message for {@code preview}, independent of the broker.
  *
- * @param queue as {@link Delivery#queue} names it
+ * @param queue the queue, spelled as in {@link Delivery#queue}
  * @param body null for a message without a body
  * @param key the broker's ordering key, such as a group or a routing key
  * @param properties the properties for which the broker has a field; the others are in {@code

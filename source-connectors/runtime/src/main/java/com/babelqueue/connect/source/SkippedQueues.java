@@ -29,7 +29,7 @@ public final class SkippedQueues {
   private final Map<String, SkipReason> logged = new HashMap<>();
   private volatile List<SkippedMatches> current = List.of();
 
-  /** Replaces the skipped queues with those of a new listing, and logs the new ones. */
+  /** Replaces the skipped queues with those of a new listing, and logs the newly skipped queues. */
   public void update(Map<String, SkipReason> queues) {
     current = SkippedMatches.of(queues);
     Map<String, SkipReason> fresh = new HashMap<>(queues);

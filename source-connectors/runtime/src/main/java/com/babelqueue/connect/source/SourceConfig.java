@@ -238,7 +238,7 @@ public abstract class SourceConfig extends BridgeConfig {
 
   /**
    * The key prefix under which a task gets its assigned queues. The plain key is not enough: if the
-   * queue list has a config provider's placeholder, Connect restores the whole list there
+   * queue list has a config provider's placeholder, Connect restores the whole list under that key
    * (CONNECT-25), and each task would read all queues.
    */
   public static final String TASK_SHARE = "task.share.";
@@ -247,8 +247,8 @@ public abstract class SourceConfig extends BridgeConfig {
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_QUEUE);
 
   /**
-   * By default, a body may be the heap size divided by this. A client holds up to three copies of a
-   * body while reading it, besides all messages in flight.
+   * The heap size divided by this number is the default limit on a body's size. A client holds up
+   * to three copies of a body while reading it, in addition to all messages in flight.
    */
   private static final int MESSAGES_PER_HEAP = 8;
 
@@ -428,7 +428,7 @@ public abstract class SourceConfig extends BridgeConfig {
   }
 
   /**
-   * The key of the setting that lists the {@link #queues()}; the connector overrides it for each
+   * The key of the setting that lists the {@link #queues()}; the connector sets its value for each
    * task.
    */
   public abstract String queuesSetting();

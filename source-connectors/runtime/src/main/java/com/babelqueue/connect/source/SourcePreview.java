@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Implements the CLI's {@code preview} inside the plugin: turns a sample into a delivery and maps
  * it as a task does, without any I/O. The command line calls {@link #open} by reflection, so its
  * signature must not change (see {@link Preview}). For a connector named XConnector, the command
- * line uses the subclass XPreview if there is one. This class has no compatibility guarantee. For
- * one thread.
+ * line uses the subclass XPreview if there is one. This class has no compatibility guarantee. Not
+ * thread-safe.
  */
 public class SourcePreview {
 
@@ -52,7 +52,7 @@ public class SourcePreview {
    * Returns a function that previews one sample.
    *
    * @param worker transforms and converts a record, see {@link PreviewedDelivery}
-   * @param unknown takes a sentence for each thing that a preview cannot know
+   * @param unknown receives a sentence for each thing that a preview cannot know
    */
   public final Function<Map<String, Object>, Map<String, Object>> open(
       Connector connector,

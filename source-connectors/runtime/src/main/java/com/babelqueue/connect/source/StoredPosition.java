@@ -30,9 +30,9 @@ public final class StoredPosition {
 
   /**
    * Reads the stored positions. Called on the task's thread while it starts, and on the engine's
-   * when its queues change.
+   * thread when the task's queues change.
    *
-   * @param queues as {@link Delivery#queue} names them
+   * @param queues the streams, spelled as in {@link Delivery#queue}
    * @return the number of the next message, for each queue that has one stored
    * @throws ConnectException when an offset cannot be read, since starting elsewhere may skip
    *     messages

@@ -55,8 +55,8 @@ public final class UnreadableQueues {
   }
 
   /**
-   * Clears the failures after a reconnect, since the first polls detect them again. For the given
-   * queues, keeps failures that an empty poll would not detect.
+   * Clears the failures after a reconnect, since the first polls detect them again. A failure that
+   * occurs only when its queue has messages is kept, if that queue is among the given ones.
    */
   public void reconnected(Collection<String> queues) {
     causes.keySet().retainAll(queues);

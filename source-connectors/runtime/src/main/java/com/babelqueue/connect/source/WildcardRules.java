@@ -18,7 +18,7 @@ public final class WildcardRules {
    * Refuses contradictory settings, and reports ineffective ones as {@link PluginFindings}.
    *
    * @param named the queues that are listed by name, spelled as in the broker's listing
-   * @param matcher as {@link QueueListing#matcher}
+   * @param matcher the broker's {@link QueueListing#matcher}
    */
   public static void check(
       SourceConfig config,

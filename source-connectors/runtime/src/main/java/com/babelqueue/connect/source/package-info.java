@@ -5,9 +5,9 @@
  * com.babelqueue.connect.source.BridgeSourceTask}, which Connect calls.
  *
  * <p>Of the subpackages, a broker's connector uses only {@code flow} and {@code settings}. {@code
- * engine} moves messages from receipt to settlement; {@code mapping} makes records, {@code offsets}
- * their offsets; {@code flow} limits the prefetch; {@code assignment} assigns queues to tasks;
- * {@code watch} follows a record through Connect.
+ * engine} moves messages from receipt to settlement; {@code mapping} makes records; {@code offsets}
+ * makes their offsets; {@code flow} limits the prefetch; {@code assignment} assigns queues to
+ * tasks; {@code watch} follows a record through Connect.
  */
 @NullMarked
 package com.babelqueue.connect.source;

@@ -34,9 +34,9 @@ public record QueuePatterns(
   public static final String ANY = "*";
 
   /**
-   * The placeholder texts that replace {@code *} until queues are listed. With two, validation
-   * treats a wildcard as several queues. Every broker allows them at the start and end of a queue
-   * name.
+   * The placeholder texts that replace {@code *} until queues are listed. There are two, so that
+   * validation treats a wildcard as several queues. Every broker allows these texts at the start
+   * and end of a queue name.
    */
   private static final List<String> EXAMPLES = List.of("0_-0", "0_-1");
 
@@ -83,7 +83,7 @@ public record QueuePatterns(
    * Lists the matches to read, and collects why other matches are skipped. Some dead-letter queues
    * are only found by {@link #withoutDeadLetters}.
    *
-   * @param skipped takes the skipped matches, except queues that are also named
+   * @param skipped receives the skipped matches, except queues that are also listed by name
    */
   public Set<String> in(QueueListing listing, SourceConfig config, Map<String, SkipReason> skipped)
       throws BrokerException {
@@ -117,7 +117,7 @@ public record QueuePatterns(
    * Returns the matches that are not dead-letter queues, or all matches if the settings include
    * dead-letter queues.
    *
-   * @param skipped takes the removed matches, except queues that no longer exist
+   * @param skipped receives the removed matches, except queues that no longer exist
    */
   public static List<String> withoutDeadLetters(
       QueueListing listing,
@@ -131,7 +131,7 @@ public record QueuePatterns(
   }
 
   /**
-   * Adds the matches to a survey, with the reason for each that a task would skip.
+   * Adds the matches to a survey, with the reason for each match that a task would skip.
    *
    * @return the matches that a task would read, at most {@link QueueSurvey#MOST_DESCRIBED}
    */

@@ -30,12 +30,12 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the queues that a task reads: the named ones, and the wildcard matches assigned to it
+ * Finds the queues that a task reads: the named ones, and the wildcard matches assigned to the task
  * (SOURCE-11). {@link QueueSelection} skips the unreadable ones. The search has its own thread,
  * since a broker call may block indefinitely.
  *
- * <p>A change counts only once two consecutive listings show it, so that a queue that appears or
- * disappears for a moment is ignored. While the broker does not respond, nothing changes.
+ * <p>A change takes effect only once two consecutive listings show it, so that a queue that appears
+ * or disappears for a moment is ignored. While the broker does not respond, nothing changes.
  */
 public final class QueueSearch implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueSearch.class);
@@ -82,8 +82,8 @@ public final class QueueSearch implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * The task's settings with the queues to read; null without queues. Written by the search's
-   * thread.
+   * The task's settings with the queues to read; null if there are no queues. Written by the
+   * search's thread.
    */
   private volatile @Nullable SourceConfig found;
 
@@ -95,7 +95,7 @@ public final class QueueSearch implements AutoCloseable {
 
   private final Set<String> deadLetterQueues = new HashSet<>();
 
-  /** The reason for each queue that the latest dead-letter check skipped. */
+  /** The queues that the latest dead-letter check skipped, each with the reason. */
   private final Map<String, SkipReason> checked = new HashMap<>();
 
   /** The queues of the previous listing; null before the first. */
@@ -146,7 +146,7 @@ public final class QueueSearch implements AutoCloseable {
     return changed;
   }
 
-  /** The task's settings with the queues to read; null without any. Any thread. */
+  /** The task's settings with the queues to read; null if there are no queues. Any thread. */
   public @Nullable SourceConfig current() {
     return found;
   }
@@ -158,7 +158,7 @@ public final class QueueSearch implements AutoCloseable {
 
   /**
    * Returns the task's settings with the queues to read, and clears {@link #hasChanged}. Call it on
-   * the engine's thread, unless {@link #isEmpty}.
+   * the engine's thread, and only if {@link #isEmpty} is false.
    */
   public SourceConfig take() {
     changed = false;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class QueueSelection {
   /**
    * For how many refresh intervals a queue is skipped after an error that names that queue; half as
-   * many if the error is retriable. The wait is long because a probe may pass although reading
-   * still fails, which costs a reconnect.
+   * many intervals if the error is retriable. The wait is long because a probe may pass although
+   * reading still fails, and each such failure costs a reconnect.
    */
   private static final int BLAMED_SKIP_ROUNDS = 6;
 
@@ -79,7 +79,7 @@ final class QueueSelection {
    * queues being read.
    *
    * @param matches the queues that wildcards match now
-   * @param failure why the task has lost its connection since the last call, if it has
+   * @param failure why the task has lost its connection since the last call; null if it has not
    * @throws BrokerException when the broker fails for all queues alike
    */
   void update(Set<String> matches, @Nullable BrokerException failure)

@@ -37,7 +37,7 @@ final class UnreadableQueueFinder {
    * Creates the finder.
    *
    * @param reading queues that could be read before
-   * @param round rotates the queues that are sampled
+   * @param round the refresh interval's number, which rotates the sampled queues
    */
   UnreadableQueueFinder(Attempt attempt, List<String> reading, int round) {
     this.attempt = attempt;

@@ -7,8 +7,9 @@ import com.babelqueue.connect.logging.EscapingLogger;
  * messages and cannot be taken back, so a window that was right for small messages would fill the
  * heap when large ones follow.
  *
- * <p>The first message beyond the limit is an <b>overflow</b>. It and all later ones are refused:
- * the receiver drops their bodies and asks for a reconnect, which requeues them in order.
+ * <p>The first message beyond the limit is an <b>overflow</b>. That message and all later messages
+ * are refused: the receiver drops their bodies and asks for a reconnect, which requeues them in
+ * order.
  *
  * <p><b>Recovery</b> follows, and lasts until requeued messages stop arriving. During recovery,
  * credit is calculated from the size of the largest message, and requeued messages are admitted
@@ -25,7 +26,10 @@ public final class ByteBudget {
   /** The default byte limit, half of the default {@code max.in.flight.bytes}. */
   private static final long USUAL_LIMIT = 32L << 20;
 
-  /** The fewest consecutive first deliveries that end the recovery from an overflow. */
+  /**
+   * Overflow recovery ends only after at least this many consecutive messages that are not
+   * redeliveries.
+   */
   private static final int RECOVERY_MARGIN = 200;
 
   private static final EscapingLogger LOG = EscapingLogger.of(ByteBudget.class);
@@ -71,7 +75,7 @@ public final class ByteBudget {
     return limit;
   }
 
-  /** Sets how many waiting messages are admitted whatever their size. The default is one. */
+  /** Sets how many messages may be buffered before the byte limit applies. The default is one. */
   public synchronized void alwaysAdmit(int count) {
     alwaysAdmitted = count;
   }
@@ -153,8 +157,8 @@ public final class ByteBudget {
   }
 
   /**
-   * Like {@link #reset}, for consumers that are replaced within one connection. It does nothing
-   * after an overflow, which only a reconnect ends.
+   * Calls {@link #reset} when consumers are replaced within one connection. Does nothing after an
+   * overflow, because only a reconnect ends an overflow.
    */
   public synchronized void consumersReplaced() {
     if (!overflowed) {

@@ -12,8 +12,8 @@ import java.util.Set;
 /**
  * Decides how many messages the broker may push from each queue: the prefetch window (SOURCE-3). It
  * does no I/O. A receiver reports what it has {@link #received}, asks which changes are {@link
- * #due}, applies those that are safe at that moment, and confirms them with {@link #granted} or
- * {@link #ended}. A change that the receiver skips is proposed again.
+ * #due}, applies the changes that are safe at that moment, and confirms them with {@link #granted}
+ * or {@link #ended}. A change that the receiver skips is proposed again.
  *
  * <p>The capacity is {@code max.in.flight.messages}, or as many messages of the mean size as fit
  * into {@code max.in.flight.bytes}. {@code Windows} tracks the credit. One of two policies sizes
@@ -28,7 +28,7 @@ public final class CreditAllocator<Q> {
 
   /**
    * How long an idle queue keeps its turn while queues take turns having credit ({@link
-   * #takesTurns}). A receiver must then call {@link #due} at least this often.
+   * #takesTurns}). While queues take turns, a receiver must call {@link #due} at least this often.
    */
   public static final Duration TURN = Turns.LENGTH;
 
@@ -76,7 +76,7 @@ public final class CreditAllocator<Q> {
     queues.forEach(this::add);
   }
 
-  /** Adds a queue without credit, unless it is known. */
+  /** Adds a queue without credit, unless it was already added. */
   public void add(Q queue) {
     windows.add(queue);
   }
@@ -96,7 +96,7 @@ public final class CreditAllocator<Q> {
    * side effects. These windows are kept small, so that all their messages fit into the byte budget
    * even if the engine takes none. Only {@code Turns} changes such a window.
    *
-   * @param largestMessage the size in bytes to plan for
+   * @param largestMessage the message size in bytes that the windows must allow for
    */
   public void pin(Set<Q> queues, long largestMessage) {
     pinned = queues;
@@ -193,7 +193,7 @@ public final class CreditAllocator<Q> {
     return windows.of(queue).size;
   }
 
-  /** How much of the capacity all windows use. */
+  /** The capacity, in messages, that all windows together use. */
   public int reserved() {
     return windows.reserved();
   }
@@ -258,8 +258,8 @@ public final class CreditAllocator<Q> {
   /**
    * Returns the window changes that should be made now.
    *
-   * @param held messages that use capacity and that no window covers, such as those that an ended
-   *     consumer left unsettled
+   * @param held the number of messages that use capacity and that no window covers, such as those
+   *     that an ended consumer left unsettled
    */
   public List<Grant<Q>> due(int held, long now) {
     List<Grant<Q>> grants = new ArrayList<>();
@@ -287,7 +287,8 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * Whether {@link #safeCredit} is too small for all queues, so that they take turns having credit.
+   * Whether {@link #safeCredit} is less than the number of queues, so that they take turns having
+   * credit.
    */
   public boolean takesTurns() {
     return turns.areNeeded();
@@ -305,7 +306,7 @@ public final class CreditAllocator<Q> {
    *
    * @param window the queue's new window. Zero asks the receiver to cancel the queue's consumer
    *     once no message can be in transit to it; the next window is proposed afterwards
-   * @param pressing whether the queue seems to have a backlog, so that the change is worth waiting
+   * @param pressing whether the queue seems to have a backlog, so that the change justifies waiting
    *     for the messages in transit
    */
   public record Grant<Q>(Q queue, int window, boolean pressing) {}

@@ -23,7 +23,7 @@ public record CreditTerms(Refill refill, int largestWindow, int parts) {
     return new CreditTerms(Refill.ON_REQUEST, largestWindow, 1);
   }
 
-  /** The moment at which the credit that a message used is refilled. */
+  /** When the broker gets back the credit that a message used. */
   public enum Refill {
     /**
      * Credit returns when the message is settled. A window is fixed while its consumer lives, so

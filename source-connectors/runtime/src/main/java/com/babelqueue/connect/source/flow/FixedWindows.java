@@ -53,8 +53,8 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
   }
 
   /**
-   * Whether to skip the last growth steps. The replaced consumer is then still small, so its
-   * successor need not wait for its messages to be settled.
+   * Whether the window skips its last growth steps. The replaced consumer's window is then still
+   * small, so the next consumer need not wait for the replaced one's messages to be settled.
    */
   @Override
   boolean skipsToMax(long next, int max) {
@@ -63,7 +63,8 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
 
   @Override
   int resize(Window<Q> window, int wanted, int free, long now, List<Grant<Q>> grants) {
-    // The old consumer's unsettled messages still use capacity, so only the free part is available.
+    // The old consumer's unsettled messages still use capacity, so the new consumer can have only
+    // the free capacity.
     int withoutDrain = Math.min(wanted, free);
     int gainByDrain = reachable(window, wanted, free) - window.size;
     window.toDrain = false;

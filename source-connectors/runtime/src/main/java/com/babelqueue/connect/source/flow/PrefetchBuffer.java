@@ -22,7 +22,7 @@ import java.util.function.ToIntFunction;
  *
  * <p>Thread-safe; only the engine's thread may wait.
  *
- * @param <T> a message
+ * @param <T> the message type
  */
 public final class PrefetchBuffer<T> {
 
@@ -148,7 +148,6 @@ public final class PrefetchBuffer<T> {
     return arrivals;
   }
 
-  /** Whether the budget has refused a message. */
   public synchronized boolean hasRefused() {
     return !refusedQueues.isEmpty();
   }
@@ -157,7 +156,9 @@ public final class PrefetchBuffer<T> {
     return Set.copyOf(refusedQueues);
   }
 
-  /** The signal for wakeups and for the connection's failure. Both end {@link #await}. */
+  /**
+   * The signal that reports wakeups and the connection's failure. Either event ends {@link #await}.
+   */
   public WakeupSignal signal() {
     return signal;
   }
@@ -170,10 +171,10 @@ public final class PrefetchBuffer<T> {
   /**
    * Waits until the broker has stopped sending.
    *
-   * @param expected the number of {@link #arrivals} after which none can follow
+   * @param expected the number of {@link #arrivals} after which no more messages can arrive
    * @param quiet if that number is not reached, the wait ends when nothing has arrived for this
    *     long
-   * @param limit after this time no further wait begins
+   * @param limit the overall time limit, which the last wait may exceed by up to {@code quiet}
    */
   public void awaitQuiet(long expected, Duration quiet, Duration limit)
       throws BrokerException, InterruptedException {

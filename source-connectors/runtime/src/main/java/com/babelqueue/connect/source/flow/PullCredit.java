@@ -128,7 +128,7 @@ public final class PullCredit {
     }
   }
 
-  /** Withdraws the credit, waits for the pulls in flight, and takes everything. */
+  /** Withdraws the credit, waits for the pulls in flight, and takes all buffered messages. */
   public List<Delivery> drain(Duration wait) throws BrokerException, InterruptedException {
     suspend();
     signal().awaitIgnoringWakeups(this::isQuiet, wait);
@@ -161,7 +161,7 @@ public final class PullCredit {
    * Waits for credit to pull from a queue that has messages. Callers are served in the order of
    * their calls.
    *
-   * @param batch the most that one pull asks for
+   * @param batch the most messages that one pull asks for
    * @return how many messages to ask for, or {@link #CLOSED}
    */
   public int acquire(int batch) throws InterruptedException {
@@ -183,9 +183,9 @@ public final class PullCredit {
   }
 
   /**
-   * Waits until receiving is allowed, to pull from a queue that was empty.
+   * Acquires credit to pull from a queue that was empty, waiting until receiving is allowed.
    *
-   * @param batch the most that one pull asks for
+   * @param batch the most messages that one pull asks for
    * @return the pull's credit, or {@link #CLOSED}; with a credit of 0, the pull still asks for one
    *     message
    */

@@ -13,7 +13,10 @@ final class UsualSize {
 
   private static final double NEWEST_WEIGHT = 1.0 / 16;
 
-  /** The fraction of a byte limit that estimates use; the rest is a margin for larger messages. */
+  /**
+   * The fraction of a byte limit that is used for an estimate; the rest is a margin for larger
+   * messages.
+   */
   static final double USED_PART = 0.75;
 
   private double meanBytes;

@@ -11,8 +11,8 @@ final class Window<Q> {
   private static final int MIN_BUSY_MESSAGES = 4;
 
   /**
-   * Over how many messages {@link #ahead} averages the size; enough to smooth out one large
-   * message.
+   * The number of messages whose sizes {@link #ahead} averages. It is high enough to smooth out one
+   * large message.
    */
   private static final int STEADY_MESSAGES = 512;
 

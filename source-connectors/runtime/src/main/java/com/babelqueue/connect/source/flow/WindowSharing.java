@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Every queue has a window of one at least, so none starves. When there are many queues, that
- *       first credit is not counted, so idle queues cost busy ones nothing.
+ *       first message does not count against the capacity, so idle queues take no credit from busy
+ *       queues.
  *   <li>A queue that uses its window twice within a period (one second) is <b>busy</b>. Its window
  *       grows sixteenfold at a time, up to an even share among the busy queues.
  *   <li>Other queues give up unused credit only when a busy queue lacks credit.
@@ -44,8 +45,8 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   long lastArrival;
 
   /**
-   * The messages in this period. The next two fields count the queues that had any, and the busiest
-   * queue's messages.
+   * The number of messages received in this period. {@code activeQueues} counts the queues that
+   * delivered them, and {@code maxArrivals} counts the busiest queue's messages.
    */
   long arrivals;
 
@@ -217,8 +218,8 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   }
 
   /**
-   * Divides the total credit evenly among this many queues, less {@link #HEADROOM} if the task has
-   * more queues.
+   * Divides the total credit evenly among this many queues, after setting aside the {@link
+   * #HEADROOM} fraction if the task has further queues.
    */
   final int evenShare(int total, long queues) {
     int sharing = (int) Math.max(1, queues);

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the credit of each of a task's windows, and how much the limits leave free. It makes no
+ * Tracks the credit of each of a task's windows, and how much capacity is free. It makes no
  * decisions. Owned by the engine's thread.
  */
 final class Windows<Q> {
@@ -98,7 +98,10 @@ final class Windows<Q> {
     return isMany() ? total : Math.max(total, count());
   }
 
-  /** The part of {@link #total} that neither windows nor held messages use. */
+  /**
+   * The part of {@link #total} that is used neither by windows nor by the {@code held} messages of
+   * {@link CreditAllocator#due}.
+   */
   int free(int held) {
     return total() + (isMany() ? count() : 0) - credit - held;
   }

@@ -26,8 +26,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a message's dead letter in a form that its topic accepts, whole or in parts (POI-2).
- * Shared by the engine's thread and the task's.
+ * Builds a message's dead letter in a form that the dead-letter topic accepts, whole or in parts
+ * (POI-2). Shared by the engine's thread and the task's.
  */
 final class DeadLetters {
 
@@ -49,8 +49,8 @@ final class DeadLetters {
   private final boolean hasTransforms;
 
   /**
-   * Numbers the shared keys of split dead letters. It starts from the wall clock, so that keys stay
-   * unique over restarts.
+   * The counter that generates the key that a split dead letter's parts share. It starts from the
+   * wall clock, so that keys stay unique over restarts.
    */
   private final AtomicLong sequence;
 
@@ -110,15 +110,15 @@ final class DeadLetters {
 
   /**
    * Returns the current time if there are transforms, which may need a timestamp; otherwise null,
-   * so that the producer sets it.
+   * so that the producer sets the timestamp.
    */
   private @Nullable Long timestamp() {
     return hasTransforms ? clock.millis() : null;
   }
 
   /**
-   * Returns the message's key, or a generated one if a compacted topic needs it. A generated key
-   * also goes into a header.
+   * Returns the message's key, or a generated key if the message has none and the topic may be
+   * compacted. A generated key also goes into a header.
    */
   private SchemaAndValue keyFor(String topic, SchemaAndValue own, ConnectHeaders explained) {
     String id = own.value() == null && mayBeCompacted(topic) ? UUID.randomUUID().toString() : null;
@@ -161,7 +161,7 @@ final class DeadLetters {
 
   /**
    * Turns a record that a transform has routed to a dead-letter topic into a full dead letter.
-   * Task's thread.
+   * Called on the task's thread.
    *
    * @param topic the record's topic before that transform
    * @return the dead letter, or its parts
@@ -174,8 +174,8 @@ final class DeadLetters {
     Poison reason =
         new Poison(
             header(refused, DeadLetterHeaders.REASON), header(refused, DeadLetterHeaders.DETAIL));
-    // Give the parts an id, since all but the first pass through the earlier transforms too, which
-    // may change their keys and headers.
+    // Give the parts an id, since every part except the first also passes through the earlier
+    // transforms, which may change its key and headers.
     List<SourceRecord> parts = new Parts(message, reason, topic, refused.topic(), true).all();
     return parts.isEmpty() ? List.of(whole) : parts;
   }
@@ -281,7 +281,8 @@ final class DeadLetters {
     List<SourceRecord> all() {
       byte[] content = message.delivery().body();
       if (capacity() < SMALLEST_PART) {
-        // The headers are too large to repeat in each part, so put them once in front of the body.
+        // The headers are too large to repeat in each part, so write them only once, before the
+        // body.
         byte[] packed = headers.pack(message);
         content =
             ByteBuffer.allocate(packed.length + content.length).put(packed).put(content).array();

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Java type in which header values and keys reach their converter.
  *
- * <p>It matters because converters differ in what they take and leave intact: ByteArrayConverter
- * takes bytes only, StringConverter and SimpleHeaderConverter would write a byte array's {@code
- * toString()} or its Base64 form, and JsonConverter keeps types (CON-1, CONNECT-10).
+ * <p>The type matters because converters differ in which types they accept and preserve:
+ * ByteArrayConverter takes bytes only, StringConverter and SimpleHeaderConverter would write a byte
+ * array's {@code toString()} or its Base64 form, and JsonConverter keeps types (CON-1, CONNECT-10).
  */
 public enum HeaderFormat {
   /** The format that suits the converter, chosen by its class name. */
@@ -28,7 +28,8 @@ public enum HeaderFormat {
   /** All values are byte arrays: text as UTF-8, and binary headers unchanged. */
   BYTES,
   /**
-   * Values keep the broker's types, as far as Connect has them; lists and tables become JSON text.
+   * Values keep the broker's types, where Connect has an equivalent type; lists and tables become
+   * JSON text.
    */
   TYPED;
 
@@ -55,7 +56,7 @@ public enum HeaderFormat {
   /**
    * Returns this format, or for {@link #AUTO} the one that suits the converter.
    *
-   * @param converter the connector's own converter class; null when it has none
+   * @param converter the converter class in the connector's settings; null if none is set
    */
   public HeaderFormat resolve(@Nullable String converter) {
     if (this != AUTO) {

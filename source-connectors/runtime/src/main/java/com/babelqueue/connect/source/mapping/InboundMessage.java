@@ -29,7 +29,8 @@ final class InboundMessage {
    * Wraps a delivery.
    *
    * @param envelope null unless the body is an acceptable envelope
-   * @param raw whether it is bridged without an envelope ({@code message.format} raw or auto)
+   * @param raw whether the message is bridged without an envelope ({@code message.format} raw or
+   *     auto)
    */
   InboundMessage(Delivery delivery, NativeFields fields, @Nullable Envelope envelope, boolean raw) {
     this.delivery = delivery;
@@ -67,7 +68,7 @@ final class InboundMessage {
     return head;
   }
 
-  /** Returns the body; null if the broker or a header marks the message as having none. */
+  /** Returns the body; null if the broker or a header marks the body as null. */
   byte @Nullable [] body() {
     boolean none =
         delivery.hasNullBody()

@@ -13,7 +13,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/** Extracts the record key from a message; by default there is none (KFK-2). Immutable. */
+/** Extracts the record key from a message; by default records have no key (KFK-2). Immutable. */
 public final class KeySource {
 
   public static final String SETTING_KEY = Keys.KAFKA_KEY;
@@ -123,7 +123,7 @@ public final class KeySource {
         });
   }
 
-  /** The key of a record: a native value, or null for no key. */
+  /** Returns the record key, not yet encoded for the key converter; null for no key. */
   @Nullable Object of(InboundMessage message) {
     return key.apply(message);
   }

@@ -9,7 +9,7 @@ import com.babelqueue.connect.logging.PrintableText;
  * Why a message cannot become an ordinary record.
  *
  * @param code a stable code for headers, counters and searches
- * @param detail the explanation for an operator; never the payload
+ * @param detail the explanation for an operator; must not contain the payload
  */
 public record Poison(String code, String detail) {
   static final String GATE = "schema_version_gate";
@@ -45,7 +45,10 @@ public record Poison(String code, String detail) {
     return new Poison(refusal.code(), MessageFormat.explain(scanned, refusal));
   }
 
-  /** Returns the reason for a message that made the connector or its client throw. */
+  /**
+   * Returns the poison reason for a message that caused an exception in the connector or its
+   * client.
+   */
   public static Poison of(Throwable fault) {
     return new Poison(
         INTERNAL, "The connector cannot handle the message: " + fault.getClass().getName());

@@ -61,12 +61,15 @@ final class RecordHeaders {
   private final String broker;
 
   /**
-   * The metadata headers that every dead letter keeps, such as the content type. All but the user
-   * id are also message properties.
+   * The metadata headers that every dead letter keeps, such as the content type. All except the
+   * user id are also message properties.
    */
   private final Set<String> aboutBody;
 
-  /** The headers and metadata that choose a topic or key, which every dead letter keeps. */
+  /**
+   * The names of the headers and metadata that determine the topic or key. Every dead letter keeps
+   * these headers.
+   */
   private final Set<String> routingNames = new HashSet<>();
 
   /**
@@ -109,7 +112,6 @@ final class RecordHeaders {
     owned.add(ContractHeaders.SINK);
   }
 
-  /** Returns the headers for an accepted envelope. */
   ConnectHeaders of(InboundMessage message, Envelope envelope, int attempts) {
     ConnectHeaders headers = new ConnectHeaders();
     ContractHeaders.project(envelope, attempts, (name, text) -> add(headers, name, text));
@@ -126,8 +128,9 @@ final class RecordHeaders {
 
   /**
    * Returns all properties and headers of a message, unfiltered, for its dead letter. Header
-   * renames are applied here, since a redrive copies the headers unchanged. Metadata that chooses
-   * the topic or key is appended without renaming, so that a sink can recognize and omit it.
+   * renames are applied here, since a redrive copies the headers unchanged. Metadata that
+   * determines the topic or key is appended without renaming, so that a sink can recognize and omit
+   * it.
    */
   List<NativeHeader> all(InboundMessage message) {
     return all(message, bytes);
@@ -151,16 +154,16 @@ final class RecordHeaders {
       }
       return all;
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      // A dead letter is the last resort, so fall back to the plain headers, for example if one is
-      // nested too deeply.
+      // A dead letter is the last resort, so fall back to the plain headers, for example if a
+      // header is nested too deeply.
       return message.delivery().headers();
     }
   }
 
   /**
    * Returns a dead letter's headers: the given ones, then the reason and origin. A header that
-   * cannot be encoded is named in the detail. This project's transforms recognize the record by
-   * these headers and leave it unchanged.
+   * cannot be encoded is omitted, and named in the error detail header. This project's transforms
+   * recognize the record by these headers and leave it unchanged.
    */
   ConnectHeaders ofDeadLetter(Delivery delivery, List<NativeHeader> carried, Poison poison) {
     ConnectHeaders headers = new ConnectHeaders();
@@ -201,8 +204,8 @@ final class RecordHeaders {
 
   /**
    * Completes the headers of a record that a transform has dead-lettered. It adds the origin and
-   * the headers that chose the topic or key, and encodes the reason for the header converter. Any
-   * thread.
+   * the headers that determined the topic or key, and encodes the reason for the header converter.
+   * Any thread.
    */
   ConnectHeaders ofRouted(InboundMessage message, Headers routed) {
     ConnectHeaders headers = new PutAsideHeaders(routed);
@@ -232,7 +235,7 @@ final class RecordHeaders {
    *
    * @param carried the native headers, or only {@link DeadLetterHeaders#HEADER_BYTES} if they are
    *     packed into the content
-   * @param part counted from 1
+   * @param part the part's number, from 1
    */
   ConnectHeaders ofPart(
       Delivery delivery, List<NativeHeader> carried, Poison poison, int part, int parts) {

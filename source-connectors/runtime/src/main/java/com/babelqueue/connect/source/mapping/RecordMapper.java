@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps a delivery to a record, a dead letter or another outcome. It checks the schema version and
- * the envelope where {@code message.format} calls for that, and then what Kafka is known to refuse
- * (GATE-1, CON-4, POI-1).
+ * the envelope where {@code message.format} calls for that, and then whether Kafka is known to
+ * refuse the record (GATE-1, CON-4, POI-1).
  *
  * <p>Used by the engine's thread, and as a {@link RecordOrigin} by Connect's threads.
  */
@@ -123,8 +123,8 @@ public final class RecordMapper implements RecordOrigin {
   /**
    * Maps a delivery that can be requeued.
    *
-   * @param mayRetry whether to requeue the message after an OutOfMemoryError, which need not be its
-   *     fault
+   * @param mayRetry whether to requeue the message after an OutOfMemoryError, which other messages
+   *     may have caused
    */
   public RecordMappingResult map(Delivery delivery, BooleanSupplier mayRetry) {
     return map(delivery, mayRetry, 0);
@@ -225,7 +225,7 @@ public final class RecordMapper implements RecordOrigin {
     if (oversizePolicy == OversizePolicy.REJECT || poisonPolicy == PoisonPolicy.REJECT) {
       return new RecordMappingResult.Reject(tooLarge);
     }
-    // The stream keeps the message, so the dead letter needs only its offset.
+    // The stream keeps the message, so the dead letter needs only the message's offset.
     return delivery.position() == null
         ? new RecordMappingResult.Return(tooLarge)
         : deadLetter(
@@ -257,8 +257,8 @@ public final class RecordMapper implements RecordOrigin {
   }
 
   /**
-   * Turns a {@code Hold} result into a split dead letter, since a higher {@code max.record.bytes}
-   * would not deliver this message.
+   * Turns a {@code Hold} result into a split dead letter, since the message would not become an
+   * ordinary record even if {@code max.record.bytes} were raised.
    */
   private RecordMappingResult withoutHold(
       RecordMappingResult result, Delivery delivery, Poison poison) {
@@ -379,7 +379,7 @@ public final class RecordMapper implements RecordOrigin {
   /**
    * Maps an oversized message after the wait of {@code oversize.policy=hold}.
    *
-   * @param tooLarge why it was held
+   * @param tooLarge why the message was held
    */
   public RecordMappingResult afterHold(Delivery delivery, Poison tooLarge) {
     return switch (poisonPolicy) {
@@ -479,8 +479,8 @@ public final class RecordMapper implements RecordOrigin {
   }
 
   /**
-   * Returns the timestamp for a record without {@code meta.created_at}; null leaves it to the
-   * producer.
+   * Returns the timestamp for a record without {@code meta.created_at}; null lets the producer set
+   * the timestamp.
    */
   private @Nullable Long timeOf(Delivery delivery) {
     Long own = timestamp == TimestampSource.MESSAGE ? MessageTime.own(delivery) : null;

@@ -10,7 +10,7 @@ public sealed interface RecordMappingResult {
    * The message is written to its topic or to the dead-letter topic.
    *
    * @param record what {@code poll} returns
-   * @param poison why it is a dead letter; null for an ordinary record
+   * @param poison why the record is a dead letter; null for an ordinary record
    * @param idempotencyKey the message's key for deduplication (IDM-1); blank for none
    */
   record Produce(SourceRecord record, @Nullable Poison poison, String idempotencyKey)
@@ -30,7 +30,7 @@ public sealed interface RecordMappingResult {
 
   /**
    * The message is requeued, since no record or dead letter can be written without losing part of
-   * it.
+   * the message.
    */
   record Return(Poison poison) implements RecordMappingResult {}
 

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * before Connect gets it. Stateless.
  */
 public final class RecordSize {
-  /** A batch header, a record header and the lengths of key, value and headers, rounded up. */
+  /**
+   * The bytes for a batch header, a record header and the length fields of key, value and headers,
+   * rounded up.
+   */
   private static final int RECORD_OVERHEAD = 61 + 21 + 15;
 
   /** The bytes for the lengths of a header's key and value. */

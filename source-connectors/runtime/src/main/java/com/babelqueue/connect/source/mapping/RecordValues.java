@@ -51,8 +51,8 @@ final class RecordValues {
           .build();
 
   /**
-   * Whether dead letters must be text. Transforms leave dead letters unchanged, so only the
-   * converter decides.
+   * Whether dead letters must be text. Transforms leave dead letters unchanged, so this depends
+   * only on the value converter.
    */
   private final boolean textLetters;
 
@@ -94,8 +94,8 @@ final class RecordValues {
   }
 
   /**
-   * Returns an ordinary record's value; null if it must be text and the body is not UTF-8 ({@link
-   * #NO_TEXT}).
+   * Returns an ordinary record's value; null if the value must be text and the body is not UTF-8
+   * ({@link #NO_TEXT}).
    */
   @Nullable SchemaAndValue of(byte @Nullable [] body) {
     return value(mayWriteToString && body != null ? distinctFromToString(body) : body, textRecords);
@@ -190,7 +190,7 @@ final class RecordValues {
     return text == null ? null : new SchemaAndValue(Schema.STRING_SCHEMA, text);
   }
 
-  /** Creates a record without a source partition and offset, which the engine adds. */
+  /** Creates a record. The engine adds its source partition and offset later. */
   static SourceRecord record(
       String topic,
       SchemaAndValue key,

@@ -62,8 +62,8 @@ public final class SourceTopicRules {
   }
 
   /**
-   * Whether records keep their topic names until they reach Kafka, so that the topics can be looked
-   * up.
+   * Whether the records' topics can be looked up in Kafka: {@code kafka.bootstrap.servers} is set,
+   * and no transform renames topics.
    */
   public static boolean canAsk(SourceConfig config) {
     return new SourceTopics(ConnectorSettings.of(config)).canBeLookedUp();

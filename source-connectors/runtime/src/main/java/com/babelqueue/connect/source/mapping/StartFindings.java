@@ -22,7 +22,7 @@ public final class StartFindings {
 
   /**
    * The most queues that are checked, since each lookup delays the first message. The command line
-   * checks all.
+   * checks all queues.
    */
   private static final int MAX_QUEUES = 10;
 

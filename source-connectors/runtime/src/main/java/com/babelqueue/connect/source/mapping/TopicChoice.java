@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a message's topic, and checks that the settings and Kafka allow its record there, since a
- * later refusal by Kafka may fail the task. Any thread.
+ * Chooses a message's topic, and checks that the settings and Kafka allow the record in that topic,
+ * since a later refusal by Kafka may fail the task. Any thread.
  */
 final class TopicChoice {
   private final TopicTemplate template;
@@ -151,9 +151,7 @@ final class TopicChoice {
 
   /**
    * Returns why Kafka would refuse this record; null if no refusal is known. For a fixed topic only
-   * a missing key counts, since other problems are not the message's fault.
-   *
-   * @param keyless whether the record has no key
+   * a missing key is reported, since other problems are not the message's fault.
    */
   @Nullable Poison refusalByKafka(String topic, boolean keyless) {
     if (states == null || (template.isFixed() && (!keyless || keyedLater))) {

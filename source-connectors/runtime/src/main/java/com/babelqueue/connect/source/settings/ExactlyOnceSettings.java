@@ -14,7 +14,8 @@ public final class ExactlyOnceSettings {
 
   /**
    * The highest {@code max.in.flight.messages} with exactly-once. An offset must fit into one 1 MiB
-   * record, and lists all messages in flight plus those that lost connections left unsettled.
+   * record, and lists all messages in flight plus the messages left unsettled when a connection was
+   * lost.
    */
   public static final int MAX_IN_FLIGHT = 10_000;
 

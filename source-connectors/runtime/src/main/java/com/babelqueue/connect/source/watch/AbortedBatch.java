@@ -9,8 +9,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 
 /**
  * The records of a transaction that Connect will abort. Connect aborts as soon as it has iterated
- * over them, and logs an error for each that its producer has not sent yet (CONNECT-23). So the
- * iterator pauses briefly at its end. Task's thread.
+ * over them, and logs an error for each record that its producer has not sent yet (CONNECT-23). So
+ * the iterator pauses briefly at its end. Used by the task's thread.
  */
 public final class AbortedBatch extends AbstractList<SourceRecord> {
   private static final Duration SENDING = Duration.ofMillis(50);
@@ -21,8 +21,8 @@ public final class AbortedBatch extends AbstractList<SourceRecord> {
   /**
    * Wraps the records.
    *
-   * @param settings the task's settings; the pause includes the producer's linger if that is below
-   *     a second
+   * @param settings the task's settings; the pause includes the producer's {@code linger.ms} if
+   *     that is below a second
    */
   public AbortedBatch(List<SourceRecord> records, Map<String, String> settings) {
     String linger = String.valueOf(settings.get("producer.override.linger.ms"));

@@ -56,7 +56,7 @@ public final class BridgeSourceRecord extends SourceRecord {
     return message;
   }
 
-  /** Whether no other record of its message follows. */
+  /** Whether this is the last record of its message. */
   public boolean isLast() {
     return last;
   }

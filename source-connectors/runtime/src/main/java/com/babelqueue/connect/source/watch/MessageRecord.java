@@ -15,9 +15,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message's record, or a transform's copy of that record. Through it, the source sees the
- * transforms' output, adds dead-letter headers to records that they dead-letter, and keeps dead
- * letters intact. Made by the engine's thread, copied by the task's.
+ * A message's record, or a transform's copy of that record. Through this class, the source sees the
+ * transforms' output, adds dead-letter headers to records that a transform dead-letters, and keeps
+ * dead letters intact. Created on the engine's thread, copied on the task's thread.
  */
 public final class MessageRecord extends SourceRecord {
   private final SourceRecord content;
@@ -61,7 +61,8 @@ public final class MessageRecord extends SourceRecord {
   /**
    * Returns the record to send in place of this failed one. An ordinary record is replaced by its
    * dead letter, and a dead letter by a copy that shows the transforms a null value, which nearly
-   * all accept. Null after that, or if {@code poison.policy} wants no dead letter.
+   * all transforms accept. Returns null if that copy fails too, or if {@code poison.policy} is
+   * reject or fail.
    */
   public @Nullable MessageRecord replacement() {
     if (!deadLetter) {
@@ -94,7 +95,7 @@ public final class MessageRecord extends SourceRecord {
 
   /**
    * Notes Kafka's refusal. If this was a keyless dead letter, the topic may be compacted, so later
-   * dead letters get a key. Producer's thread.
+   * dead letters get a key. Called on the producer's thread.
    */
   void refusedByKafka() {
     if (progress.keylessLetter) {
@@ -185,8 +186,8 @@ public final class MessageRecord extends SourceRecord {
   }
 
   /**
-   * Whether a routing transform may move this dead letter to the topic: never to the ordinary
-   * records' topic, and not after the first part was sent.
+   * Whether a routing transform may move this dead letter to the topic. It may not if ordinary
+   * records go to that topic, or once the first part of a split dead letter was sent.
    */
   private boolean mayGoTo(String topic) {
     return (progress.split == null || !progress.split.isPastFirst())

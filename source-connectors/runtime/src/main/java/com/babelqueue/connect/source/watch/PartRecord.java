@@ -12,7 +12,7 @@ public final class PartRecord extends SourceRecord {
   private final int from;
   private final int to;
 
-  /** Creates a record like the given one, whose value is a range of the content. */
+  /** Creates a copy of {@code like} with the given range of {@code content} as its value. */
   public PartRecord(
       SourceRecord like, @Nullable Integer partition, byte[] content, int from, int to) {
     super(

@@ -14,12 +14,12 @@ public interface RecordOrigin {
   boolean hasTransforms();
 
   /**
-   * Returns the dead letter of a refused record, or its parts; empty if {@code poison.policy} wants
-   * none.
+   * Returns a refused record's dead letter, whole or in parts; empty if {@code poison.policy} is
+   * reject or fail.
    */
   List<SourceRecord> letterOfRefused(Delivery delivery);
 
-  /** Notes that Kafka has refused a dead letter without a key. Producer's thread. */
+  /** Notes that Kafka has refused a dead letter without a key. Called on the producer's thread. */
   void keylessLetterRefused();
 
   /**

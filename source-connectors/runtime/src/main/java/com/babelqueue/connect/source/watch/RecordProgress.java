@@ -57,7 +57,10 @@ public final class RecordProgress {
   /** The length of the record's latest value if that is a byte array, otherwise -1. */
   private int bytes = -1;
 
-  /** The record's latest value, if it is a Struct or Map and no converter was seen to read it. */
+  /**
+   * The record's latest value, if it is a Struct or Map and the value converter is not known to
+   * have read it.
+   */
   private @Nullable Object structure;
 
   /** Notes that Connect starts on the record. */
@@ -90,8 +93,8 @@ public final class RecordProgress {
   }
 
   /**
-   * Whether this serialized size, which passed {@link #mayBeGarbled}, proves that the converter
-   * does not write {@code toString()} output.
+   * Whether this serialized size, for which {@link #mayBeGarbled} returned false, proves that the
+   * converter does not write {@code toString()} output.
    */
   public boolean provesChain(int size) {
     return structure != null || (bytes >= 0 && size > LONGEST_ADDRESS);

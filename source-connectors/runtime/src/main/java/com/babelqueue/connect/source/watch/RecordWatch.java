@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Infers why Connect dropped a record, since Connect gives no reason (CONNECT-5). It uses the
  * record's progress and Connect's error counters. It acts before Connect takes the next record,
- * whose offset could mark the dropped message as written. Owned by the task's thread, except for
- * {@link #accepts}.
+ * because that record's offset could mark the dropped message as written. Owned by the task's
+ * thread, except for {@link #accepts}.
  */
 public final class RecordWatch {
   private static final String SKIPPED =
@@ -36,7 +36,7 @@ public final class RecordWatch {
   private final SpreadGroups groups;
   private final boolean tolerant;
 
-  /** Whether the settings call for following each record through the transforms. */
+  /** Whether each record's progress through the transforms must be tracked. */
   private final boolean followsRecords;
 
   private final DroppedRecords drops;
@@ -128,7 +128,7 @@ public final class RecordWatch {
   /**
    * Handles Connect's {@code commitRecord} call, on the task's thread or the producer's.
    *
-   * @return false if the engine must not be told; the message then stays unsettled
+   * @return false if the call must not be passed on to the engine; the message then stays unsettled
    */
   public boolean accepts(
       SourceRecord record, @Nullable RecordMetadata metadata, boolean onTaskThread) {

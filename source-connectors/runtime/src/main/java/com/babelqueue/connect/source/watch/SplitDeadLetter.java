@@ -6,9 +6,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * The parts of a dead letter that replace one record while Connect processes it. The engine knows
- * only that record, so Connect's reports ({@code commitRecord} calls) for the parts are merged into
- * one. The task's thread sends the parts; the producer's thread may report them.
+ * The parts of a split dead letter, which together replace a record that Connect is processing. The
+ * engine knows only the replaced record, so Connect's reports ({@code commitRecord} calls) for the
+ * parts are merged into one report. The task's thread sends the parts; the producer's thread may
+ * report them.
  */
 final class SplitDeadLetter {
   private final int count;

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.RecordMetadata;
 
 /**
- * Warns once when records of one FIFO group or session have reached different partitions for lack
- * of a key. It reads the partitions from Kafka's acknowledgements. Thread-safe.
+ * Warns once when records of one FIFO group or session have reached different partitions because
+ * they have no key. It reads the partitions from Kafka's acknowledgements. Thread-safe.
  */
 final class SpreadGroups {
   private static final EscapingLogger LOG = EscapingLogger.of(SpreadGroups.class);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a dead letter pass Kafka's field transforms, which fail on bytes and text. Such a transform
- * is shown a placeholder value that it accepts, and its output is discarded. Stateless.
+ * is shown a placeholder value that it accepts, and the transform's output is discarded. Stateless.
  */
 public final class StandIns {
   private static final String STOCK = "org.apache.kafka.connect.transforms.";

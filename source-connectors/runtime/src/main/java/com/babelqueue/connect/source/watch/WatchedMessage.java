@@ -47,9 +47,9 @@ public abstract class WatchedMessage extends TrackedDelivery {
   }
 
   /**
-   * Returns the topic that Connect waits for, as named after the transforms. A send blocks while
-   * its topic is missing, so the record being sent takes precedence over the first unreported
-   * record. Any thread.
+   * Returns the topic for which Connect is waiting, using the topic's name after the transforms. A
+   * send blocks while its topic is missing, so the record being sent takes precedence over the
+   * first unreported record. Any thread.
    */
   public static Optional<String> awaitedTopic(Collection<? extends WatchedMessage> unreported) {
     return Stream.<WatchedMessage>concat(
