@@ -345,7 +345,7 @@ public final class BridgeStatus {
     return unassigned.contains(sink.name());
   }
 
-  /** Returns a connector's flow. Call it after {@link #judge}. */
+  /** Returns whether a connector is flowing, idle or stalled. Call it after {@link #judge}. */
   Flow flow(ConnectorState connector) {
     return Objects.requireNonNull(flows.get(connector.name()));
   }

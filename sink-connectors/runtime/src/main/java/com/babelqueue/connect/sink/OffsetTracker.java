@@ -178,7 +178,7 @@ public final class OffsetTracker {
 
   /** The state of one partition since it was assigned. */
   private static final class Partition {
-    /** The tracked records in offset order. The first one is never done. */
+    /** The tracked records in offset order, starting at the oldest that is not done. */
     private final ArrayDeque<Entry> open = new ArrayDeque<>();
 
     /** How many done records the next commit would cover. */
