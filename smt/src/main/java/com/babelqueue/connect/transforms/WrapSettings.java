@@ -58,7 +58,7 @@ final class WrapSettings {
           .high(
               "Where meta.id is taken from."
                   + SOURCES
-                  + " If the entry is coordinates, or no entry has a value, the id is a stable UUID derived from the record's topic, partition and offset. In a source connector, the UUID derives from the source partition, source offset, key and value. Without a source offset, the UUID is random.");
+                  + " If the entry is coordinates, or no entry has a value, the id is a stable UUID derived from the record's topic, partition and offset. In a source connector, the UUID derives from the topic, source partition, source offset, key and data. Without a source offset, the UUID is random.");
 
   private static final Setting<String> ID_SPACE =
       Setting.text("id.space", "")

@@ -78,10 +78,7 @@ public abstract class SinkConfig extends BridgeConfig {
           .medium(
               "Refusal timeout",
               "How long in ms the task resends to a queue, exchange or topic that accepts"
-                  + " nothing. After that, a missing route or permission fails the task. If the"
-                  + " destination or routing key is a template, the record is dead-lettered"
-                  + " instead. A full or throttled destination is retried indefinitely, unless"
-                  + " that template uses record content. With retry.tiers, refused records go to"
+                  + " nothing. After that, a missing route or permission fails the task. If the destination or routing key is a template, the record is dead-lettered instead. A full or throttled destination is retried indefinitely, unless the record's content selected it. With retry.tiers, refused records go to"
                   + " retry topics.");
 
   public static final Setting<Delivery> DELIVERY =
@@ -102,9 +99,7 @@ public abstract class SinkConfig extends BridgeConfig {
           .medium(
               "Records without a value",
               "What happens to a record with a null value (a tombstone). send delivers a"
-                  + " message without a body, with the record's key in the header mq_key. The"
-                  + " header mq_body_kind=null marks a bodiless message, not a tombstone. With"
-                  + " message.format raw or auto, such a message is always sent.");
+                  + " message without a body, with the record's key in the header mq_key. With message.format raw or auto, a record that a source marked with mq_body_kind=null is no tombstone, and is always sent.");
 
   public static final Setting<Boolean> SKIP_EMPTY =
       Setting.flag("skip.empty.values", false)
@@ -162,7 +157,7 @@ public abstract class SinkConfig extends BridgeConfig {
               "Work topics",
               "The topics that the sink accepts as a record's origin in the header"
                   + " bq-original-topic. Retry and dead-letter topics are named after an"
-                  + " accepted origin, and otherwise after the consumed topic.");
+                  + " accepted origin, and otherwise after the consumed topic, without any retry or dead-letter suffix.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(

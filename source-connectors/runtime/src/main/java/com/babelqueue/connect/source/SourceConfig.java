@@ -108,7 +108,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text("kafka.timestamp", "created_at", TIMESTAMPS)
           .low(
               "Record timestamp",
-              "The record timestamp. With created_at or message, an envelope gets its meta.created_at. Other messages get the current time with created_at, and the producer's or broker's timestamp with message. received always uses the current time, which suits backlogs older than the topic's retention.");
+              "Where the record timestamp comes from. created_at uses an envelope's meta.created_at, or else the current time. message does the same, but prefers the producer's or broker's timestamp to the current time. received always uses the current time, which suits backlogs older than the topic's retention.");
 
   public static final Setting<Boolean> TOPIC_SANITIZE =
       Setting.flag(Keys.TOPIC_SANITIZE, false)
@@ -137,7 +137,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.number("max.receive.bytes", 0, Range.atLeast(0))
           .low(
               "Largest message to load",
-              "The largest body in bytes that a task loads; 0 means an eighth of the worker's heap. By default, a larger message is logged and stays on its queue. With oversize.policy=fail, the task stops instead. Otherwise the message is rejected if oversize.policy or poison.policy is reject.");
+              "The largest body in bytes that a task loads; 0 means an eighth of the worker's heap. A larger message stops the task if oversize.policy=fail. It is rejected if oversize.policy or poison.policy is reject. In other cases it is logged and stays on its queue.");
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
@@ -168,7 +168,7 @@ public abstract class SourceConfig extends BridgeConfig {
               Map.of("dead-letter", PoisonPolicy.DEAD_LETTER_TOPIC))
           .high(
               "Poison messages",
-              "What happens to an invalid envelope or a message that Kafka would never accept. dead-letter-topic (or dead-letter) writes it to dead.letter.topic, with the reason. reject leaves it to the broker's own dead-letter mechanism. fail stops the task. forward writes it to kafka.topic if Kafka can accept it, and otherwise to dead.letter.topic. With errors.tolerance=all, the policy also covers records that a transform, a converter or Kafka refuses. To bridge messages that are not envelopes, set message.format instead.");
+              "What happens to an invalid envelope or a message that Kafka would never accept. dead-letter-topic (or dead-letter) writes it to dead.letter.topic, with the reason. reject leaves it to the broker's own dead-letter mechanism. fail stops the task. forward writes it to kafka.topic if Kafka can accept it, and otherwise to dead.letter.topic. With errors.tolerance=all and dropped.records=settle, the policy also covers records that a transform, a converter or Kafka refuses. To bridge messages that are not envelopes, set message.format instead.");
 
   public static final Setting<String> DEAD_LETTER_TOPIC =
       deadLetterTopicSetting(
@@ -179,19 +179,19 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.integer(Keys.MAX_DELIVERIES, 0, Range.atLeast(0))
           .low(
               "Delivery limit",
-              "How many times a message may be delivered before it is handled according to poison.policy; 0 means unlimited. The task's own retries count as deliveries.");
+              "How many times a message may be delivered before it is handled according to poison.policy; 0 means unlimited. The task's own retries count as deliveries; RabbitMQ classic queues and Redis lists count no others.");
 
   public static final Setting<OversizePolicy> OVERSIZE_POLICY =
       Setting.oneOf("oversize.policy", OversizePolicy.HOLD)
           .low(
               "Oversized messages",
-              "What happens to a message larger than max.record.bytes. reject leaves it to the broker's own dead-letter mechanism. fail stops the task. hold leaves it on its queue for up to ten minutes, so that you can raise the limit, and then applies poison.policy. On a RabbitMQ stream, hold applies poison.policy at once.");
+              "What happens to a message larger than max.record.bytes. reject leaves it to the broker's own dead-letter mechanism. fail stops the task. hold leaves it on its queue for up to ten minutes, so that you can raise the limit, and then applies poison.policy. hold does not wait on a RabbitMQ stream, or for a redelivery on a queue with a delivery limit.");
 
   public static final Setting<DroppedRecords> DROPPED_RECORDS =
       Setting.oneOf(Keys.DROPPED_RECORDS, DroppedRecords.SETTLE)
           .medium(
               "Dropped records",
-              "What happens to a message whose record a transform filtered out: settle (acknowledge it), reject (the broker's own dead-letter mechanism) or release (requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also apply if a transform or converter fails. With settle, poison.policy handles such failures. If the worker has no JMX metrics and you set settle explicitly, such a message is lost instead.");
+              "What happens to a message whose record a transform filtered out: settle (acknowledge it), reject (the broker's own dead-letter mechanism) or release (requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also apply if a transform or converter fails. With settle, poison.policy handles such failures. On a worker without JMX metrics, leave this unset: writing settle there loses the failed messages.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(

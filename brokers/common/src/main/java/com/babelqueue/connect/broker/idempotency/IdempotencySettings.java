@@ -57,7 +57,7 @@ public final class IdempotencySettings {
               "Namespace",
               "The namespace in the Redis keys "
                   + "babelqueue:idempotency:<namespace>:<id>; by default the connector's name. "
-                  + "Connectors that share a namespace deduplicate each other's envelopes, and other messages only within a queue.");
+                  + "Connectors that share a namespace share the stored ids. Envelope ids are compared across queues, and ordinary message ids only within one queue.");
 
   private static final String PREFIX = "idempotency.";
   private static final String REDIS_PREFIX = PREFIX + "redis.";

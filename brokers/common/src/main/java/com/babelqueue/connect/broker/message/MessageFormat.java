@@ -38,7 +38,7 @@ public enum MessageFormat {
       Setting.flag("envelope.accept.nonconforming", false)
           .low(
               "Accept nonconforming envelopes",
-              "Whether to accept envelopes without trace_id, data or meta, or with an unsupported meta.schema_version, as the BabelQueue SDKs' workers do. The body is delivered unchanged. The check of the schema version header is unaffected. Transforms still treat such envelopes as invalid.");
+              "Whether to accept envelopes without trace_id, data or meta, or with an unsupported meta.schema_version, as the BabelQueue SDKs' workers do. The body is delivered unchanged. This does not turn off the check of the schema version header. Transforms still treat such envelopes as invalid.");
 
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*)}");
 

@@ -71,7 +71,7 @@ public final class ServiceBusSettings {
       Setting.integer("servicebus.operation.timeout.ms", 5_000, Range.between(1_000, 120_000))
           .low(
               "Operation timeout",
-              "Timeout in ms for connecting, settling a message and renewing a lock. While messages keep arriving, settling and renewing may take longer (by default up to 36 s). This timeout does not limit sends (see send.timeout.ms) or the wait for a session.");
+              "Timeout in ms for connecting, settling a message and renewing a lock. While messages keep arriving, the source waits longer for settlements and renewals (by default up to 36 s). This timeout does not limit sends (see send.timeout.ms) or the wait for a session.");
 
   private final AbstractConfig config;
   private final @Nullable ConnectionString connectionString;

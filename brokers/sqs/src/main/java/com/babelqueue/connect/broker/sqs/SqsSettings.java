@@ -93,9 +93,7 @@ public final class SqsSettings {
               "Request timeout",
               "The timeout in ms of one call, including retries but excluding a long"
                   + " poll's wait. Some calls wait longer, because a timeout can duplicate"
-                  + " messages. Deletes wait up to 4 times as long, and receives up to 8 times."
-                  + " Sends initially wait up to 8 times as long, less if send.timeout.ms is"
-                  + " low.");
+                  + " messages. Deletes wait up to 4 times as long, and receives up to 8 times. The wait of a send also depends on send.timeout.ms.");
 
   private static final Setting<Integer> MAX_CONNECTIONS =
       Setting.integer(

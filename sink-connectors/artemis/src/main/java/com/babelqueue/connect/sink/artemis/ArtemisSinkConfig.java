@@ -67,8 +67,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
               "The time to live in ms, counted from the send or the end of a delivery "
                   + "delay; 0 for no expiry. The broker moves an expired message to the "
                   + "expiry-address, or drops it if there is none. Leaving it out is not the same"
-                  + " as setting 0: if unset, a message keeps its own time to live; any value "
-                  + "overrides that.");
+                  + " as setting 0: if unset, a message keeps its own time to live.");
 
   static final Setting<Boolean> CORE_IDS =
       Setting.flag("artemis.core.message.ids", true)

@@ -66,7 +66,7 @@ public final class PulsarSinkConfig extends SinkConfig {
       Setting.oneOf("pulsar.batching", BatchingMode.TOPIC)
           .medium(
               "Batches",
-              "How messages are batched. topic batches consecutive messages and keeps their order. key batches by key and keeps only each key's order. Use key for Key_Shared subscriptions, whose consumers would otherwise get batches of mixed keys. none disables batching. Set other producer options with keys such as "
+              "How messages are batched. With topic, a batch holds consecutive messages, which keeps their order. With key, a batch holds one key, which keeps only each key's order and rules out exactly-once. Use key for Key_Shared subscriptions, whose consumers would otherwise get batches of mixed keys. none disables batching. Set other producer options with keys such as "
                   + PassThrough.PRODUCER.prefix()
                   + "compressionType.");
 

@@ -43,7 +43,7 @@ public final class SqsSinkConfig extends SinkConfig {
           .medium(
               "Message group",
               "A template for the message group. A FIFO queue keeps the order within a"
-                  + " group, so ${key} keeps the order of each key. If this is unset or a variable has no value, message.group or the header mq_group applies. On a FIFO queue, all other messages share one group. Standard queues keep no order.");
+                  + " group, so ${key} keeps the order of each key. If this is unset or a variable has no value, message.group or the header mq_group applies. On a FIFO queue, all messages that still have no group share one. Standard queues keep no order.");
 
   static final Setting<String> DEDUPLICATION_ID =
       Setting.text(
@@ -55,7 +55,7 @@ public final class SqsSinkConfig extends SinkConfig {
               "On FIFO queues, a template for the deduplication id, such as"
                   + " ${header.event-id}. SQS drops a message whose id it has seen in the last"
                   + " five minutes, so different messages need different ids. If this is unset or"
-                  + " a variable has no value, an envelope's meta.id is used. Other messages get a digest of their body and offset.");
+                  + " a variable has no value, an envelope's meta.id is used. Ordinary messages then get a digest of their body and offset.");
 
   static final Setting<Boolean> CONTENT_DEDUPLICATION =
       Setting.flag("sqs.content.based.deduplication", false)

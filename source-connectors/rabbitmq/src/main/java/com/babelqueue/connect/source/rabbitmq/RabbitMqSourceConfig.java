@@ -57,7 +57,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.text("rabbitmq.delivery.limit.by.policy", "", DeliveryLimit.VALIDATOR)
           .low(
               "Delivery limit by policy",
-              "Tells the connector the delivery-limit that a RabbitMQ policy gives the quorum queues; -1 means unlimited. If empty, the connector uses the queue's x-delivery-limit, which defaults to 20 on RabbitMQ 4. A message near the limit is dead-lettered or kept unacknowledged, not requeued.");
+              "Tells the connector the delivery-limit that a RabbitMQ policy gives the quorum queues; -1 means unlimited. If empty, the connector uses the queue's x-delivery-limit, which defaults to 20 on RabbitMQ 4. Near the limit, the source dead-letters a message or keeps it unacknowledged, instead of requeuing it.");
 
   static final Setting<String> STREAM_OFFSET =
       Setting.text("rabbitmq.stream.offset", "", StreamStart.VALIDATOR)

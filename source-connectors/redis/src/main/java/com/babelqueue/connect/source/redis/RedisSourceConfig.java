@@ -43,8 +43,7 @@ public final class RedisSourceConfig extends SourceConfig {
               ListTemplate.VALIDATOR)
           .low(
               "Processing list",
-              "The list that holds a queue's in-flight messages. ${reader} is the task's"
-                  + " number among the queue's readers, from 0. Nothing else may use the list,"
+              "The list that holds a queue's in-flight messages. ${reader} numbers the tasks that read the same queue, from 0. Nothing else may use the list,"
                   + " because a starting task recovers all its elements. In a cluster the list"
                   + " must share the queue's hash slot, as in"
                   + " {${queue}}:processing:${connector}-${reader}.");

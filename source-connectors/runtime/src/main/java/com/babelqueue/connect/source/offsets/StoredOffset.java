@@ -184,7 +184,7 @@ public record StoredOffset(
         || partition.size() != 1
         || !key.endsWith("/" + of(fields).start() % STARTS)) {
       throw ConnectErrors.fatal(
-          "the partition of an offset must have the form QUEUE/N, where N is the offset's start field modulo "
+          "invalid source partition; write QUEUE/N, where N is the offset's 'start' value modulo "
               + STARTS
               + ", as in {\"queue\": \"orders/7\"}");
     }

@@ -17,7 +17,7 @@ public final class WildcardSettings {
           .low(
               "Include dead-letter queues",
               "Whether a wildcard also reads dead-letter queues."
-                  + " A work queue counts as one if a retry queue dead-letters into it."
+                  + " Any queue that another queue dead-letters into counts as a dead-letter queue, even your work queue."
                   + " If you enable this, list unwanted dead-letter queues in queues.exclude."
                   + " Not allowed if poison.policy, oversize.policy or dropped.records is reject.");
 

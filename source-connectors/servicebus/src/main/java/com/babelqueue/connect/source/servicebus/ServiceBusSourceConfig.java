@@ -74,7 +74,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .as(Duration::ofMillis)
           .low(
               "Session idle timeout",
-              "How long in ms an idle session without unsettled messages stays locked. Keep this below the lock duration. Leaving it out is not the same as 5000: if unset, the timeout drops to 100 ms when the session has delivered a message and another session waits.");
+              "How long in ms an idle session without unsettled messages stays locked. Keep this below the lock duration. Leaving it out is not the same as setting 5000: if unset, a drained session is released after only 100 ms when another session waits.");
 
   public static final ConfigDef CONFIG_DEF = define();
 

@@ -214,7 +214,8 @@ final class SignedCalls {
       complete = true;
       return result;
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("the response was not read in time", e);
+      throw new IOException(
+          "the SQS response timed out, or was abandoned while it waited for capacity", e);
     } finally {
       TIMEOUTS.remove(request);
       // Reading the response to its end returns the connection to the pool. Abort a partly read
