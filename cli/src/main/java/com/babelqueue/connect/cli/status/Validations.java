@@ -116,7 +116,7 @@ final class Validations implements AutoCloseable {
       return setting.equals(CheckKey.TASKS.key()) && flow.detail().contains("waiting for Kafka");
     }
 
-    /** Whether the fault affects only some messages, as a missing dead-letter topic does. */
+    /** Whether the fault may affect only some messages, as a missing dead-letter topic does. */
     boolean affectsOnlySomeMessages() {
       return setting.matches("(kafka|dead\\.letter|retry|poison|producer|transforms)\\..*");
     }

@@ -288,7 +288,7 @@ public final class ConnectionCheck {
       this(setting, message, Code.FAILED);
     }
 
-    /** Adds the code to a validation's result, if its settings ask for that. */
+    /** Adds this failure's code to the result, if the request has {@link CheckKey#CONNECTION}. */
     void addCode(Map<String, String> settings, Config result) {
       if (CheckKey.CONNECTION.isAskedIn(settings)) {
         result.configValues().add(CheckKey.CONNECTION.answer(List.of(code.name())));

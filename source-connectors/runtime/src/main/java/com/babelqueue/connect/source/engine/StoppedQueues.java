@@ -100,8 +100,8 @@ final class StoppedQueues {
   }
 
   /**
-   * Handles a message whose records Connect has reported, and returns whether it stays in a stopped
-   * queue.
+   * Updates the stopped queues once Connect has acknowledged or refused a message's records, and
+   * returns whether the message stays in a stopped queue.
    */
   boolean keeps(InFlightMessage message) {
     boolean written = message.isInKafka() && !message.wasSentAsLetter();

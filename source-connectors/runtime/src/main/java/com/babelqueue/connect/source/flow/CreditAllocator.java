@@ -288,7 +288,7 @@ public final class CreditAllocator<Q> {
 
   /**
    * Whether {@link #safeCredit} is less than the number of queues, so that they take turns having
-   * credit.
+   * credit. Never true with {@link Refill#ON_TAKE}.
    */
   public boolean takesTurns() {
     return turns.areNeeded();
