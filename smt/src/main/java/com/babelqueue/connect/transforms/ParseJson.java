@@ -122,8 +122,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
               "What happens to a number or timestamp that would lose precision."
                   + " fail refuses the record."
                   + " round rounds doubles and decimals and truncates timestamps, but does not apply to integer fields."
-                  + " text keeps the value as a string."
-                  + " With a JSON Schema, text makes all integer, double and timestamp fields strings."
+                  + " text keeps the value as a string, except in decimal fields. With a JSON Schema, text makes all integer, double and timestamp fields strings."
                   + " With an Avro schema, text is not allowed.");
 
   private static final Setting<Integer> MAX_INFLATED_BYTES =

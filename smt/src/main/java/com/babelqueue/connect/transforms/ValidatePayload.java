@@ -87,7 +87,7 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
     List<String> ignored = IgnoredKeywords.of(schema);
     if (!ignored.isEmpty()) {
       LOG.warn(
-          "In the schema of {} these keywords are ignored, because the BabelQueue contract does not support them or their schema lacks the matching type: {}. Set {}=draft-07 for all keywords",
+          "In the schema of {} these keywords are ignored, because the BabelQueue contract does not support them, or they need a matching 'type' beside them: {}. Set {}=draft-07 for all keywords",
           urn,
           String.join(", ", ignored),
           KEYWORDS);

@@ -57,8 +57,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
           .low(
               "Priority",
               "The priority of all messages; higher priorities are delivered first. Leaving"
-                  + " it out is not the same as setting 4: if unset, a message keeps its own "
-                  + "priority, or gets 4 if it has none.");
+                  + " it out is not the same as setting 4: if unset, a message keeps its own priority (at most 9), or gets 4 if it has none.");
 
   private static final Setting<Long> TIME_TO_LIVE =
       Setting.number("artemis.time.to.live.ms", 0, Range.atLeast(0))
