@@ -111,6 +111,8 @@ public final class Benchmarks {
     return String.join(
         File.pathSeparator,
         root.resolve("conformance/benchmarks/target/classes").toString(),
+        // PluginVersion names the release of a result.
+        root.resolve("smt/target/classes").toString(),
         built.resolve("classes").toString(),
         Files.readString(built.resolve("runtime.classpath")).strip());
   }
