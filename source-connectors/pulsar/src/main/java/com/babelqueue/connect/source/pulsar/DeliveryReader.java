@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Converts the client's messages to deliveries. Immutable.
  *
  * @param largestMessage the most bytes that a body may have
- * @param forwards whether {@code poison.policy} is {@code forward}
+ * @param forwards whether {@code poison.policy=forward} is set
  * @param keyShared whether the subscription guarantees the order of each key
  */
 record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) {
