@@ -259,7 +259,7 @@ class SourceEngineSignalsTest {
       walk.acknowledge(walk.poll());
       assertThat(log.lines()).hasSize(1);
       walk.pass(Duration.ofMinutes(2), Duration.ofSeconds(1));
-      assertThat(log.lines()).hasSize(2).last().asString().contains("299 more");
+      assertThat(log.lines()).hasSize(2).last().asString().contains("299 similar warnings");
     }
   }
 
