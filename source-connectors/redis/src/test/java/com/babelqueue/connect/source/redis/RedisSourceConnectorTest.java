@@ -50,7 +50,7 @@ class RedisSourceConnectorTest {
     "redis.mode, clustered, redis.mode, standalone",
     "redis.processing.list, '${queues}', redis.processing.list, '${queue}'",
     "redis.processing.list, orders, redis.processing.list, of its own",
-    "redis.dead.letter.list, '${queue}', redis.dead.letter.list, circle",
+    "redis.dead.letter.list, '${queue}', redis.dead.letter.list, would be read again",
     "redis.client.name, a b, redis.client.name, spaces",
     "redis.uri, redis://localhost, redis.host.and.ports, Only one"
   })
