@@ -372,7 +372,8 @@ class WorkerCommandsTest {
 
     assertThat(connectionsTried).hasValue(1);
     assertThat(run.json().findValuesAsText("flow")).containsOnlyOnce("stalled");
-    assertThat(run.json().at("/connectors/49/flow_detail").asText()).contains("respond for in0");
+    assertThat(run.json().at("/connectors/49/flow_detail").asText())
+        .contains("timed out for connector in0");
   }
 
   @ParameterizedTest
