@@ -134,7 +134,7 @@ class PulsarTopicsTest extends ReceiverFixture {
           });
       assertThat(log.lines())
           .satisfiesExactly(
-              line -> assertThat(line).contains(topic + ".dlq", "rejects"),
+              line -> assertThat(line).contains(topic + ".dlq", "pulsar.dead.letter.topic"),
               line -> assertThat(line).contains(topic + ".retry, " + topic + "_error:"));
     }
   }
