@@ -40,6 +40,7 @@ class FlagsGoldenTest {
     golden.assertStillHas("1.4.0 flags of " + spec.qualifiedName(), words);
     golden.assertStillHas("1.5.0 flags of " + spec.qualifiedName(), words);
     golden.assertStillHas("1.6.0 flags of " + spec.qualifiedName(), words);
+    golden.assertStillHas("1.7.0 flags of " + spec.qualifiedName(), words);
     // One more would break every script.
     if (!spec.requiredArgs().isEmpty()) {
       golden.assertUnchanged(

@@ -34,6 +34,7 @@ record Run(int exit, byte[] bytes, String err) {
     addFields("", json(), fields);
     golden.assertStillHas(release + " fields of " + what, fields);
     golden.assertStillHas("1.6.0 fields of " + what, fields);
+    golden.assertStillHas("1.7.0 fields of " + what, fields);
     return this;
   }
 
@@ -54,6 +55,7 @@ record Run(int exit, byte[] bytes, String err) {
     golden.assertStillHas("1.4.0 fields of " + what, fields);
     golden.assertStillHas("1.5.0 fields of " + what, fields);
     golden.assertStillHas("1.6.0 fields of " + what, fields);
+    golden.assertStillHas("1.7.0 fields of " + what, fields);
     return this;
   }
 
