@@ -51,7 +51,10 @@ public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends Envelo
   private static final Setting<ConnectHeaders> CONNECT_HEADERS =
       Setting.oneOf("connect.headers", ConnectHeaders.REMOVE)
           .medium(
-              "Whether to remove or keep the __connect.errors.* headers after writing the envelope's dead_letter block. remove loses the partition, offset, connector, task and stack trace. With keep, applying this transform to the record again increments attempts again.");
+              "Whether to remove or keep the __connect.errors.* headers after writing the "
+                  + "envelope's dead_letter block. remove loses the partition, offset, "
+                  + "connector, task and stack trace. With keep, applying this transform to the "
+                  + "record again increments attempts again.");
 
   public static final ConfigDef CONFIG_DEF = Setting.define(baseConfig(), CONNECT_HEADERS);
 

@@ -37,7 +37,10 @@ final class MeshSettings {
   private static final Setting<Mode> MODE =
       Setting.oneOf("mode", Mode.VALIDATE)
           .high(
-              "The operation. validate passes mesh events unchanged and refuses other records. from-fixture builds an event from the record value's fields module, key, body and headers. to-babelqueue converts an event to a BabelQueue envelope. from-babelqueue does the reverse.");
+              "The operation. validate passes mesh events unchanged and refuses other "
+                  + "records. from-fixture builds an event from the record value's fields "
+                  + "module, key, body and headers. to-babelqueue converts an event to a "
+                  + "BabelQueue envelope. from-babelqueue does the reverse.");
 
   private static final Setting<SubjectIn> SUBJECT =
       Setting.oneOf("subject", SubjectIn.TOPIC)
@@ -51,7 +54,9 @@ final class MeshSettings {
   private static final Setting<Key> KEY =
       Setting.oneOf("key", Key.NONE)
           .medium(
-              "The record key of a created event: none, keep (the existing key), event-id, or module (keeps each module's events in order). header.type decides whether a new key is a string or bytes.");
+              "The record key of a created event: none, keep (the existing key), event-id, "
+                  + "or module (keeps each module's events in order). header.type decides "
+                  + "whether a new key is a string or bytes.");
 
   private static final Setting<String> NODE =
       Setting.text("node")

@@ -43,7 +43,11 @@ public final class ReconcileAttempts<R extends ConnectRecord<R>> extends Envelop
   private static final Setting<String> RULE =
       Setting.text("rule", ConfigDef.NO_DEFAULT_VALUE, RULE_SETTING)
           .high(
-              "How the attempt count is computed from the broker's delivery count (in count.header) and the envelope's attempts field. kafka uses the delivery count, if there is one. pulsar, artemis (AMQP) and rabbitmq use the larger of the two values. sqs, servicebus and artemis-jms subtract one from the delivery count, then use the larger. none uses only the attempts field.");
+              "How the attempt count is computed from the broker's delivery count (in "
+                  + "count.header) and the envelope's attempts field. kafka uses the delivery "
+                  + "count, if there is one. pulsar, artemis (AMQP) and rabbitmq use the larger "
+                  + "of the two values. sqs, servicebus and artemis-jms subtract one from the "
+                  + "delivery count, then use the larger. none uses only the attempts field.");
 
   private static final Setting<String> COUNT_HEADER =
       Setting.text("count.header")

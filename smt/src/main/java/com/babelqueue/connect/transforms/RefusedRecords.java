@@ -33,7 +33,10 @@ final class RefusedRecords {
   private static final Setting<Behavior> BEHAVIOR =
       Setting.oneOf("behavior", Behavior.FAIL)
           .high(
-              "What happens to a record that this transform refuses. fail raises an error. drop discards the record. route sends it to route.topic with the headers bq-error-reason and bq-error-detail. In this project's sinks, route dead-letters the record, unless the sink's destination contains ${topic}.");
+              "What happens to a record that this transform refuses. fail raises an error. "
+                  + "drop discards the record. route sends it to route.topic with the headers "
+                  + "bq-error-reason and bq-error-detail. In this project's sinks, route "
+                  + "dead-letters the record, unless the sink's destination contains ${topic}.");
 
   private static final Setting<String> ROUTE_TOPIC =
       Setting.text(

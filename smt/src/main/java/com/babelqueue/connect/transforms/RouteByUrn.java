@@ -62,7 +62,9 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
   private static final Setting<List<String>> DENIED =
       Setting.list("topics.denied", AllowedNames.STATE_TOPICS)
           .medium(
-              "Topics that dynamic routing never reaches, despite topics.allowed: names, or patterns. Add your workers' config, offset and status topics if the default does not match them. Names that begin with __ are always refused.");
+              "Topics that dynamic routing never reaches, despite topics.allowed: names, "
+                  + "or patterns. Add your workers' config, offset and status topics if the "
+                  + "default does not match them. Names that begin with __ are always refused.");
 
   private static final Setting<String> DEAD_LETTER_TOPIC =
       Setting.text(
@@ -84,12 +86,16 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
   private static final Setting<String> DEFAULT_TOPIC =
       Setting.text("default.topic", null, new TopicTemplate.Validator(UrnRoute.VARIABLES))
           .medium(
-              "The topic for unmatched messages with no.match=default. It may use the same variables as routes. If a variable has no value, a source sends the message to dead.letter.topic, and a sink raises an error.");
+              "The topic for unmatched messages with no.match=default. It may use the same "
+                  + "variables as routes. If a variable has no value, a source sends the message "
+                  + "to dead.letter.topic, and a sink raises an error.");
 
   private static final Setting<IllegalTopic> ILLEGAL_TOPIC =
       Setting.oneOf("illegal.topic", IllegalTopic.LEGALIZE)
           .medium(
-              "What happens when a route produces a topic name that Kafka refuses: legalize replaces illegal characters, such as the colons of ${urn}, with _ and cuts at 249 characters; fail raises an error.");
+              "What happens when a route produces a topic name that Kafka refuses: "
+                  + "legalize replaces illegal characters, such as the colons of ${urn}, with _ "
+                  + "and cuts at 249 characters; fail raises an error.");
 
   public static final ConfigDef CONFIG_DEF =
       Setting.define(

@@ -47,7 +47,9 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
                   (setting, value) -> valuePartsOf(value), () -> "at least one field for the body"))
           .high(
               "The Struct's fields in order, each as NAME:TYPE=body, NAME:TYPE=header.HEADER or NAME:TYPE=text.CONSTANT. TYPE is string, bytes, int32,"
-                  + " int64, float64 or boolean; int64 converts a timestamp to epoch milliseconds. A missing header gives null. A record is refused if a value does not match its field's TYPE. The record keeps its headers.");
+                  + " int64, float64 or boolean; int64 converts a timestamp to epoch "
+                  + "milliseconds. A missing header gives null. A record is refused if a "
+                  + "value does not match its field's TYPE. The record keeps its headers.");
 
   private static final Setting<String> SCHEMA_NAME =
       Setting.text("schema.name", "Message")

@@ -41,12 +41,20 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
       Setting.text(
               PayloadSchemas.DIRECTORY, ConfigDef.NO_DEFAULT_VALUE, new PayloadSchemas.Validator())
           .high(
-              "The directory of payload schemas, on each worker. Each *.json file directly in it is a draft-07 JSON Schema for the URN in its $id. If $id is absent or a URL, the file name is the URN, with %3A allowed for a colon. A message whose URN has no schema passes.");
+              "The directory of payload schemas, on each worker. Each *.json file directly "
+                  + "in it is a draft-07 JSON Schema for the URN in its $id. If $id is absent or "
+                  + "a URL, the file name is the URN, with %3A allowed for a colon. A message "
+                  + "whose URN has no schema passes.");
 
   private static final Setting<Keywords> KEYWORDS =
       Setting.oneOf("keywords", Keywords.CONTRACT)
           .medium(
-              "Which schema keywords are enforced. contract enforces what every BabelQueue consumer checks: const, enum, a single type, required, properties, additionalProperties=false, items, minLength and minimum. Other keywords are logged and ignored, as is a keyword without its matching type (minLength needs type string). draft-07 enforces all keywords except format; $ref must stay within the file.");
+              "Which schema keywords are enforced. contract enforces what every BabelQueue "
+                  + "consumer checks: const, enum, a single type, required, properties, "
+                  + "additionalProperties=false, items, minLength and minimum. Other keywords "
+                  + "are logged and ignored, as is a keyword without its matching type "
+                  + "(minLength needs type string). draft-07 enforces all keywords except "
+                  + "format; $ref must stay within the file.");
 
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(Setting.define(new ConfigDef(), DIRECTORY, KEYWORDS));

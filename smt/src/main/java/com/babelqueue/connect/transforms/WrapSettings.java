@@ -58,7 +58,11 @@ final class WrapSettings {
           .high(
               "Where meta.id is taken from."
                   + SOURCES
-                  + " If the entry is coordinates, or no entry has a value, the id is a stable UUID derived from the record's topic, partition and offset. In a source connector, the UUID derives from the topic, source partition, source offset, key and data. Without a source offset, the UUID is random.");
+                  + " If the entry is coordinates, or no entry has a value, the id is a "
+                  + "stable UUID derived from the record's topic, partition and offset. In a "
+                  + "source connector, the UUID derives from the topic, source partition, "
+                  + "source offset, key and data. Without a source offset, the UUID is "
+                  + "random.");
 
   private static final Setting<String> ID_SPACE =
       Setting.text("id.space", "")
@@ -76,7 +80,9 @@ final class WrapSettings {
   private static final Setting<String> DATA_FROM =
       Setting.text("data.from", VALUE, RecordSource.validator(DATA_WORDS))
           .medium(
-              "The part of the record that becomes the envelope's data: value, header:name, field:path, key or key:path. A Map or Struct is encoded as JSON. Text or bytes that hold a JSON object are copied unchanged.");
+              "The part of the record that becomes the envelope's data: value, "
+                  + "header:name, field:path, key or key:path. A Map or Struct is encoded as "
+                  + "JSON. Text or bytes that hold a JSON object are copied unchanged.");
 
   private static final Setting<String> WRAP_FIELD =
       Setting.text("wrap.field", null, new ConfigDef.NonEmptyString())
@@ -97,12 +103,17 @@ final class WrapSettings {
   private static final Setting<Envelopes> ENVELOPES =
       Setting.oneOf("envelopes", Envelopes.PASS)
           .low(
-              "What happens to a record whose value is already a valid envelope: pass leaves it unchanged, wrap nests it in a new envelope. With pass, if data.from selects an envelope, that envelope becomes the record's value.");
+              "What happens to a record whose value is already a valid envelope: pass "
+                  + "leaves it unchanged, wrap nests it in a new envelope. With pass, if "
+                  + "data.from selects an envelope, that envelope becomes the record's value.");
 
   private static final Setting<Output> OUTPUT =
       Setting.oneOf("output", Output.AUTO)
           .medium(
-              "The type of the new record value. auto writes a string if the original value was a string, and otherwise bytes. Use bytes with ByteArrayConverter. Use string with StringConverter, which turns bytes into text such as [B@1b6d3586.");
+              "The type of the new record value. auto writes a string if the original "
+                  + "value was a string, and otherwise bytes. Use bytes with ByteArrayConverter. "
+                  + "Use string with StringConverter, which turns bytes into text such as "
+                  + "[B@1b6d3586.");
 
   static final ConfigDef CONFIG_DEF =
       Setting.define(

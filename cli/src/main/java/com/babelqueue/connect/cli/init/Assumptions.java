@@ -22,7 +22,9 @@ final class Assumptions {
         && !settings.has("redis.list.push")
         && !settings.is("redis.laravel", "true")) {
       lines.add(
-          "The file is for a list that is filled with RPUSH and read with LPOP. For Celery, Sidekiq and others that use LPUSH, add --set redis.list.push=left, or the newest message is consumed first.");
+          "The file is for a list that is filled with RPUSH and read with LPOP. For "
+              + "Celery, Sidekiq and others that use LPUSH, add --set redis.list.push=left, or "
+              + "the newest message is consumed first.");
     }
     return lines;
   }

@@ -55,7 +55,9 @@ final class Trial {
       isolateSink(name, trial, real);
     } else if (destinationsOf(real, "kafka.topic").contains(trial.redirection.topic())) {
       trial.ask(
-          "--topic names a topic of the old connector, whose consumers would get the trial's records. For a trial, give --topic NAME with a new topic. Otherwise use --set in place of --queue and --topic.");
+          "--topic names a topic of the old connector, whose consumers would get the "
+              + "trial's records. For a trial, give --topic NAME with a new topic. Otherwise use "
+              + "--set in place of --queue and --topic.");
     }
   }
 

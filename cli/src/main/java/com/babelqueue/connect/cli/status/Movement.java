@@ -150,7 +150,9 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
       if (Collections.frequency(tasks, member.clientId()) > 1) {
         return Optional.of(
             Flow.unknown(
-                "consumer group %s has two members with the same task's client id. Unless a worker has just died, a sink of the same name in another Connect cluster is taking this sink's records. Rename one of the sinks."
+                ("consumer group %s has two members with the same task's client id. Unless "
+                        + "a worker has just died, a sink of the same name in another Connect "
+                        + "cluster is taking this sink's records. Rename one of the sinks.")
                     .formatted(sink.group())));
       }
     }

@@ -78,7 +78,11 @@ public abstract class SinkConfig extends BridgeConfig {
           .medium(
               "Refusal timeout",
               "How long in ms the task resends to a queue, exchange or topic that accepts"
-                  + " nothing. After that, a missing route or permission fails the task. If the destination or routing key is a template, the record is dead-lettered instead. A full or throttled destination is retried indefinitely, unless the record's content selected it. With retry.tiers, refused records go to"
+                  + " nothing. After that, a missing route or permission fails the task. If "
+                  + "the destination or routing key is a template, the record is "
+                  + "dead-lettered instead. A full or throttled destination is retried "
+                  + "indefinitely, unless the record's content selected it. With "
+                  + "retry.tiers, refused records go to"
                   + " retry topics.");
 
   public static final Setting<Delivery> DELIVERY =
@@ -99,7 +103,9 @@ public abstract class SinkConfig extends BridgeConfig {
           .medium(
               "Records without a value",
               "What happens to a record with a null value (a tombstone). send delivers a"
-                  + " message without a body, with the record's key in the header mq_key. With message.format raw or auto, a record that a source marked with mq_body_kind=null is no tombstone, and is always sent.");
+                  + " message without a body, with the record's key in the header mq_key. "
+                  + "With message.format raw or auto, a record that a source marked with "
+                  + "mq_body_kind=null is no tombstone, and is always sent.");
 
   public static final Setting<Boolean> SKIP_EMPTY =
       Setting.flag("skip.empty.values", false)

@@ -191,7 +191,10 @@ public abstract class BridgeSourceTask extends SourceTask {
     Duration taken = Duration.ofNanos(System.nanoTime() - createdNanos);
     if (taken.compareTo(LONG_START) > 0) {
       LOG.warn(
-          "Task {} of {} waited {} s for the worker to read its offsets topic. After a crash that is normal: the open transaction has to time out first; a lower producer.override.transaction.timeout.ms shortens the wait. If every start is slow and the offsets topic is large, set its segment.bytes to a few MiB",
+          "Task {} of {} waited {} s for the worker to read its offsets topic. After a "
+              + "crash that is normal: the open transaction has to time out first; a lower "
+              + "producer.override.transaction.timeout.ms shortens the wait. If every start is "
+              + "slow and the offsets topic is large, set its segment.bytes to a few MiB",
           config.taskId(),
           config.connectorName(),
           taken.toSeconds());

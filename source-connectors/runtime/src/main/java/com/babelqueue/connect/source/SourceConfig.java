@@ -76,13 +76,21 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text(Keys.KAFKA_TOPIC, NO_DEFAULT_VALUE, new TopicTemplate.Validator(TOPIC_VARIABLES))
           .high(
               "Kafka topic",
-              "The topic that records go to: a name or a template. The variables are ${queue}, ${property.NAME} (such as ${property.type}), ${header.NAME}, ${body.PATH} (a value in a JSON body), and for envelopes ${urn} and ${meta.queue}. All except ${queue} come from the message, so they require kafka.topic.allowed.");
+              "The topic that records go to: a name or a template. The variables are "
+                  + "${queue}, ${property.NAME} (such as ${property.type}), ${header.NAME}, "
+                  + "${body.PATH} (a value in a JSON body), and for envelopes ${urn} and "
+                  + "${meta.queue}. All except ${queue} come from the message, so they require "
+                  + "kafka.topic.allowed.");
 
   public static final Setting<List<String>> TOPIC_DENIED =
       Setting.list("kafka.topic.denied", AllowedNames.STATE_TOPICS)
           .medium(
               "Topics denied to dynamic routing",
-              "Names or patterns of topics that a kafka.topic template may never select, even if kafka.topic.allowed lists them. The default protects Kafka Connect's internal topics. Add your workers' config, offset and status topics if no default pattern matches them. Names that begin with __ are always refused.");
+              "Names or patterns of topics that a kafka.topic template may never select, "
+                  + "even if kafka.topic.allowed lists them. The default protects Kafka "
+                  + "Connect's internal topics. Add your workers' config, offset and status "
+                  + "topics if no default pattern matches them. Names that begin with __ are "
+                  + "always refused.");
 
   public static final Setting<String> KEY_FALLBACK =
       Setting.text("kafka.key.fallback", KeySource.NONE, new KeySource.Validator())
@@ -94,7 +102,13 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text(KeySource.SETTING_KEY, KeySource.NONE, new KeySource.Validator())
           .high(
               "Record key",
-              "The record key: none, id (the message id, or an envelope's meta.id), trace_id (the correlation id, or an envelope's trace_id), group (message group, session, routing or partition key), queue (the queue's name), property:NAME, header:NAME, body.PATH (a value in a JSON body, such as body.customer.id) or data.PATH (a value in an envelope's data). If a message lacks the value, kafka.key.fallback applies. In a topic with several partitions, order is kept only per key.");
+              "The record key: none, id (the message id, or an envelope's meta.id), "
+                  + "trace_id (the correlation id, or an envelope's trace_id), group (message "
+                  + "group, session, routing or partition key), queue (the queue's name), "
+                  + "property:NAME, header:NAME, body.PATH (a value in a JSON body, such as "
+                  + "body.customer.id) or data.PATH (a value in an envelope's data). If a "
+                  + "message lacks the value, kafka.key.fallback applies. In a topic with "
+                  + "several partitions, order is kept only per key.");
 
   static final Setting<Duration> DEPTH_INTERVAL =
       Setting.number("queue.depth.interval.ms", 30_000, Range.atLeast(0))
@@ -108,13 +122,19 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text("kafka.timestamp", "created_at", TIMESTAMPS)
           .low(
               "Record timestamp",
-              "Where the record timestamp comes from. created_at uses an envelope's meta.created_at, or else the current time. message does the same, but prefers the producer's or broker's timestamp to the current time. received always uses the current time, which suits backlogs older than the topic's retention.");
+              "Where the record timestamp comes from. created_at uses an envelope's "
+                  + "meta.created_at, or else the current time. message does the same, but "
+                  + "prefers the producer's or broker's timestamp to the current time. received "
+                  + "always uses the current time, which suits backlogs older than the topic's "
+                  + "retention.");
 
   public static final Setting<Boolean> TOPIC_SANITIZE =
       Setting.flag(Keys.TOPIC_SANITIZE, false)
           .medium(
               "Replace illegal characters",
-              "Whether characters that Kafka does not allow in a topic become underscores, so queue Shop:Placed goes to topic Shop_Placed. kafka.topic.allowed and kafka.topic.denied apply to the result.");
+              "Whether characters that Kafka does not allow in a topic become underscores, "
+                  + "so queue Shop:Placed goes to topic Shop_Placed. kafka.topic.allowed and "
+                  + "kafka.topic.denied apply to the result.");
 
   /**
    * The limit on future timestamps. By default a Kafka 4 topic refuses timestamps over an hour
@@ -124,24 +144,36 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.number("kafka.timestamp.max.ahead.ms", 3_540_000, Range.atLeast(0))
           .low(
               "Timestamp limit",
-              "How far in the future, in ms, a record timestamp may be. Keep it below the topic's message.timestamp.after.max.ms. An envelope whose meta.created_at exceeds the limit is handled according to poison.policy. A producer's or broker's timestamp that exceeds the limit is replaced by the current time.");
+              "How far in the future, in ms, a record timestamp may be. Keep it below the "
+                  + "topic's message.timestamp.after.max.ms. An envelope whose meta.created_at "
+                  + "exceeds the limit is handled according to poison.policy. A producer's or "
+                  + "broker's timestamp that exceeds the limit is replaced by the current time.");
 
   /** The record size limit. Its default is that of the producer's {@code max.request.size}. */
   public static final Setting<Integer> MAX_RECORD_BYTES =
       Setting.integer(Keys.MAX_RECORD_BYTES, Keys.DEFAULT_MAX_RECORD_BYTES, Range.atLeast(1024))
           .medium(
               "Largest record",
-              "The largest record in bytes, including key, headers and overhead. Keep it at or below the producer's max.request.size and the topic's max.message.bytes. Larger messages, up to max.receive.bytes, are handled according to oversize.policy.");
+              "The largest record in bytes, including key, headers and overhead. Keep it "
+                  + "at or below the producer's max.request.size and the topic's "
+                  + "max.message.bytes. Larger messages, up to max.receive.bytes, are handled "
+                  + "according to oversize.policy.");
 
   public static final Setting<Long> MAX_RECEIVE_BYTES =
       Setting.number("max.receive.bytes", 0, Range.atLeast(0))
           .low(
               "Largest message to load",
-              "The largest body in bytes that a task loads; 0 means an eighth of the worker's heap. A larger message stops the task if oversize.policy=fail. It is rejected if oversize.policy or poison.policy is reject. In other cases it is logged and stays on its queue.");
+              "The largest body in bytes that a task loads; 0 means an eighth of the "
+                  + "worker's heap. A larger message stops the task if oversize.policy=fail. It "
+                  + "is rejected if oversize.policy or poison.policy is reject. In other cases "
+                  + "it is logged and stays on its queue.");
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
-          "The most unacknowledged messages in one task; a crash can duplicate them. The default is 4000 on Artemis, and 10000 on Pulsar and Redis or with exactly.once.support=required. A task may exceed the limit by 10% while it retries a refused record, and by one message per queue if it reads many queues.");
+          "The most unacknowledged messages in one task; a crash can duplicate them. The "
+              + "default is 4000 on Artemis, and 10000 on Pulsar and Redis or with "
+              + "exactly.once.support=required. A task may exceed the limit by 10% while it "
+              + "retries a refused record, and by one message per queue if it reads many queues.");
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
       inFlightBytesSetting(
@@ -168,30 +200,54 @@ public abstract class SourceConfig extends BridgeConfig {
               Map.of("dead-letter", PoisonPolicy.DEAD_LETTER_TOPIC))
           .high(
               "Poison messages",
-              "What happens to an invalid envelope or a message that Kafka would never accept. dead-letter-topic (or dead-letter) writes it to dead.letter.topic, with the reason. reject leaves it to the broker's own dead-letter mechanism. fail stops the task. forward writes it to kafka.topic if Kafka can accept it, and otherwise to dead.letter.topic. With errors.tolerance=all and dropped.records=settle, the policy also covers records that a transform, a converter or Kafka refuses. To bridge messages that are not envelopes, set message.format instead.");
+              "What happens to an invalid envelope or a message that Kafka would never "
+                  + "accept. dead-letter-topic (or dead-letter) writes it to dead.letter.topic, "
+                  + "with the reason. reject leaves it to the broker's own dead-letter "
+                  + "mechanism. fail stops the task. forward writes it to kafka.topic if Kafka "
+                  + "can accept it, and otherwise to dead.letter.topic. With "
+                  + "errors.tolerance=all and dropped.records=settle, the policy also covers "
+                  + "records that a transform, a converter or Kafka refuses. To bridge messages "
+                  + "that are not envelopes, set message.format instead.");
 
   public static final Setting<String> DEAD_LETTER_TOPIC =
       deadLetterTopicSetting(
           DEAD_LETTER_VARIABLES,
-          "The topic for dead letters: a name, or a template with ${topic} and ${queue}. If kafka.topic depends on the message, ${topic} is the queue's name. A missing topic blocks all messages at the first dead letter, unless the Kafka brokers or Connect create it. For Connect to create it, set topic.creation.default.replication.factor and topic.creation.default.partitions (-1 for the brokers' defaults).");
+          "The topic for dead letters: a name, or a template with ${topic} and ${queue}. "
+              + "If kafka.topic depends on the message, ${topic} is the queue's name. A missing "
+              + "topic blocks all messages at the first dead letter, unless the Kafka brokers or "
+              + "Connect create it. For Connect to create it, set "
+              + "topic.creation.default.replication.factor and topic.creation.default.partitions "
+              + "(-1 for the brokers' defaults).");
 
   public static final Setting<Integer> MAX_DELIVERIES =
       Setting.integer(Keys.MAX_DELIVERIES, 0, Range.atLeast(0))
           .low(
               "Delivery limit",
-              "How many times a message may be delivered before it is handled according to poison.policy; 0 means unlimited. The task's own retries count as deliveries; RabbitMQ classic queues and Redis lists count no others.");
+              "How many times a message may be delivered before it is handled according to "
+                  + "poison.policy; 0 means unlimited. The task's own retries count as "
+                  + "deliveries; RabbitMQ classic queues and Redis lists count no others.");
 
   public static final Setting<OversizePolicy> OVERSIZE_POLICY =
       Setting.oneOf("oversize.policy", OversizePolicy.HOLD)
           .low(
               "Oversized messages",
-              "What happens to a message larger than max.record.bytes. reject leaves it to the broker's own dead-letter mechanism. fail stops the task. hold leaves it on its queue for up to ten minutes, so that you can raise the limit, and then applies poison.policy. hold does not wait on a RabbitMQ stream, or for a redelivery on a queue with a delivery limit.");
+              "What happens to a message larger than max.record.bytes. reject leaves it to "
+                  + "the broker's own dead-letter mechanism. fail stops the task. hold leaves it "
+                  + "on its queue for up to ten minutes, so that you can raise the limit, and "
+                  + "then applies poison.policy. hold does not wait on a RabbitMQ stream, or for "
+                  + "a redelivery on a queue with a delivery limit.");
 
   public static final Setting<DroppedRecords> DROPPED_RECORDS =
       Setting.oneOf(Keys.DROPPED_RECORDS, DroppedRecords.SETTLE)
           .medium(
               "Dropped records",
-              "What happens to a message whose record a transform filtered out: settle (acknowledge it), reject (the broker's own dead-letter mechanism) or release (requeue it after 1 s, doubling up to 5 minutes). With errors.tolerance=all, reject and release also apply if a transform or converter fails. With settle, poison.policy handles such failures. On a worker without JMX metrics, leave this unset: writing settle there loses the failed messages.");
+              "What happens to a message whose record a transform filtered out: settle "
+                  + "(acknowledge it), reject (the broker's own dead-letter mechanism) or "
+                  + "release (requeue it after 1 s, doubling up to 5 minutes). With "
+                  + "errors.tolerance=all, reject and release also apply if a transform or "
+                  + "converter fails. With settle, poison.policy handles such failures. On a "
+                  + "worker without JMX metrics, leave this unset: writing settle there loses "
+                  + "the failed messages.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
@@ -199,7 +255,9 @@ public abstract class SourceConfig extends BridgeConfig {
 
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       excludedHeadersSetting(
-          "Message headers not to copy; * matches any text. Overrides headers.include, and also removes mq_ headers (message properties) and those from headers.metadata. Dead letters keep all original headers and properties.");
+          "Message headers not to copy; * matches any text. Overrides headers.include, and "
+              + "also removes mq_ headers (message properties) and those from headers.metadata. "
+              + "Dead letters keep all original headers and properties.");
 
   public static final Setting<Boolean> HEADERS_METADATA =
       Setting.flag(Keys.HEADERS_METADATA, false)
@@ -221,7 +279,9 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.oneOf("attempts.write", AttemptsWrite.HEADER)
           .low(
               "Attempts written to",
-              "Where the attempt count is written if the broker's count is higher than the envelope's. header sets the record header bq-attempts and leaves the body unchanged. both also updates the envelope's attempts field.");
+              "Where the attempt count is written if the broker's count is higher than the "
+                  + "envelope's. header sets the record header bq-attempts and leaves the body "
+                  + "unchanged. both also updates the envelope's attempts field.");
 
   /**
    * The settings and values that make the source reject messages; a condition for {@link
@@ -328,7 +388,10 @@ public abstract class SourceConfig extends BridgeConfig {
     return KafkaSettings.addTo(
         kafka,
         "",
-        "used only to check topics: whether a topic is compacted, and whether a dynamically chosen topic exists and is writable. If this setting is empty or a transform renames topics, records are not checked, and errors.tolerance applies to those that Kafka refuses. Use the credentials of the worker's producer");
+        "used only to check topics: whether a topic is compacted, and whether a "
+            + "dynamically chosen topic exists and is writable. If this setting is empty or a "
+            + "transform renames topics, records are not checked, and errors.tolerance applies "
+            + "to those that Kafka refuses. Use the credentials of the worker's producer");
   }
 
   private static void flow(ConfigDef def, Setting<Integer> inFlight) {

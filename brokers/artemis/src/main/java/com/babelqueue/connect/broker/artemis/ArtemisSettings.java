@@ -40,7 +40,9 @@ public final class ArtemisSettings {
   public static final Setting<String> CLIENT_SETTINGS =
       Setting.text(CLIENT_PREFIX + "*")
           .low(
-              "Qpid JMS URI options, such as artemis.client.amqp.idleTimeout. Options in artemis.uri take precedence. Credentials, TLS stores and options that the connector manages, such as prefetch, are refused.");
+              "Qpid JMS URI options, such as artemis.client.amqp.idleTimeout. Options in "
+                  + "artemis.uri take precedence. Credentials, TLS stores and options that the "
+                  + "connector manages, such as prefetch, are refused.");
 
   public static final Setting<Password> URI =
       Setting.secret("artemis.uri", NO_DEFAULT_VALUE, ArtemisUri.VALIDATOR)

@@ -214,7 +214,9 @@ public final class Deduplicator<T> implements AutoCloseable {
   public void close() {
     if (!unwritten.isEmpty()) {
       LOG.warn(
-          "The task is stopping before {} message ids were saved to the idempotency store; if those messages are redelivered, they will not be recognized as duplicates. Check that the store is reachable",
+          "The task is stopping before {} message ids were saved to the idempotency store; "
+              + "if those messages are redelivered, they will not be recognized as duplicates. "
+              + "Check that the store is reachable",
           unwritten.size());
     }
     store.close();

@@ -63,7 +63,10 @@ final class MemoryStore implements IdempotencyStore {
       oldest.remove();
       if (evicted++ == 0) {
         LOG.warn(
-            "The idempotency store is full with {} ids and evicts them after {} s instead of {} s, so later duplicates pass undetected (see the metric IdempotencyEvictions). Raise idempotency.max.entries, lower idempotency.ttl.ms or set idempotency.store=redis",
+            "The idempotency store is full with {} ids and evicts them after {} s instead "
+                + "of {} s, so later duplicates pass undetected (see the metric "
+                + "IdempotencyEvictions). Raise idempotency.max.entries, lower "
+                + "idempotency.ttl.ms or set idempotency.store=redis",
             maxEntries,
             Duration.ofNanos(age).toSeconds(),
             Duration.ofNanos(ttl).toSeconds());

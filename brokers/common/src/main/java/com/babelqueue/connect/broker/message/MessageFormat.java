@@ -25,7 +25,10 @@ public enum MessageFormat {
       Setting.oneOf("message.format", BABELQUEUE)
           .high(
               "Message format",
-              "The format of message bodies: raw (any bytes, delivered unchanged with all properties and typed headers), babelqueue (BabelQueue envelopes; anything else is handled according to poison.policy) or auto (babelqueue for envelopes, otherwise raw). See docs/messages.md.");
+              "The format of message bodies: raw (any bytes, delivered unchanged with all "
+                  + "properties and typed headers), babelqueue (BabelQueue envelopes; anything "
+                  + "else is handled according to poison.policy) or auto (babelqueue for "
+                  + "envelopes, otherwise raw). See docs/messages.md.");
 
   public static final Setting<Boolean> EMPTY_LIST =
       Setting.flag("envelope.accept.empty.list", false)
@@ -38,7 +41,10 @@ public enum MessageFormat {
       Setting.flag("envelope.accept.nonconforming", false)
           .low(
               "Accept nonconforming envelopes",
-              "Whether to accept envelopes without trace_id, data or meta, or with an unsupported meta.schema_version, as the BabelQueue SDKs' workers do. The body is delivered unchanged. This does not turn off the check of the schema version header. Transforms still treat such envelopes as invalid.");
+              "Whether to accept envelopes without trace_id, data or meta, or with an "
+                  + "unsupported meta.schema_version, as the BabelQueue SDKs' workers do. The "
+                  + "body is delivered unchanged. This does not turn off the check of the schema "
+                  + "version header. Transforms still treat such envelopes as invalid.");
 
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*)}");
 

@@ -33,7 +33,10 @@ public abstract class BridgeConfig extends RotatableConfig {
       Setting.flag("poison.sdk.format", false)
           .low(
               "Dead letters in SDK format",
-              "Whether an invalid envelope goes to dead.letter.topic in the BabelQueue SDKs' format (JSON with a dead_letter block) instead of unchanged. Headers give the reason either way. Ignored by a source with a schema-based converter.");
+              "Whether an invalid envelope goes to dead.letter.topic in the BabelQueue "
+                  + "SDKs' format (JSON with a dead_letter block) instead of unchanged. Headers "
+                  + "give the reason either way. Ignored by a source with a schema-based "
+                  + "converter.");
 
   /**
    * The connector's name, cached since senders read it for each message and {@link #originals}

@@ -34,7 +34,10 @@ public final class TopicStats implements AutoCloseable {
       Setting.text("pulsar.admin.url", "", new HttpAddress())
           .low(
               "Admin URL",
-              "The URL of Pulsar's admin API, such as https://pulsar:8443, from which the check command reads subscriptions and consumers. A source with pulsar.topics also needs it for the QueueDepth metric. Requests carry the connector's credentials.");
+              "The URL of Pulsar's admin API, such as https://pulsar:8443, from which the "
+                  + "check command reads subscriptions and consumers. A source with "
+                  + "pulsar.topics also needs it for the QueueDepth metric. Requests carry the "
+                  + "connector's credentials.");
 
   private static final int CONNECT_MS = 5_000;
   private static final int MAX_RESPONSE_BYTES = 8 << 20;

@@ -35,7 +35,10 @@ public final class QueueDeclaration {
       Setting.oneOf("rabbitmq.queue.declare", Mode.PASSIVE)
           .medium(
               "Queue declaration",
-              "How queues are declared at startup. passive checks that they exist. active creates missing queues from the rabbitmq.queue.* settings, but never a queue found by a wildcard. none skips the check, for users without permission for it.");
+              "How queues are declared at startup. passive checks that they exist. active "
+                  + "creates missing queues from the rabbitmq.queue.* settings, but never a "
+                  + "queue found by a wildcard. none skips the check, for users without "
+                  + "permission for it.");
 
   private static final Setting<QueueType> TYPE =
       Setting.oneOf("rabbitmq.queue.type", QueueType.DEFAULT)

@@ -21,7 +21,10 @@ public enum RedisQueueType {
       Setting.text("redis.stream.body.field", "body", new ConfigDef.NonEmptyString())
           .medium(
               "Body field",
-              "The field of a stream entry that holds the body; all other fields are headers. With message.format raw or auto, an entry without this field becomes a JSON object of all its fields. This project's Redis sink writes that object as separate fields again.");
+              "The field of a stream entry that holds the body; all other fields are "
+                  + "headers. With message.format raw or auto, an entry without this field "
+                  + "becomes a JSON object of all its fields. This project's Redis sink writes "
+                  + "that object as separate fields again.");
 
   /** The {@link ConfigSection#addWith} condition for list-only settings. */
   public static final Map<String, String> LISTS = Map.of(SETTING.key(), "list");

@@ -58,7 +58,10 @@ public final class DeliveryLimits {
                     .doOnError(
                         failure ->
                             LOG.info(
-                                "The maximum delivery count of {} cannot be read ({}), so {} is assumed for this entity and for all entities not yet looked up. Grant the Manage permission if an entity's real maximum is lower",
+                                "The maximum delivery count of {} cannot be read ({}), so "
+                                    + "{} is assumed for this entity and for all entities not "
+                                    + "yet looked up. Grant the Manage permission if an entity's "
+                                    + "real maximum is lower",
                                 entity,
                                 failure.getClass().getSimpleName(),
                                 DEFAULT))

@@ -59,7 +59,9 @@ final class EntraLogin {
       Setting.text("servicebus.authority.host", null, new HttpAddress())
           .low(
               "Authority",
-              "The Microsoft Entra endpoint, such as https://login.microsoftonline.us. The default is the environment variable AZURE_AUTHORITY_HOST, or else the endpoint of the namespace's cloud (public, China or Government).");
+              "The Microsoft Entra endpoint, such as https://login.microsoftonline.us. The "
+                  + "default is the environment variable AZURE_AUTHORITY_HOST, or else the "
+                  + "endpoint of the namespace's cloud (public, China or Government).");
 
   /** The authority hosts of the national clouds, by the suffix of a namespace's host name. */
   private static final Map<String, String> CLOUDS =

@@ -48,7 +48,10 @@ public final class ServiceBusSettings {
               ValueCheck.ofText("a host name", ServiceBusSettings::checkHost))
           .high(
               "Namespace",
-              "The namespace's host name, such as shop.servicebus.windows.net. The connector authenticates as servicebus.client.id if that is set. Otherwise it uses Azure's default chain: environment variables, workload identity, managed identity, Azure CLI.");
+              "The namespace's host name, such as shop.servicebus.windows.net. The "
+                  + "connector authenticates as servicebus.client.id if that is set. Otherwise "
+                  + "it uses Azure's default chain: environment variables, workload identity, "
+                  + "managed identity, Azure CLI.");
 
   private static final Setting<Transport> TRANSPORT =
       Setting.oneOf("servicebus.transport", Transport.AMQP)
@@ -71,7 +74,10 @@ public final class ServiceBusSettings {
       Setting.integer("servicebus.operation.timeout.ms", 5_000, Range.between(1_000, 120_000))
           .low(
               "Operation timeout",
-              "Timeout in ms for connecting, settling a message and renewing a lock. While messages keep arriving, the source waits longer for settlements and renewals (by default up to 36 s). This timeout does not limit sends (see send.timeout.ms) or the wait for a session.");
+              "Timeout in ms for connecting, settling a message and renewing a lock. While "
+                  + "messages keep arriving, the source waits longer for settlements and "
+                  + "renewals (by default up to 36 s). This timeout does not limit sends (see "
+                  + "send.timeout.ms) or the wait for a session.");
 
   private final AbstractConfig config;
   private final @Nullable ConnectionString connectionString;

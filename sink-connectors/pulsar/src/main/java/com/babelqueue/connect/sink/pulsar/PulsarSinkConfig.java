@@ -60,13 +60,20 @@ public final class PulsarSinkConfig extends SinkConfig {
       Setting.flag("pulsar.schema.validation", false)
           .medium(
               "Write under the topic's schema",
-              "Whether records without the header pulsar.schema are checked against the topic's latest schema and sent with that schema. A record that does not match is dead-lettered. Set true if the namespace enforces schema validation.");
+              "Whether records without the header pulsar.schema are checked against the "
+                  + "topic's latest schema and sent with that schema. A record that does not "
+                  + "match is dead-lettered. Set true if the namespace enforces schema "
+                  + "validation.");
 
   static final Setting<BatchingMode> BATCHING =
       Setting.oneOf("pulsar.batching", BatchingMode.TOPIC)
           .medium(
               "Batches",
-              "How messages are batched. With topic, a batch holds consecutive messages, which keeps their order. With key, a batch holds one key, which keeps only each key's order and rules out exactly-once. Use key for Key_Shared subscriptions, whose consumers would otherwise get batches of mixed keys. none disables batching. Set other producer options with keys such as "
+              "How messages are batched. With topic, a batch holds consecutive messages, "
+                  + "which keeps their order. With key, a batch holds one key, which keeps only "
+                  + "each key's order and rules out exactly-once. Use key for Key_Shared "
+                  + "subscriptions, whose consumers would otherwise get batches of mixed keys. "
+                  + "none disables batching. Set other producer options with keys such as "
                   + PassThrough.PRODUCER.prefix()
                   + "compressionType.");
 

@@ -123,7 +123,9 @@ final class DelayQueueDeclaration {
       renewByFetch(name);
     }
     LOG.warn(
-        "Delay queue {} is a quorum queue, and no classic queue can replace it ({}). The task keeps the queue from expiring by fetching and requeuing its first message, which can then arrive out of order or early. Set {}=quorum",
+        "Delay queue {} is a quorum queue, and no classic queue can replace it ({}). The "
+            + "task keeps the queue from expiring by fetching and requeuing its first message, "
+            + "which can then arrive out of order or early. Set {}=quorum",
         name,
         reason,
         RabbitMqSinkConfig.DELAY.key());

@@ -87,7 +87,10 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.text("rabbitmq.delay.exchange", null, new ConfigDef.NonEmptyString())
           .medium(
               "Delayed-message exchange",
-              "The exchange of type x-delayed-message for delayed messages, which keep their usual routing key. The sink binds rabbitmq.queue to this exchange; with rabbitmq.exchange, bind the queues yourself. This exchange type cannot report an unroutable message, so a message that no binding matches is lost.");
+              "The exchange of type x-delayed-message for delayed messages, which keep "
+                  + "their usual routing key. The sink binds rabbitmq.queue to this exchange; "
+                  + "with rabbitmq.exchange, bind the queues yourself. This exchange type cannot "
+                  + "report an unroutable message, so a message that no binding matches is lost.");
 
   static final Setting<Integer> DELAY_QUEUES_MAX =
       Setting.integer("rabbitmq.delay.queues.max", 100, Range.between(1, 10_000))

@@ -183,7 +183,10 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       }
       // Continue without a ledger: ACLs set up for release 1.0.0 do not cover the ledger topic.
       LOG.warn(
-          "Kafka denies access to topic {}, which tracks redriven dead letters. Unless this is a dry run, the redrive therefore copies skipped dead letters to the end of {}, and another redrive returns the same dead letters again. Grant Create, Read and"
+          "Kafka denies access to topic {}, which tracks redriven dead letters. Unless "
+              + "this is a dry run, the redrive therefore copies skipped dead letters to the end "
+              + "of {}, and another redrive returns the same dead letters again. Grant Create, "
+              + "Read and"
               + " Write on the denied topic to the user of {}*, and check that no topic policy forbids that topic",
           TopicLedger.topicOf(range.topic()),
           range.topic(),

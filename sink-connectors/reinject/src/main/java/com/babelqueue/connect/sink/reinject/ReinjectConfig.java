@@ -38,7 +38,10 @@ final class ReinjectConfig extends RotatableConfig {
       Setting.oneOf("mode", Mode.RETRY)
           .high(
               "Mode",
-              "Which records return to their original topic. retry returns records from <topic>.retry.<n> after their delay. redrive returns each dead letter in <topic>.dlq once. A redrive ignores dead letters that arrive after it began, even across restarts."
+              "Which records return to their original topic. retry returns records from "
+                  + "<topic>.retry.<n> after their delay. redrive returns each dead letter in "
+                  + "<topic>.dlq once. A redrive ignores dead letters that arrive after it "
+                  + "began, even across restarts."
                   + " Set topics or topics.regex to the topics to read.");
 
   static final Setting<List<String>> WORK_TOPICS =
@@ -90,7 +93,10 @@ final class ReinjectConfig extends RotatableConfig {
           .form()
           .high(
               "Message format",
-              "Which messages are redriven, and how. raw redrives every message unchanged. auto redrives every message, but resets a BabelQueue envelope's attempts. babelqueue redrives only envelopes, resets their attempts and drops non-BabelQueue headers.");
+              "Which messages are redriven, and how. raw redrives every message unchanged. "
+                  + "auto redrives every message, but resets a BabelQueue envelope's attempts. "
+                  + "babelqueue redrives only envelopes, resets their attempts and drops "
+                  + "non-BabelQueue headers.");
 
   private static final ValueCheck<String> TIME =
       ValueCheck.ofText("a time in UTC such as 2026-01-31T08:00:00Z", ReinjectConfig::parseTime);
@@ -145,7 +151,10 @@ final class ReinjectConfig extends RotatableConfig {
       Setting.oneOf("redrive.timestamp", RecordTime.CREATED_AT)
           .low(
               "Timestamp",
-              "The timestamp of a redriven envelope. created-at uses meta.created_at, so retention may delete an old message at once. now uses the current time. Non-envelopes always get the current time, as does every message with message.format=raw.");
+              "The timestamp of a redriven envelope. created-at uses meta.created_at, so "
+                  + "retention may delete an old message at once. now uses the current time. "
+                  + "Non-envelopes always get the current time, as does every message with "
+                  + "message.format=raw.");
 
   static final ConfigDef CONFIG_DEF = define();
 

@@ -73,7 +73,9 @@ final class Suspects {
     if (!passed.stream().allMatch(pending -> mayBeOvertaken.test(pending.message))) {
       first.failingSince = now;
       LOG.warn(
-          "The connection keeps breaking when the record at {} is sent, and later records must wait to keep the order. If the broker's log names that message as the cause, raise the broker's limit, or stop the connector"
+          "The connection keeps breaking when the record at {} is sent, and later records "
+              + "must wait to keep the order. If the broker's log names that message as the "
+              + "cause, raise the broker's limit, or stop the connector"
               + " and move its offset past the record",
           first.origin);
       return;

@@ -45,13 +45,19 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       Setting.text("servicebus.session.id", null, new NameTemplate.Validator(VARIABLES))
           .medium(
               "Session",
-              "The session id of each message, usually ${key}. A session-enabled queue or subscription requires one, and keeps the order within each session. If a template variable has no value, the record header mq_group is used, if present.");
+              "The session id of each message, usually ${key}. A session-enabled queue or "
+                  + "subscription requires one, and keeps the order within each session. If a "
+                  + "template variable has no value, the record header mq_group is used, if "
+                  + "present.");
 
   static final Setting<String> PARTITION_KEY =
       Setting.text("servicebus.partition.key", null, new NameTemplate.Validator(VARIABLES))
           .low(
               "Partition key",
-              "The partition key of each message that has no session id. A partitioned queue or topic keeps the order only per key. With both partitioning and duplicate detection, messages without a key are sent one at a time. Must equal servicebus.session.id if both are set.");
+              "The partition key of each message that has no session id. A partitioned "
+                  + "queue or topic keeps the order only per key. With both partitioning and "
+                  + "duplicate detection, messages without a key are sent one at a time. Must "
+                  + "equal servicebus.session.id if both are set.");
 
   static final Setting<String> TIME_TO_LIVE =
       Setting.text("servicebus.time.to.live.ms", null, new NameTemplate.Validator(VARIABLES))

@@ -53,6 +53,8 @@ public final class ServiceBusSinkPreview extends SinkPreview {
 
   @Override
   protected String unknown() {
-    return "The preview assumes that the entity exists and that no message is too large. An entity that requires sessions refuses a message without a group. Service Bus may assign an id to a message that has no id.";
+    return "The preview assumes that the entity exists and that no message is too large. An "
+        + "entity that requires sessions refuses a message without a group. Service Bus may "
+        + "assign an id to a message that has no id.";
   }
 }

@@ -43,7 +43,10 @@ public final class SqsSinkConfig extends SinkConfig {
           .medium(
               "Message group",
               "A template for the message group. A FIFO queue keeps the order within a"
-                  + " group, so ${key} keeps the order of each key. If this is unset or a variable has no value, message.group or the header mq_group applies. On a FIFO queue, all messages that still have no group share one. Standard queues keep no order.");
+                  + " group, so ${key} keeps the order of each key. If this is unset or a "
+                  + "variable has no value, message.group or the header mq_group applies. On "
+                  + "a FIFO queue, all messages that still have no group share one. Standard "
+                  + "queues keep no order.");
 
   static final Setting<String> DEDUPLICATION_ID =
       Setting.text(
@@ -68,7 +71,11 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.flag("sqs.pack", false)
           .low(
               "Pack what does not fit",
-              "Whether to encode what SQS would refuse. True sends binary bodies as Base64, and packs excess or illegal headers into the attribute bq-packed. Only this project's SQS source decodes such messages. False drops those headers and dead-letters those bodies. Leaving it out is not the same as setting false: if unset,"
+              "Whether to encode what SQS would refuse. True sends binary bodies as "
+                  + "Base64, and packs excess or illegal headers into the attribute bq-packed. "
+                  + "Only this project's SQS source decodes such messages. False drops those "
+                  + "headers and dead-letters those bodies. Leaving it out is not the same as "
+                  + "setting false: if unset,"
                   + " ordinary messages (message.format raw or auto) are packed where needed, and"
                   + " envelopes are not.");
 

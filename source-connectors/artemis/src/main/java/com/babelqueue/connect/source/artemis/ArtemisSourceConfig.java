@@ -20,19 +20,31 @@ public final class ArtemisSourceConfig extends SourceConfig {
       Setting.list("artemis.queues", NO_DEFAULT_VALUE, new QueueNames())
           .high(
               "Queues",
-              "The queues to read: anycast queue names, or address::queue for any queue. A wildcard such as orders-* also matches queues created later, but by default not the broker's dead-letter or expiry queues. By default the broker creates a queue for a mistyped name (auto-create-queues). If the address has a redelivery-delay, pausing or stopping the connector can reorder messages.");
+              "The queues to read: anycast queue names, or address::queue for any queue. A "
+                  + "wildcard such as orders-* also matches queues created later, but by default "
+                  + "not the broker's dead-letter or expiry queues. By default the broker "
+                  + "creates a queue for a mistyped name (auto-create-queues). If the address "
+                  + "has a redelivery-delay, pausing or stopping the connector can reorder "
+                  + "messages.");
 
   static final Setting<String> SUBSCRIPTION =
       Setting.text("artemis.subscription", null, new NonEmptyString())
           .medium(
               "Subscription",
-              "The name of a shared durable subscription. If set, artemis.queues lists topics (multicast addresses). The first start creates a queue for each topic, by default named SUBSCRIPTION.TOPIC:global. Other consumers of the subscription share its messages. When you delete the connector, delete these queues too, or they keep growing.");
+              "The name of a shared durable subscription. If set, artemis.queues lists "
+                  + "topics (multicast addresses). The first start creates a queue for each "
+                  + "topic, by default named SUBSCRIPTION.TOPIC:global. Other consumers of the "
+                  + "subscription share its messages. When you delete the connector, delete "
+                  + "these queues too, or they keep growing.");
 
   static final Setting<String> SELECTOR =
       Setting.text("artemis.selector", null, new NonEmptyString())
           .low(
               "Selector",
-              "A JMS selector on properties and headers, such as region = 'eu'. Non-matching messages stay on their queue. With artemis.subscription, they are discarded instead. Changing a subscription's selector makes Artemis recreate the subscription and drop its messages.");
+              "A JMS selector on properties and headers, such as region = 'eu'. "
+                  + "Non-matching messages stay on their queue. With artemis.subscription, they "
+                  + "are discarded instead. Changing a subscription's selector makes Artemis "
+                  + "recreate the subscription and drop its messages.");
 
   public static final ConfigDef CONFIG_DEF = define();
 

@@ -58,7 +58,9 @@ final class ReaderId extends IdGenerator {
       refusedSince = now;
     } else if (now - refusedSince >= MAX_WAIT.toNanos()) {
       LOG.warn(
-          "Another connection has used the client id of task {} for {} minutes. The task now reads in parallel with that connection, so message order is not guaranteed. Rename the connector if another Connect cluster"
+          "Another connection has used the client id of task {} for {} minutes. The task "
+              + "now reads in parallel with that connection, so message order is not guaranteed. "
+              + "Rename the connector if another Connect cluster"
               + " runs it too, or lower the acceptor's amqpIdleTimeout",
           name,
           MAX_WAIT.toMinutes());

@@ -93,7 +93,9 @@ final class QueueSafetyCheck {
       // Only logged, since the queues may be configured correctly. The check command reports the
       // dead-letter exchange as unknown.
       String text =
-          "Cannot see whether queues such as %s have a dead-letter exchange, without which RabbitMQ drops messages that are rejected or exceed a delivery limit. Grant the configure permission to find out"
+          ("Cannot see whether queues such as %s have a dead-letter exchange, without which "
+                  + "RabbitMQ drops messages that are rejected or exceed a delivery limit. Grant the "
+                  + "configure permission to find out")
               .formatted(undescribed.iterator().next());
       if (drops()) {
         LOG.warn("{}", text);

@@ -26,7 +26,9 @@ public final class RabbitMqSourceConfig extends SourceConfig {
           .high(
               "Queues",
               "The queues to read, assigned to at most tasks.max tasks. A wildcard such as "
-                  + "orders-* needs rabbitmq.management.url, and also matches queues created later in the virtual host. Wildcards skip exclusive, auto-delete and delay queues, and by default dead-letter queues.");
+                  + "orders-* needs rabbitmq.management.url, and also matches queues created "
+                  + "later in the virtual host. Wildcards skip exclusive, auto-delete and "
+                  + "delay queues, and by default dead-letter queues.");
 
   static final Setting<String> MANAGEMENT_URL =
       Setting.text("rabbitmq.management.url", null, new HttpAddress())
@@ -39,13 +41,18 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.flag("rabbitmq.version.gate", false)
           .low(
               "Version gate",
-              "Whether to check the header x-schema-version before reading the body. Versions other than 1 are handled according to poison.policy. An envelope's own version is checked even if this is false. With message.format=raw, no version is checked.");
+              "Whether to check the header x-schema-version before reading the body. "
+                  + "Versions other than 1 are handled according to poison.policy. An envelope's "
+                  + "own version is checked even if this is false. With message.format=raw, no "
+                  + "version is checked.");
 
   static final Setting<Boolean> DEAD_LETTERS_BY_POLICY =
       Setting.flag("rabbitmq.dead.letters.by.policy", false)
           .low(
               "Dead letters by policy",
-              "Set to true if a RabbitMQ policy gives the queues a dead-letter exchange. The connector cannot verify this, and RabbitMQ drops rejected messages if the exchange is missing. If this is false and "
+              "Set to true if a RabbitMQ policy gives the queues a dead-letter exchange. "
+                  + "The connector cannot verify this, and RabbitMQ drops rejected messages if "
+                  + "the exchange is missing. If this is false and "
                   + POISON_POLICY
                   + ", "
                   + OVERSIZE_POLICY
@@ -57,7 +64,11 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.text("rabbitmq.delivery.limit.by.policy", "", DeliveryLimit.VALIDATOR)
           .low(
               "Delivery limit by policy",
-              "Tells the connector the delivery-limit that a RabbitMQ policy gives the quorum queues; -1 means unlimited. If empty, the connector uses the queue's x-delivery-limit, which defaults to 20 on RabbitMQ 4. Near the limit, the source dead-letters a message or keeps it unacknowledged, instead of requeuing it.");
+              "Tells the connector the delivery-limit that a RabbitMQ policy gives the "
+                  + "quorum queues; -1 means unlimited. If empty, the connector uses the queue's "
+                  + "x-delivery-limit, which defaults to 20 on RabbitMQ 4. Near the limit, the "
+                  + "source dead-letters a message or keeps it unacknowledged, instead of "
+                  + "requeuing it.");
 
   static final Setting<String> STREAM_OFFSET =
       Setting.text("rabbitmq.stream.offset", "", StreamStart.VALIDATOR)

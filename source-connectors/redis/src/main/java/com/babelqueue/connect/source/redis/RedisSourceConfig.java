@@ -52,7 +52,9 @@ public final class RedisSourceConfig extends SourceConfig {
       Setting.text("redis.dead.letter.list", ListTemplate.QUEUE + ".dlq", ListTemplate.VALIDATOR)
           .low(
               "Dead-letter list",
-              "The list or stream that receives the messages rejected by poison.policy, oversize.policy or dropped.records. Messages are moved unchanged. In a cluster the list must share the queue's hash slot, as in {${queue}}.dlq.");
+              "The list or stream that receives the messages rejected by poison.policy, "
+                  + "oversize.policy or dropped.records. Messages are moved unchanged. In a "
+                  + "cluster the list must share the queue's hash slot, as in {${queue}}.dlq.");
 
   private static final Setting<String> STREAM_GROUP =
       Setting.text("redis.stream.group", "")
@@ -90,7 +92,10 @@ public final class RedisSourceConfig extends SourceConfig {
       Setting.flag(LaravelQueue.SETTING, false)
           .medium(
               "Laravel",
-              "Whether the queues belong to Laravel's Redis driver. For a Laravel queue named orders, the key is the application's prefix plus queues:orders. The source reads a delayed job when it is due, and Laravel's workers may read the same queue.");
+              "Whether the queues belong to Laravel's Redis driver. For a Laravel queue "
+                  + "named orders, the key is the application's prefix plus queues:orders. The "
+                  + "source reads a delayed job when it is due, and Laravel's workers may read "
+                  + "the same queue.");
 
   /**
    * The default of {@code max.in.flight.messages}. Each message stays in flight for at least two

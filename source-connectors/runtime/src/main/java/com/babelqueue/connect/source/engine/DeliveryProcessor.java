@@ -360,7 +360,10 @@ final class DeliveryProcessor {
   private void failAtLimit(InFlightMessage message) {
     handoff.fail(
         ConnectErrors.data(
-            "Task %s stops at %s, which stays on its queue: it has used %d of %d deliveries, and neither its record nor a dead letter can be written. Set errors.log.enable=true to log the cause, and fix the cause before you restart the task"
+            ("Task %s stops at %s, which stays on its queue: it has used %d of %d "
+                    + "deliveries, and neither its record nor a dead letter can be written. Set "
+                    + "errors.log.enable=true to log the cause, and fix the cause before you restart "
+                    + "the task")
                 .formatted(
                     name,
                     message,
@@ -487,7 +490,9 @@ final class DeliveryProcessor {
     if (message.overtaken) {
       warnings.warn(
           "overtaken",
-          "Task {}: {} is overtaken by later messages of its group, since other groups need the in-flight capacity. Fix the error that holds up the message, or raise max.in.flight.messages and max.in.flight.bytes",
+          "Task {}: {} is overtaken by later messages of its group, since other groups "
+              + "need the in-flight capacity. Fix the error that holds up the message, or raise "
+              + "max.in.flight.messages and max.in.flight.bytes",
           name,
           message);
     }

@@ -98,7 +98,9 @@ final class Isolation {
       receiver.isolate(true);
       // Only INFO, since the outage was logged as a warning.
       LOG.info(
-          "Task {} lost {} connections in a row while receiving and now receives one message at a time. If connections keep failing, a queue's first message probably breaks the client; move that message to another queue. Cause: {}",
+          "Task {} lost {} connections in a row while receiving and now receives one "
+              + "message at a time. If connections keep failing, a queue's first message "
+              + "probably breaks the client; move that message to another queue. Cause: {}",
           task,
           losses,
           cause.getMessage());

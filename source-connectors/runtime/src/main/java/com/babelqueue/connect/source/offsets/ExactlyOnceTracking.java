@@ -162,7 +162,10 @@ final class ExactlyOnceTracking implements DeliveryTracking {
     if (!hasId && !asked) {
       asked = true;
       LOG.warn(
-          "Connector {} reads messages without an id from {}, so after a crash a new message can be mistaken for a redelivery of an identical one, and be lost. If every message has a unique id, even if only in its body, set identical.messages=may-lose; otherwise set identical.messages=may-duplicate",
+          "Connector {} reads messages without an id from {}, so after a crash a new "
+              + "message can be mistaken for a redelivery of an identical one, and be lost. If "
+              + "every message has a unique id, even if only in its body, set "
+              + "identical.messages=may-lose; otherwise set identical.messages=may-duplicate",
           connector,
           delivery.queue());
     }

@@ -23,7 +23,11 @@ public final class ExactlyOnceSettings {
       Setting.oneOf(Keys.IDENTICAL_MESSAGES, IdenticalMessages.MAY_LOSE)
           .low(
               "Identical messages",
-              "What an exactly-once source does after a crash if a redelivered message equals one already in Kafka. may-lose skips the message, which can lose the second of two identical messages. Choose may-lose if every message has a unique id. may-duplicate writes the message again and loses nothing. Applies to RabbitMQ queues, Redis lists and Artemis.");
+              "What an exactly-once source does after a crash if a redelivered message "
+                  + "equals one already in Kafka. may-lose skips the message, which can lose the "
+                  + "second of two identical messages. Choose may-lose if every message has a "
+                  + "unique id. may-duplicate writes the message again and loses nothing. "
+                  + "Applies to RabbitMQ queues, Redis lists and Artemis.");
 
   public static final String REQUIRED = "required";
 

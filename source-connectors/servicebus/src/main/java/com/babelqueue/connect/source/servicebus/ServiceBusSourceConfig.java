@@ -26,7 +26,9 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .high(
               "Queues",
               "The queues and subscriptions to read. Write a subscription as TOPIC/subscriptions/NAME. Append"
-                  + " /$DeadLetterQueue to read dead letters. Each task reads at most 2,400 queues and subscriptions. A wildcard such as orders-* also matches queues created later, and needs the Manage permission on the namespace.");
+                  + " /$DeadLetterQueue to read dead letters. Each task reads at most 2,400 "
+                  + "queues and subscriptions. A wildcard such as orders-* also matches "
+                  + "queues created later, and needs the Manage permission on the namespace.");
 
   /** The SDK's prefetch. Its maximum leaves half of the SDK's buffer for requested messages. */
   static final Setting<Integer> PREFETCH =
@@ -74,7 +76,10 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .as(Duration::ofMillis)
           .low(
               "Session idle timeout",
-              "How long in ms an idle session without unsettled messages stays locked. Keep this below the lock duration. Leaving it out is not the same as setting 5000: if unset, a drained session is released after only 100 ms when another session waits.");
+              "How long in ms an idle session without unsettled messages stays locked. "
+                  + "Keep this below the lock duration. Leaving it out is not the same as "
+                  + "setting 5000: if unset, a drained session is released after only 100 ms "
+                  + "when another session waits.");
 
   public static final ConfigDef CONFIG_DEF = define();
 
