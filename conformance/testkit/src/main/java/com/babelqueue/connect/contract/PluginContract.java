@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;
+import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.harness.TcpProxy;
@@ -147,6 +148,18 @@ abstract class PluginContract {
     } else {
       assertThat(errors(settings)).isEmpty();
     }
+  }
+
+  /** A standalone worker exits if it starts before its broker, as after a reboot. */
+  @Test
+  @SystemTest
+  final void anOutageNamesTheWayToSkipTheCheck() throws Exception {
+    InetSocketAddress closed =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
+    Map<String, String> settings = settings(QUEUE, closed);
+    settings.put("validate.connection.timeout.ms", "3000");
+
+    assertThat(errors(settings)).singleElement().asString().contains("validate.connection=false");
   }
 
   @Test

@@ -156,7 +156,8 @@ public final class ConnectionCheck {
                 "the worker was still loading classes after "
                     + COLD_LIMIT.toSeconds()
                     + " s; try again, or give the worker more CPU",
-                Code.TIMEOUT));
+                Code.TIMEOUT,
+                false));
       }
       return failure.map(this::describe);
     } catch (InterruptedException e) {
@@ -252,7 +253,8 @@ public final class ConnectionCheck {
       return new Failure(
           Objects.requireNonNullElse(broker.setting(), lastTried),
           broker.getMessage(),
-          broker.isTimeout() ? Code.TIMEOUT : Code.FAILED);
+          broker.isTimeout() ? Code.TIMEOUT : Code.FAILED,
+          broker.setting() != null && !mayBeDueToSlowness(broker));
     }
     return new Failure(
         lastTried,
@@ -282,10 +284,11 @@ public final class ConnectionCheck {
    *
    * @param setting the key at fault
    * @param message what an operator can act on
+   * @param refused whether a server refused the setting; false for an outage
    */
-  public record Failure(String setting, String message, Code code) {
+  public record Failure(String setting, String message, Code code, boolean refused) {
     public Failure(String setting, String message) {
-      this(setting, message, Code.FAILED);
+      this(setting, message, Code.FAILED, false);
     }
 
     /** Adds this failure's code to the result, if the request has {@link CheckKey#CONNECTION}. */

@@ -143,13 +143,11 @@ public final class SettingsValidation {
                   "The connection check of {} failed: {}",
                   settings.text("name", "a connector"),
                   failure.message());
-              // Omit the hint to skip the check if the server refused a setting (the message then
-              // begins with the setting's key), or if the status command is checking a running
-              // connector.
+              // Skipping the check is no remedy for a refused setting, or for a running connector
+              // that the status command is checking.
               problems.add(
                   failure.setting(),
-                  failure.message().startsWith(failure.setting() + ": ")
-                          || CheckKey.TASKS.isAskedIn(settings.asMap())
+                  failure.refused() || CheckKey.TASKS.isAskedIn(settings.asMap())
                       ? failure.message()
                       : RestErrors.joined(failure.message(), SKIP_CHECK));
               failure.addCode(settings.asMap(), result);

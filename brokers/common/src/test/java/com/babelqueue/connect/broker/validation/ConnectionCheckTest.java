@@ -35,7 +35,7 @@ class ConnectionCheckTest {
                 },
                 "address",
                 LIMIT))
-        .contains(new Failure("password", "password: refused"));
+        .contains(new Failure("password", "password: refused", ConnectionCheck.Code.FAILED, true));
   }
 
   @Test
@@ -110,7 +110,7 @@ class ConnectionCheckTest {
   void aColdWorkerSendsAWrongPasswordOnce() {
     assertThat(
             afterColdFailure(BrokerException.misconfigured("password", "refused", null), () -> {}))
-        .contains(new Failure("password", "password: refused"));
+        .contains(new Failure("password", "password: refused", ConnectionCheck.Code.FAILED, true));
   }
 
   private Optional<Failure> afterColdFailure(BrokerException first, ConnectionCheck.Attempt later) {

@@ -35,6 +35,20 @@ class RabbitMqSinkValidationTest extends SenderFixture {
     assertThat(blamed(Map.of(key, value))).containsExactly(key);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "rabbitmq.uri, amqp://127.0.0.1:1, true",
+    "rabbitmq.password, wrong, false",
+    "rabbitmq.queue, nowhere, false"
+  })
+  void onlyAnOutageNamesTheWayToSkipTheCheck(String key, String value, boolean named) {
+    String errors =
+        ConfigErrors.of(new RabbitMqSinkConnector(), settings(Map.of(key, value))).toString();
+
+    assertThat(errors).contains(key);
+    assertThat(errors.contains("validate.connection=false")).as(errors).isEqualTo(named);
+  }
+
   @Test
   void nothingIsCreatedByIt() {
     assertThat(blamed(Map.of("rabbitmq.queue.declare", "active"))).isEmpty();
