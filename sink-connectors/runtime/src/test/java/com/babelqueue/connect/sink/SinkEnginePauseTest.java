@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.metrics.Gauge;
 import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.metrics.KafkaMetricsContext;
@@ -49,7 +50,6 @@ class SinkEnginePauseTest {
 
     status = "running";
     walk.put(Records.of(ORDERS_0, 2, "c"));
-    assertThat(walk.context.seeks).isEqualTo(Map.of(ORDERS_0, 3L));
     assertThat(walk.metrics.blocked).isEqualTo(Stall.NONE);
     callFor(3);
     assertThat(sent()).containsExactly("a", "b", "c");
@@ -75,7 +75,7 @@ class SinkEnginePauseTest {
   }
 
   @Test
-  void aFullSinkIsCalledAtEachResumeAndTakesNoMore() {
+  void aFullSinkIsCalledAtEachResumeAndReadsOnlyOneRecordAgain() {
     start("pausing", RATE, "1", IN_FLIGHT, "2");
     walk.put(Records.of(ORDERS_0, 0, "a", "b", "c", "d", "e", "f", "g", "h"));
 
@@ -83,17 +83,17 @@ class SinkEnginePauseTest {
       assertThat(walk.context.paused).containsExactly(ORDERS_0);
       pause();
       assertThat(walk.context.paused).isEmpty();
-      assertThat(walk.context.seeks).isEqualTo(Map.of(ORDERS_0, 7L));
+      assertThat(walk.context.seeks).isEqualTo(Map.of(ORDERS_0, 7L + i));
+      walk.context.seeks.clear();
       status = "running";
-      walk.put(Records.of(ORDERS_0, 7, "h", "i", "j"));
-      assertThat(walk.context.seeks).isEqualTo(Map.of(ORDERS_0, 8L));
+      walk.put(Records.of(ORDERS_0, 7 + i, "again", "next" + i));
+      assertThat(walk.context.seeks).as("a seek would repeat Connect's dead letters").isEmpty();
     }
-    assertThat(walk.metrics.getReceived()).isEqualTo(8);
+    assertThat(walk.metrics.getReceived()).isEqualTo(11);
   }
 
-  /** Connect counts them as delivered until it has applied the seek, which follows the commit. */
   @Test
-  void noCommitPassesTheRecordsThatWereDiscardedAtTheResume() {
+  void noCommitPassesTheRecordsThatCameWithTheRewoundOne() {
     start("pausing", RATE, "1");
     walk.put(Records.of(ORDERS_0, 0, "a", "b"));
     pause();
@@ -102,11 +102,50 @@ class SinkEnginePauseTest {
     status = "running";
     walk.put(Records.of(ORDERS_0, 1, "b", "c", "d"));
     assertThat(walk.committable(ORDERS_0)).isEqualTo(2);
-
-    walk.put(Records.of(ORDERS_0, 2, "c", "d"));
     callFor(3);
     assertThat(sent()).containsExactly("a", "b", "c", "d");
     assertThat(walk.committable(ORDERS_0)).isEqualTo(4);
+  }
+
+  /** As if a converter had refused all records from the rewound one up to the position. */
+  @ParameterizedTest
+  @ValueSource(longs = {2, 9})
+  void recordsThatConnectDroppedAtTheResumeAreNotReadAgain(long position) {
+    start("pausing", RATE, "1", IN_FLIGHT, "1");
+    walk.put(Records.of(ORDERS_0, 0, "a", "b"));
+    pause();
+    walk.context.seeks.clear();
+
+    status = "running";
+    walk.putAgain();
+    assertThat(walk.context.seeks).isEmpty();
+    assertThat(walk.context.paused).isEmpty();
+
+    status = "paused";
+    walk.engine.preCommit(Map.of(ORDERS_0, new OffsetAndMetadata(position)));
+    walk.putAgain();
+    assertThat(walk.context.seeks.remove(ORDERS_0)).isEqualTo(position - 1);
+    walk.putAgain();
+    assertThat(walk.context.seeks).as("the consumer logs each seek").isEmpty();
+
+    status = "running";
+    walk.put(Records.of(ORDERS_0, position, "c"));
+    callFor(3);
+    assertThat(sent()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void theRewoundRecordIsDiscardedInALaterPollToo() {
+    start("pausing", RATE, "1");
+    walk.put(Records.of(ORDERS_0, 0, "a", "b"));
+    pause();
+
+    status = "running";
+    walk.putAgain();
+    walk.put(Records.of(ORDERS_0, 1, "b", "c"));
+
+    callFor(3);
+    assertThat(sent()).containsExactly("a", "b", "c");
   }
 
   @Test
@@ -177,9 +216,7 @@ class SinkEnginePauseTest {
     status = "running";
     walk.sender.mute = false;
     walk.put(Records.of(ORDERS_0, 2, "c", "d"));
-    walk.put(Records.of(ORDERS_0, 3, "d"));
-    assertThat(walk.sender.calls)
-        .containsExactly(List.of("a", "b", "c"), List.of("b", "c"), List.of("d"));
+    assertThat(walk.sender.calls).containsExactly(List.of("a", "b", "c"), List.of("b", "c", "d"));
     assertThat(walk.metrics.getRetried()).isZero();
     assertThat(walk.metrics.getConnectionsLost()).isZero();
   }

@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.metrics;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -18,18 +19,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a resume Connect calls a task only with records, or at the next commit (CONNECT-32). To
  * force a call, a paused task with unfinished records rewinds one of their partitions by one
- * record, which Connect delivers on resume. The task discards that delivery and restores the
- * position. Thus nothing is sent twice, and a task at its in-flight limit takes no more records.
- * Owned by the task's thread.
+ * record, which Connect delivers on resume. The task discards that record, so nothing is sent
+ * twice. It keeps the rest of that poll, even at its in-flight limit, since reading those records
+ * again would repeat the dead letters of Connect's converters and transforms. Owned by the task's
+ * thread.
  */
 public final class SinkPause {
   private final SinkTaskContext context;
   private final BooleanSupplier status;
 
   /** The consumer's positions when the pause began. */
-  private final Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
+  private final Map<TopicPartition, Long> positions = new HashMap<>();
 
+  /** The rewound partition, until a record of it has arrived. */
   private @Nullable TopicPartition rewound;
+
+  /** Whether this pause has rewound that partition; the consumer logs each seek. */
+  private boolean sought;
 
   /**
    * Creates a tracker.
@@ -55,25 +61,37 @@ public final class SinkPause {
   }
 
   /**
-   * Undoes the rewind of {@link #awaitResume}. Call it at the start of {@code put} if the connector
-   * is not paused.
+   * Discards the record that {@link #awaitResume} rewound. Call it at the start of {@code put} if
+   * the connector is not paused.
+   *
+   * <p>The rewind is never undone here. Without a record of its partition, Connect may not have
+   * read it yet, or a converter or transform may have dropped it and the records after it.
    *
    * @param restored receives the partition that was rewound, which the task may want to pause again
-   * @return the records without those of the rewound partition
+   * @return the records without the rewound one
    */
   public Collection<SinkRecord> resume(
       Collection<SinkRecord> records, Consumer<TopicPartition> restored) {
+    sought = false;
     TopicPartition partition = rewound;
     positions.keySet().removeIf(other -> !other.equals(partition));
     if (partition == null) {
       return records;
     }
-    restore(restored);
+    Predicate<SinkRecord> ofPartition =
+        record ->
+            partition.equals(
+                new TopicPartition(record.originalTopic(), record.originalKafkaPartition()));
+    if (records.stream().noneMatch(ofPartition)) {
+      // Until Connect has read the record again, it cannot commit past it.
+      context.resume(partition);
+      return records;
+    }
+    long repeated = positionOf(partition) - 1;
+    forget(List.of(partition));
+    restored.accept(partition);
     return records.stream()
-        .filter(
-            record ->
-                !partition.equals(
-                    new TopicPartition(record.originalTopic(), record.originalKafkaPartition())))
+        .filter(record -> record.originalKafkaOffset() != repeated || !ofPartition.test(record))
         .toList();
   }
 
@@ -87,43 +105,37 @@ public final class SinkPause {
    */
   public void awaitResume(Predicate<TopicPartition> holds, Consumer<TopicPartition> restored) {
     if (rewound != null && !holds.test(rewound)) {
-      restore(restored);
+      context.offset(rewound, positionOf(rewound));
+      restored.accept(rewound);
+      rewound = null;
     }
-    for (TopicPartition partition : positions.keySet()) {
-      if (rewound == null && holds.test(partition)) {
-        rewound = partition;
-        context.offset(partition, positions.get(partition).offset() - 1);
-      }
+    if (rewound == null) {
+      rewound = positions.keySet().stream().filter(holds).findFirst().orElse(null);
+      sought = false;
     }
     if (rewound != null) {
+      if (!sought) {
+        context.offset(rewound, positionOf(rewound) - 1);
+      }
+      sought = true;
       context.resume(rewound);
     }
   }
 
-  private void restore(Consumer<TopicPartition> restored) {
-    context.offset(rewound, Objects.requireNonNull(positions.get(rewound)).offset());
-    restored.accept(rewound);
-    rewound = null;
+  private long positionOf(TopicPartition partition) {
+    return Objects.requireNonNull(positions.get(partition));
   }
 
-  /**
-   * Returns the consumer's positions for a commit, capped so that records discarded by {@link
-   * #resume} are not committed.
-   */
+  /** Notes the consumer's positions at a commit, and returns them. */
   public Map<TopicPartition, OffsetAndMetadata> limit(
       Map<TopicPartition, OffsetAndMetadata> current) {
     if (isPaused()) {
-      current.forEach(positions::putIfAbsent);
+      current.forEach((partition, now) -> positions.merge(partition, now.offset(), Math::max));
     }
-    Map<TopicPartition, OffsetAndMetadata> limited = new HashMap<>(current);
-    limited.replaceAll(
-        (partition, now) -> {
-          OffsetAndMetadata before = positions.getOrDefault(partition, now);
-          return before.offset() < now.offset() ? before : now;
-        });
-    return limited;
+    return current;
   }
 
+  /** Forgets partitions that are revoked, or that the task rewinds for another reason. */
   public void forget(Collection<TopicPartition> partitions) {
     positions.keySet().removeAll(partitions);
     if (!positions.containsKey(rewound)) {

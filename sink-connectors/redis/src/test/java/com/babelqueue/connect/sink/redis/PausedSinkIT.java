@@ -13,6 +13,7 @@ import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TcpProxy;
+import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.harness.TopicWriter;
 import com.babelqueue.connect.harness.WorkerSettings;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -82,6 +84,64 @@ class PausedSinkIT {
       assertThat(sent).containsExactlyInAnyOrderElementsOf(bodies);
       byPartition.values().forEach(inOrder -> assertThat(sent).containsSubsequence(inOrder));
       assertThat(task.get("Received")).isEqualTo((long) RECORDS);
+    }
+  }
+
+  /** Connect writes a dead letter each time it reads a record that its converter refuses. */
+  @Test
+  void aResumeRepeatsOneDeadLetterAtMost() throws Exception {
+    String name = "resumed";
+    int resumes = 3;
+    try (RedisTestBroker redis = RedisTestBroker.start();
+        TcpProxy proxy = TcpProxy.to(redis.address());
+        KafkaServer kafka = KafkaServer.start();
+        TopicWriter writer = kafka.writer();
+        ConnectWorker worker =
+            ConnectWorker.start(
+                WorkerSettings.of(kafka).withLongSession().withPlugin(PluginJar.underTest()))) {
+      ConnectRest rest = worker.rest();
+      kafka.createTopic("mixed", 1, Map.of());
+      kafka.createTopic("refused", 1, Map.of());
+      redis.createQueue("mixed");
+      Map<String, String> settings =
+          Stage.sinkSettings("mixed", 10, redis.sink("mixed", proxy.address()));
+      settings.put("message.format", "raw");
+      settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
+      settings.put("value.converter.schemas.enable", "false");
+      settings.put("errors.tolerance", "all");
+      settings.put("errors.deadletterqueue.topic.name", "refused");
+      settings.put("consumer.override.max.poll.records", "40");
+      rest.put(name, settings);
+      rest.awaitRunning(name, 1, Stage.LIMIT);
+      proxy.hangUp();
+      List<String> good =
+          IntStream.range(0, 2 * RECORDS).mapToObj(n -> "{\"n\":" + n + "}").toList();
+      for (String body : good) {
+        writer.write("mixed", null, body.getBytes(UTF_8), List.of());
+        writer.write("mixed", null, "{no JSON".getBytes(UTF_8), List.of());
+      }
+      TaskCounters task = TaskCounters.ofSink(name);
+      Await.until("the sink is full", Stage.LIMIT, () -> (long) task.get("Received") >= 10);
+
+      for (int i = 0; i < resumes; i++) {
+        rest.pause(name);
+        rest.awaitState(name, "PAUSED", 1, Stage.LIMIT);
+        rest.resume(name);
+        rest.awaitRunning(name, 1, Stage.LIMIT);
+      }
+      proxy.accept();
+
+      assertThat(redis.take("mixed", good.size(), Stage.LIMIT))
+          .map(NativeMessage::text)
+          .isEqualTo(good);
+      try (TopicReader reader = kafka.reader("refused")) {
+        reader.read(good.size(), Stage.LIMIT);
+        rest.stop(name);
+        rest.awaitState(name, "STOPPED", 0, Stage.LIMIT);
+        assertThat(reader.readToEnd(Stage.LIMIT))
+            .hasSizeBetween(good.size(), good.size() + resumes);
+      }
+      assertThat(redis.ready("mixed")).as("duplicates").isZero();
     }
   }
 }

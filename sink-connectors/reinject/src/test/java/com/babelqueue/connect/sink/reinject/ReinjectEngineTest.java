@@ -67,11 +67,11 @@ class ReinjectEngineTest {
     engine.put(List.of(record(RETRY, 1, now), record(RETRY, 2, now)));
     assertThat(writer.openValues()).hasSize(1);
     assertThat(context.paused).containsExactly(RETRY);
-    assertThat(context.seeks).isEqualTo(Map.of(RETRY, 2L));
+    assertThat(context.seeks).as("no further seek").isEqualTo(Map.of(RETRY, 1L));
   }
 
   @Test
-  void noCommitPassesTheRecordsThatWereDiscardedAtTheResume() {
+  void theRewoundRecordIsWrittenOnceAndTheNextIsKept() {
     ReinjectEngine engine = reinjection();
     open(engine, RETRY);
     engine.put(List.of(record(RETRY, 0, clock.now)));
@@ -82,10 +82,11 @@ class ReinjectEngineTest {
 
     context.connectorPaused = false;
     engine.put(List.of(record(RETRY, 0, 0), record(RETRY, 1, 0)));
+    assertThat(writer.openValues()).hasSize(2);
     writer.acknowledgeAll();
 
     assertThat(engine.preCommit(Map.of(RETRY, new OffsetAndMetadata(2))).get(RETRY).offset())
-        .isEqualTo(1);
+        .isEqualTo(2);
   }
 
   @Test
