@@ -75,6 +75,35 @@ class SingleActiveConsumerTest extends ReceiverFixture {
     assertThat(takenByStandby).hasValue(0);
   }
 
+  /** Four windows of 31 large messages exceed the allowance, so the windows then share it. */
+  @Test
+  void largeMessagesInManyQueuesOverflowOnce() throws Exception {
+    String prefix = queue;
+    List<String> queues = numbers(1, 4).stream().map(number -> prefix + number).toList();
+    for (String each : queues) {
+      queue = each;
+      declareSingle("classic");
+      broker.send(
+          each, numbers(1, 35).stream().map(number -> number + " ".repeat(MIB - 1_000)).toList());
+    }
+    open(Map.of("rabbitmq.queues", String.join(",", queues)));
+    long first = receiver.epoch();
+
+    List<Delivery> all = receive(1);
+    awaitOverflow();
+    receiver.accept(all);
+    all.addAll(receiveAsTheEngineDoes(4 * 35 - 1));
+
+    for (String each : queues) {
+      assertThat(bodies(all.stream().filter(delivery -> delivery.queue().equals(each)).toList()))
+          .map(String::strip)
+          .isEqualTo(numbers(1, 35));
+    }
+    assertThat(receiver.epoch() - first)
+        .as("reconnects: one to requeue, one to raise the windows")
+        .isBetween(1L, 2L);
+  }
+
   @Test
   void theUsualWindowReturnsAfterIsolation() throws Exception {
     declareSingle("quorum");

@@ -128,6 +128,11 @@ public final class ByteBudget {
     return overflowed;
   }
 
+  /** Whether an overflow has requeued messages since the task started. */
+  synchronized boolean hasEverOverflowed() {
+    return largestRequeued > 0;
+  }
+
   /** Whether messages that an overflow requeued may still arrive. */
   public synchronized boolean isRecovering() {
     return recoveryLeft > 0;

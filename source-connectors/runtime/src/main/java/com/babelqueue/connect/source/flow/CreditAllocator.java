@@ -93,14 +93,17 @@ public final class CreditAllocator<Q> {
 
   /**
    * Sets the queues whose window must not change once granted, because replacing their consumer has
-   * side effects. These windows are kept small, so that all their messages fit into the byte budget
-   * even if the engine takes none. Only {@code Turns} changes such a window.
+   * side effects. Each window is kept small, so that its messages fit into the byte budget even if
+   * the engine takes none. The windows share the budget only after the task's first overflow, since
+   * sharing leaves each of 20 queues one message per round trip. Only {@code Turns} changes such a
+   * window.
    *
    * @param largestMessage the message size in bytes that the windows must allow for
    */
   public void pin(Set<Q> queues, long largestMessage) {
     pinned = queues;
-    long fitting = windows.budget.limit() / largestMessage / Math.max(1, queues.size());
+    int sharers = windows.budget.hasEverOverflowed() ? Math.max(1, queues.size()) : 1;
+    long fitting = windows.budget.limit() / largestMessage / sharers;
     pinnedWindow = (int) Math.max(1, Math.min(fitting, windows.maxMessages / windows.count()));
   }
 
