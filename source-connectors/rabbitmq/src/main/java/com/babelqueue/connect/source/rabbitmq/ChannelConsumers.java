@@ -62,6 +62,10 @@ final class ChannelConsumers {
   /** The longest wait for the remaining channels' responses after one channel has responded. */
   private static final Duration RESPONSE_WAIT = Duration.ofSeconds(30);
 
+  /** The arguments of a consumer to which a classic queue of RabbitMQ 3 sends nothing. */
+  private static final Map<String, Object> NO_CREDIT =
+      Map.of("x-credit", Map.of("credit", 0L, "drain", false));
+
   private final QueueChannels channels;
   private final long epoch;
   private final PrefetchBuffer<Delivery> buffer;
@@ -436,13 +440,34 @@ final class ChannelConsumers {
     }
   }
 
-  /** Cancels a consumer, once its successor has begun. Threading is as for {@link #begin}. */
+  /**
+   * Cancels a consumer and starts its successor, if any, so that the queue always has a consumer.
+   * Threading is as for {@link #begin}.
+   *
+   * <p>The successor normally starts first. But if the queue has a single active consumer, RabbitMQ
+   * 3 would then give the successor only new messages, and not the backlog. So there, a consumer
+   * without credit covers the gap, and closing its channel makes the queue deliver.
+   */
   private void cancel(Running active) throws BrokerException {
-    if (active.next != null) {
-      begin(active.next);
-    }
+    Channel channel = active.consumer.getChannel();
+    Running next = active.next;
     try {
-      active.consumer.end();
+      Channel bridge =
+          next != null && QueueProperties.isVersion3(channel.getConnection())
+              ? channel.getConnection().createChannel()
+              : null;
+      if (next != null && bridge != null) {
+        bridge.basicConsume(active.queue(), false, NO_CREDIT, new DefaultConsumer(bridge));
+        active.consumer.end();
+        begin(next);
+        awaitBroker(List.of(channel));
+        bridge.abort();
+      } else {
+        if (next != null) {
+          begin(next);
+        }
+        active.consumer.end();
+      }
     } catch (IOException | ShutdownSignalException e) {
       throw failures.receiving("cannot stop consuming queue " + active.queue(), e);
     }

@@ -107,6 +107,10 @@ record QueueProperties(
         || String.valueOf(server.get("platform")).startsWith("Erlang");
   }
 
+  static boolean isVersion3(Connection connection) {
+    return String.valueOf(connection.getServerProperties().get("version")).startsWith("3.");
+  }
+
   /** Adds the property that a refusal names; returns false if it names no new one. */
   private static boolean learn(String refusal, Map<String, String> known) {
     Matcher difference = DIFFERENCE.matcher(refusal);
