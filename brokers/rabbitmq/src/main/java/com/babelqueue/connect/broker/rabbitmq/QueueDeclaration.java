@@ -25,7 +25,12 @@ import org.jspecify.annotations.Nullable;
  * Checks that the configured queues exist, or declares them (RMQ-1).
  *
  * <p>Checking is the default, since declaring an existing queue with different properties fails.
- * Immutable; for any thread that owns the channel.
+ *
+ * <p>A forbidden check is skipped, since reading or publishing may still be allowed. RabbitMQ 4.2.6
+ * and 4.3.0 demand the configure permission for a check, and later versions any permission on the
+ * queue or exchange. A sink that publishes through the default exchange has none on its queue.
+ *
+ * <p>Immutable; for any thread that owns the channel.
  */
 public final class QueueDeclaration {
   /** The prefix of the settings that are passed as queue declaration arguments. */
@@ -170,12 +175,14 @@ public final class QueueDeclaration {
    * Checks or declares a queue, and adds its bindings. A refusal closes the channel.
    *
    * @param queueSetting the key that names the queue
+   * @return false if the check was forbidden, which also closes the channel
    * @throws BrokerException if the queue is missing or has other properties, or the broker is
    *     unavailable
    */
-  public void apply(Channel channel, String queue, String queueSetting, RabbitMqFailures failures)
+  public boolean apply(
+      Channel channel, String queue, String queueSetting, RabbitMqFailures failures)
       throws BrokerException {
-    declare(channel, queue, queueSetting, failures);
+    boolean allowed = declare(channel, queue, queueSetting, failures);
     for (String binding : bindings) {
       try {
         channel.queueBind(queue, exchange(binding), routingKey(binding));
@@ -183,20 +190,23 @@ public final class QueueDeclaration {
         throw failures.exchange(exchange(binding), BINDINGS.key(), e);
       }
     }
+    return allowed;
   }
 
-  private void declare(
+  private boolean declare(
       Channel channel, String queue, String queueSetting, RabbitMqFailures failures)
       throws BrokerException {
     try {
       switch (mode) {
-        case NONE -> {
-          return;
-        }
+        case NONE -> {}
         case PASSIVE -> channel.queueDeclarePassive(queue);
         case ACTIVE -> channel.queueDeclare(queue, durable, false, false, arguments());
       }
+      return true;
     } catch (IOException | ShutdownSignalException e) {
+      if (mode == Mode.PASSIVE && RabbitMqFailures.lacksPermission(e)) {
+        return false;
+      }
       throw failures.queue(queue, queueSetting, e);
     }
   }
@@ -224,9 +234,11 @@ public final class QueueDeclaration {
     if (mode == Mode.ACTIVE && !exists(connection, queue, failures)) {
       return;
     }
-    try (Channel channel = connection.createChannel()) {
+    try {
+      Channel channel = failures.channelOf(connection);
       declare(channel, queue, queueSetting, failures);
-    } catch (IOException | TimeoutException | ShutdownSignalException e) {
+      channel.abort();
+    } catch (IOException | ShutdownSignalException e) {
       throw failures.inUse("cannot check queue " + queue, e);
     }
   }
@@ -240,10 +252,24 @@ public final class QueueDeclaration {
   public void probeExchanges(Connection connection, RabbitMqFailures failures)
       throws BrokerException {
     for (String binding : bindings) {
-      try (Channel channel = connection.createChannel()) {
-        channel.exchangeDeclarePassive(exchange(binding));
-      } catch (IOException | TimeoutException | ShutdownSignalException e) {
-        throw failures.exchange(exchange(binding), BINDINGS.key(), e);
+      checkExchange(connection, exchange(binding), BINDINGS.key(), failures);
+    }
+  }
+
+  /**
+   * Checks that an exchange exists.
+   *
+   * @param connection as for {@link #probe}
+   * @param setting the key that names the exchange
+   */
+  public static void checkExchange(
+      Connection connection, String exchange, String setting, RabbitMqFailures failures)
+      throws BrokerException {
+    try (Channel channel = failures.channelOf(connection)) {
+      channel.exchangeDeclarePassive(exchange);
+    } catch (IOException | TimeoutException | ShutdownSignalException e) {
+      if (!RabbitMqFailures.lacksPermission(e)) {
+        throw failures.exchange(exchange, setting, e);
       }
     }
   }
@@ -256,7 +282,7 @@ public final class QueueDeclaration {
   public void describe(
       Connection connection, QueueFacts queue, RabbitMqFailures failures, QueueSurvey survey) {
     survey.attempt(
-        "message and consumer counts (needs a permission on the queue)",
+        "whether a queue exists, and its counts (needs a permission on the queue)",
         () -> {
           try (Channel channel = failures.channelOf(connection)) {
             Optional<QueueCounts> counts = QueueCounts.of(channel, queue.name, System::nanoTime);

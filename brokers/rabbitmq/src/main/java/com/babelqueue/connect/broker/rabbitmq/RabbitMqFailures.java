@@ -269,6 +269,13 @@ public final class RabbitMqFailures {
     };
   }
 
+  /** Whether the user lacks a permission on the queue or exchange. */
+  public static boolean lacksPermission(Throwable failure) {
+    return Refusal.in(failure, AMQP.ACCESS_REFUSED)
+        .filter(refusal -> refusal.says("access to "))
+        .isPresent();
+  }
+
   /** Whether the broker reported that the queue or exchange does not exist. */
   public static boolean isMissing(Throwable failure) {
     return Refusal.in(failure, AMQP.NOT_FOUND)

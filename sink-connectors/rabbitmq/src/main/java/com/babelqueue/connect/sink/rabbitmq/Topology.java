@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqProjection;
 import com.babelqueue.connect.broker.rabbitmq.UnfitMessageException;
@@ -176,7 +177,14 @@ final class Topology {
     }
     try {
       // Check the destination first: a message that expires into a missing queue is lost.
-      applyDeclaration(queue);
+      if (!applyDeclaration(queue)
+          && config.delayMode() == DelayMode.QUEUE
+          && isNew("unchecked " + queue)) {
+        LOG.warn(
+            "Cannot check that queue {} exists, and its delayed messages are lost if it does not. Grant the user any permission on the queue, or set {}=quorum",
+            queue,
+            RabbitMqSinkConfig.DELAY);
+      }
       target =
           declareDelayQueue(
               queues,
@@ -275,20 +283,21 @@ final class Topology {
     return blameRecord(failure, setting, reason);
   }
 
-  private void applyDeclaration(String queue) throws BrokerException {
-    try (Channel channel = failures.channelOf(connection)) {
-      config.declaration().apply(channel, queue, RabbitMqSinkConfig.QUEUE.key(), failures);
-    } catch (IOException | TimeoutException | ShutdownSignalException e) {
+  /** Checks or declares a queue; returns false if the user may not check it. */
+  private boolean applyDeclaration(String queue) throws BrokerException {
+    try {
+      Channel channel = failures.channelOf(connection);
+      boolean allowed =
+          config.declaration().apply(channel, queue, RabbitMqSinkConfig.QUEUE.key(), failures);
+      channel.abort();
+      return allowed;
+    } catch (IOException | ShutdownSignalException e) {
       throw failures.inUse("cannot check queue " + queue, e);
     }
   }
 
   private void checkExchange(String exchange, String setting) throws BrokerException {
-    try (Channel channel = failures.channelOf(connection)) {
-      channel.exchangeDeclarePassive(exchange);
-    } catch (IOException | TimeoutException | ShutdownSignalException e) {
-      throw failures.exchange(exchange, setting, e);
-    }
+    QueueDeclaration.checkExchange(connection, exchange, setting, failures);
   }
 
   /**

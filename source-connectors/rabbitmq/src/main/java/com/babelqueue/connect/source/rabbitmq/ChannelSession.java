@@ -129,12 +129,12 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Checks or declares one queue. With several queues, each gets a new channel if possible, since a
-   * channel handles one request at a time.
+   * Checks or declares one queue. It gets a new channel if possible, since a channel handles one
+   * request at a time, and a forbidden check closes it.
    */
   private String declare(String queue, RabbitMqSourceConfig config) throws BrokerException {
     try {
-      Channel own = queues.size() == 1 ? null : connection.createChannel();
+      Channel own = connection.createChannel();
       config
           .declarationOf(queue)
           .apply(
@@ -240,9 +240,10 @@ final class ChannelSession implements PushReceiver.Session {
       return false;
     }
     try {
-      return counts(queues.get(0))
-          .map(counts -> counts.messages() == 0 && counts.consumers() > 0)
-          .orElse(false);
+      return channels.mayCount(queues.get(0))
+          && counts(queues.get(0))
+              .map(counts -> counts.messages() == 0 && counts.consumers() > 0)
+              .orElse(false);
     } catch (IOException | ShutdownSignalException e) {
       throw failures.receiving("cannot count the messages of queue " + queues.get(0), e);
     }
@@ -266,7 +267,8 @@ final class ChannelSession implements PushReceiver.Session {
         while (System.nanoTime() - end < 0
             && queues.contains(queue)
             && !consumers.mustOverlap(queue)
-            && counts(queue).map(counts -> counts.consumers() > 0).orElse(true)) {
+            && (!channels.mayCount(queue)
+                || counts(queue).map(counts -> counts.consumers() > 0).orElse(true))) {
           buffer.await(REQUEUE_CHECK);
         }
       } catch (IOException | ShutdownSignalException e) {

@@ -70,7 +70,7 @@ final class WaitingRedeliveries {
     while (!waiting.isEmpty()) {
       String queue = waiting.remove();
       Channel channel = channels.of(queue);
-      boolean more = true;
+      boolean more = System.nanoTime() - end < 0 && channels.mayCount(queue);
       while (more && System.nanoTime() - end < 0) {
         Optional<QueueCounts> counts = QueueCounts.of(channel, queue, System::nanoTime);
         if (counts.isEmpty()) {
