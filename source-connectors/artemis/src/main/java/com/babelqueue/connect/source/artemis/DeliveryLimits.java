@@ -47,7 +47,7 @@ final class DeliveryLimits {
       limits.putAll(
           BrokerManagement.ask(config, management -> ask(management, queues, attachment)));
     } catch (BrokerException e) {
-      queues.forEach(queue -> limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false, true)));
+      queues.forEach(queue -> limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false, true, false)));
       LOG.info(
           "Cannot look up max-delivery-attempts of {} through {}, so {} is assumed. Every lost connection counts as a delivery attempt; make sure that these queues have a dead-letter-address"
               + " with a queue, or Artemis drops a message after the last attempt",
@@ -87,7 +87,8 @@ final class DeliveryLimits {
               management.keepsDeadLetters(settings.get(i)),
               Stream.of("exclusive", "purgeOnNoConsumers", "autoDelete")
                   .map(described.get(i)::path)
-                  .anyMatch(JsonNode::asBoolean)));
+                  .anyMatch(JsonNode::asBoolean),
+              described.get(i).path("exclusive").asBoolean()));
     }
     return found;
   }
@@ -103,11 +104,12 @@ final class DeliveryLimits {
    *
    * @param attempts 0 for no limit
    * @param kept whether a message at the limit is known to go to a dead-letter queue
-   * @param steadyConsumer whether the consumer must stay open, since closing it could activate a
+   * @param steadyConsumer whether the queue must keep a consumer, since losing it could activate a
    *     standby consumer, or purge or delete the queue; true if the queue cannot be looked up
+   * @param exclusive whether the queue is known to give all messages to one consumer
    */
-  record Limit(int attempts, boolean kept, boolean steadyConsumer) {
-    static final Limit NONE = new Limit(0, false, false);
+  record Limit(int attempts, boolean kept, boolean steadyConsumer, boolean exclusive) {
+    static final Limit NONE = new Limit(0, false, false, false);
 
     boolean drops() {
       return attempts > 0 && !kept;

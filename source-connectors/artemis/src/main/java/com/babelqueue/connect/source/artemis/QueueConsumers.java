@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.internal.WriteBatch;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.flow.ByteBudget;
 import com.babelqueue.connect.source.flow.CreditAllocator;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -33,13 +35,16 @@ import org.jspecify.annotations.Nullable;
  * prefetched message per queue, the consumers pull each message instead.
  *
  * <p>Credit is revoked by closing the consumer; the broker then requeues what the client had
- * buffered, without counting a delivery. Messages already taken can still be settled. A paused or
- * idle consumer stays open if closing it could activate a standby consumer, or purge or delete the
- * queue.
+ * buffered, without counting a delivery. Messages already taken can still be settled. An idle
+ * consumer stays open if closing it could activate a standby consumer, or purge or delete the
+ * queue. In a pause, such a queue gets a <b>placeholder</b> instead: a consumer without credit,
+ * which withholds nothing from other consumers.
  *
  * <p>Owned by the engine's thread.
  */
 final class QueueConsumers {
+  private static final EscapingLogger LOG = EscapingLogger.of(QueueConsumers.class);
+
   /**
    * The time allowed for the broker to requeue a closed consumer's buffer. The broker confirms the
    * close first, and requeues only after writing its journal. A consumer opened sooner would get
@@ -133,7 +138,7 @@ final class QueueConsumers {
    */
   boolean ensureOpen(boolean unsettled) throws BrokerException {
     boolean pulls = mustPull();
-    if (open && pulls != pulling) {
+    if (pulls != pulling && (open || !byConsumer.isEmpty())) {
       close();
     }
     long now = ticker.getAsLong();
@@ -200,13 +205,41 @@ final class QueueConsumers {
   }
 
   /**
-   * Closes the consumers, unless one must stay open. Consumers left open get no new credit, since
-   * only taking a message grants credit.
+   * Closes the consumers, except those that must stay open. These get no new credit, since only
+   * taking a message grants credit.
    */
   void suspend() throws BrokerException {
-    if (queues.stream().noneMatch(this::keepsConsumer)) {
-      close();
+    prefetch.creditless(true);
+    List<Link> closing =
+        ParallelCalls.ask(List.copyOf(links.values()), "artemis-consume", this::prepareClose)
+            .stream()
+            .flatMap(Optional::stream)
+            .toList();
+    prefetch.creditless(false);
+    if (!closing.isEmpty()) {
+      close(closing);
     }
+  }
+
+  /**
+   * Opens a placeholder if the queue needs one. May run on any thread.
+   *
+   * @return the link; empty if its consumer must stay open, because a standby would take over its
+   *     exclusive queue, or because the queue accepts no further consumer
+   */
+  private Optional<Link> prepareClose(Link link) {
+    if (link.consumer != null && keepsConsumer(link.queue)) {
+      if (limits.of(link.queue).exclusive()) {
+        return Optional.empty();
+      }
+      try {
+        link.placeholder = consume(link);
+      } catch (BrokerException e) {
+        LOG.debug("Queue {} keeps its consumer in the pause", link.queue, e);
+        return Optional.empty();
+      }
+    }
+    return Optional.of(link);
   }
 
   private Link link(String queue) {
@@ -253,34 +286,40 @@ final class QueueConsumers {
     if (some.isEmpty()) {
       return;
     }
-    List<MessageConsumer> opened =
-        ParallelCalls.ask(
-            some,
-            "artemis-consume",
-            link -> attachment.consume(sessions.apply(link.queue), link.queue, failures));
+    List<MessageConsumer> opened = ParallelCalls.ask(some, "artemis-consume", this::consume);
     for (int i = 0; i < opened.size(); i++) {
       some.get(i).consumer = opened.get(i);
       byConsumer.put(opened.get(i), some.get(i));
     }
   }
 
+  /** Opens a consumer, which replaces the queue's placeholder. May run on any thread. */
+  private MessageConsumer consume(Link link) throws BrokerException {
+    MessageConsumer consumer = attachment.consume(sessions.apply(link.queue), link.queue, failures);
+    close(link.placeholder);
+    link.placeholder = null;
+    return consumer;
+  }
+
   /** Closes the consumers, which requeues what the client has buffered. */
   void close() throws BrokerException {
-    queues.forEach(queue -> prefetch.withdraw(attachment.nameOf(queue)));
-    if (!byConsumer.isEmpty()) {
-      ParallelCalls.ask(
-          List.copyOf(byConsumer.keySet()),
-          "artemis-close",
-          consumer -> {
-            close(consumer);
-            return consumer;
-          });
-    }
+    close(List.copyOf(links.values()));
+  }
+
+  private void close(List<Link> some) throws BrokerException {
+    ParallelCalls.ask(
+        some,
+        "artemis-close",
+        link -> {
+          prefetch.withdraw(attachment.nameOf(link.queue));
+          close(link.consumer);
+          return link;
+        });
     credit.budget().requeued(prefetch.takeBuffered());
     boolean buffered = open && (!pulling || attachment.toTopics());
     open = false;
-    links.values().forEach(link -> link.consumer = null);
-    byConsumer.clear();
+    some.forEach(link -> link.consumer = null);
+    byConsumer.values().removeIf(link -> link.consumer == null);
     if (buffered) {
       postpone();
     }
@@ -296,9 +335,11 @@ final class QueueConsumers {
     }
   }
 
-  private void close(MessageConsumer consumer) throws BrokerException {
+  private void close(@Nullable MessageConsumer consumer) throws BrokerException {
     try {
-      consumer.close();
+      if (consumer != null) {
+        consumer.close();
+      }
     } catch (JMSException e) {
       throw failures.inUse("cannot stop consuming", e);
     }
@@ -404,6 +445,7 @@ final class QueueConsumers {
     final String queue;
 
     @Nullable MessageConsumer consumer;
+    @Nullable MessageConsumer placeholder;
 
     /** The earliest time for a new consumer, which lets the broker finish requeuing. */
     long openFrom = ticker.getAsLong();

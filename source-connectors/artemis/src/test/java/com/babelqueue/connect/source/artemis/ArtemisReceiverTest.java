@@ -14,6 +14,7 @@ import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -177,9 +178,79 @@ class ArtemisReceiverTest extends ReceiverFixture {
     receiver.accept(received);
 
     Await.until("they are settled", LIMIT, () -> broker.unsettled(special) <= 27);
-    assertThat(broker.consumers(special)).isOne();
+    Await.until("one consumer is left", LIMIT, () -> broker.consumers(special) == 1);
     assertThat(broker.unsettled(special)).isEqualTo(27);
     assertThat(bodies(receive(27))).isEqualTo(numbers(4, 30));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"purge-on-no-consumers", "auto-delete"})
+  void aQueueThatCannotBeLookedUpKeepsItsMessagesInAPauseAndWithholdsNone(String attribute)
+      throws Exception {
+    String special = queue + "-special";
+    broker.createQueue(special, special, "ANYCAST", Map.of(attribute, true));
+    openAsConsumer(special);
+    assertThat(receiver.receive(1, PLENTY, WAIT)).isEmpty();
+    broker.send(special, numbers(1, 30));
+    receiver.accept(receive(3));
+
+    receiver.suspend();
+
+    Await.until("all are requeued", LIMIT, () -> broker.ready(special) == 27);
+    assertThat(take(special, 7)).isEqualTo(numbers(4, 10));
+    assertThat(bodies(receive(20))).isEqualTo(numbers(11, 30));
+    assertThat(broker.consumers(special)).isOne();
+  }
+
+  @Test
+  void aQueueThatAllowsOneConsumerKeepsItInAPause() throws Exception {
+    String special = queue + "-special";
+    broker.createQueue(
+        special, special, "ANYCAST", Map.of("max-consumers", 1, "purge-on-no-consumers", true));
+    openAsConsumer(special);
+    assertThat(receiver.receive(1, PLENTY, WAIT)).isEmpty();
+
+    receiver.suspend();
+    broker.send(special, numbers(1, 1_500));
+
+    assertThat(bodies(receiveAndAccept(1_500))).isEqualTo(numbers(1, 1_500));
+  }
+
+  @Test
+  void anExclusiveQueueDoesNotMakeAPauseWithholdTheMessagesOfAnother() throws Exception {
+    String exclusive = queue + "-exclusive";
+    broker.createExclusiveQueue(exclusive);
+    open(Map.of("artemis.queues", queue + "," + exclusive));
+    sendNumbers(30);
+    receiver.accept(receive(3));
+
+    receiver.suspend();
+
+    Await.until("all are requeued", LIMIT, () -> broker.ready(queue) == 27);
+    assertThat(broker.consumers(exclusive)).isOne();
+    broker.send(exclusive, numbers(31, 60));
+    assertThat(bodies(receiveAndAccept(57)))
+        .containsExactlyInAnyOrderElementsOf(numbers(4, 60))
+        .containsSubsequence(numbers(4, 30))
+        .containsSubsequence(numbers(31, 60));
+  }
+
+  private void openAsConsumer(String of) throws Exception {
+    Map<String, String> settings =
+        new HashMap<>(broker.administrator().login(List.of("consume " + of)));
+    settings.put("artemis.queues", of);
+    open(settings);
+  }
+
+  private List<Delivery> receiveAndAccept(int count) throws Exception {
+    List<Delivery> all = new ArrayList<>();
+    while (all.size() < count) {
+      List<Delivery> next = receive(1);
+      assertThat(next).isNotEmpty();
+      receiver.accept(next);
+      all.addAll(next);
+    }
+    return all;
   }
 
   @Test

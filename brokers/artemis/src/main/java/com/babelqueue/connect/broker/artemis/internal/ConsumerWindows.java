@@ -22,6 +22,13 @@ public abstract class ConsumerWindows implements JmsPrefetchPolicy {
   /** The consumers by address, registered at their first message. */
   private final Map<String, JmsConsumerInfo> consumers = new ConcurrentHashMap<>();
 
+  private volatile boolean creditless;
+
+  /** Sets whether new consumers get no prefetch, whatever their address has. */
+  public final void creditless(boolean on) {
+    creditless = on;
+  }
+
   /**
    * Sets an address's prefetch, which must be above zero. It applies to later consumers, and to a
    * running consumer whose prefetch is not zero.
@@ -81,6 +88,6 @@ public abstract class ConsumerWindows implements JmsPrefetchPolicy {
   @Override
   public final int getConfiguredPrefetch(
       JmsSession session, JmsDestination destination, boolean durable, boolean browser) {
-    return windows.getOrDefault(destination.getAddress(), 0);
+    return creditless ? 0 : windows.getOrDefault(destination.getAddress(), 0);
   }
 }
