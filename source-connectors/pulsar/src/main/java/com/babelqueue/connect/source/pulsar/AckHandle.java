@@ -76,6 +76,11 @@ record AckHandle(
       return new Position(ledger, entry, partition, -1);
     }
 
+    /** Whether this entry follows another entry of the same partition. */
+    boolean isAfter(Position other) {
+      return ledger == other.ledger ? entry > other.entry : ledger > other.ledger;
+    }
+
     /** Returns {@code ledger:entry:partition}, which all messages of a batch share. */
     String entryName() {
       return ledger + ":" + entry + ":" + partition;

@@ -63,6 +63,7 @@ final class PulsarSession implements PushReceiver.Session {
   private final WriterSchemas schemas;
   private final LongSupplier ticker;
   private final PermitRotation rotation = new PermitRotation();
+  private final PausedPrefetch pausedPrefetch;
 
   /** The topics being read and their partition counts, in the order of {@link #subscriptions}. */
   private final Map<String, Integer> topics = new LinkedHashMap<>();
@@ -117,6 +118,7 @@ final class PulsarSession implements PushReceiver.Session {
     this.client = client;
     this.deadLetters = new DeadLetterProducers(client, config.deadLetters());
     this.schemas = new WriterSchemas(clients, client);
+    this.pausedPrefetch = new PausedPrefetch(config, clients);
     this.credit = credit;
     this.overflow = new OverflowInterceptor(credit.budget(), pins);
     this.listed = new ListedTopics(config, clients, client);
@@ -205,11 +207,38 @@ final class PulsarSession implements PushReceiver.Session {
                 idle.queue().resize(1);
                 return;
               }
-              idle.leave();
-              idle.awaitLeft(clients);
-              pins.free(clients, client);
-              subscriptions.set(subscriptions.indexOf(idle), begin(topic));
+              replace(idle);
             });
+  }
+
+  private void replace(TopicSubscription old) {
+    old.leave();
+    old.awaitLeft(clients);
+    pins.free(clients, client);
+    subscriptions.set(subscriptions.indexOf(old), begin(old.name()));
+  }
+
+  /** Begins a pause in which the consumers stay open. */
+  void suspendOnlyReader() {
+    subscriptions.forEach(pausedPrefetch::suspend);
+  }
+
+  /**
+   * Ends a pause in which the consumers stayed open; does nothing otherwise.
+   *
+   * @param unsettled how many messages the engine has not settled
+   */
+  void resume(int unsettled) {
+    for (TopicSubscription outdated : pausedPrefetch.resume()) {
+      if (unsettled == 0 && subscriptions.contains(outdated)) {
+        replace(outdated);
+        credit.budget().consumersReplaced();
+      }
+    }
+  }
+
+  PausedPrefetch pausedPrefetch() {
+    return pausedPrefetch;
   }
 
   boolean isSubscribed() {

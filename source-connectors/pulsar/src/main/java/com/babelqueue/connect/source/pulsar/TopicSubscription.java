@@ -280,7 +280,12 @@ final class TopicSubscription {
 
   /** Whether the consumer has never been closed or disconnected. Call only after {@link #await}. */
   boolean hasFirstConnection() {
-    return !left && consumer().getLastDisconnectedTimestamp() == 0;
+    return isOpenSince(0);
+  }
+
+  /** Whether the consumer is open, and its last disconnect was at this time in ms. */
+  boolean isOpenSince(long disconnect) {
+    return !left && consumer().getLastDisconnectedTimestamp() == disconnect;
   }
 
   /**

@@ -284,6 +284,53 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
   }
 
   @Test
+  void clearingOnePartitionInAPauseDropsOnlyItsMessagesAndKeepsTheConsumer() throws Exception {
+    String first = pausedOnTwoPartitions();
+    List<String> before = consumerNames(first);
+
+    broker.admin().clearBacklog(first);
+    broker.send(first, List.of("new"));
+
+    assertThat(bodies(receive(51))).containsSubsequence(numbers(101, 150)).contains("new");
+    assertThat(consumerNames(first)).isEqualTo(before);
+  }
+
+  @Test
+  void aResetAfterAClearedBacklogReplaysTheClearedMessages() throws Exception {
+    open(Map.of("pulsar.subscription.type", "Failover"));
+    assertThat(receiveOnce(1)).isEmpty();
+    receiver.suspend();
+    broker.send(topic, numbers(1, 5));
+    Await.until(
+        "one is prefetched",
+        LIMIT,
+        () -> broker.admin().subscription(topic).path("msgOutCounter").asLong() > 0);
+    broker.admin().clearBacklog(topic);
+    assertThat(receiveOnce(5)).isEmpty();
+
+    broker.admin().resetCursor(topic);
+
+    assertThat(receiveUpToNew("6")).isEqualTo(numbers(1, 6));
+  }
+
+  /** Returns the first partition. It has got 1 to 50 in the pause, and the other 101 to 150. */
+  private String pausedOnTwoPartitions() throws Exception {
+    topic += "-parts";
+    broker.admin().createPartitioned(topic, 2);
+    open(Map.of("pulsar.subscription.type", "Failover"));
+    assertThat(receiveOnce(1)).isEmpty();
+    receiver.suspend();
+    String first = topic + "-partition-0";
+    broker.send(first, numbers(1, 50));
+    broker.send(topic + "-partition-1", numbers(101, 150));
+    Await.until(
+        "some are prefetched",
+        LIMIT,
+        () -> broker.admin().subscription(first).path("msgOutCounter").asLong() > 0);
+    return first;
+  }
+
+  @Test
   void theOnlyReaderKeepsTheConsumerOfAnIdleTopicBesideABusyOne() throws Exception {
     String idle = topic + "-idle";
     broker.createQueue(idle);

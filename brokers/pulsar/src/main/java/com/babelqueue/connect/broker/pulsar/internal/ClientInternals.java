@@ -3,6 +3,8 @@ package com.babelqueue.connect.broker.pulsar.internal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
@@ -10,6 +12,7 @@ import org.apache.pulsar.client.api.MessageIdAdv;
 import org.apache.pulsar.client.impl.ChunkMessageIdImpl;
 import org.apache.pulsar.client.impl.ClientCnx;
 import org.apache.pulsar.client.impl.ConsumerBase;
+import org.apache.pulsar.client.impl.ConsumerImpl;
 import org.apache.pulsar.client.impl.MessageIdImpl;
 import org.apache.pulsar.client.impl.MessageImpl;
 import org.apache.pulsar.client.impl.MultiTopicsConsumerImpl;
@@ -23,6 +26,7 @@ public final class ClientInternals {
 
   private final Field consumers;
   private final Method setQueueSize;
+  private final Field markDeletePosition;
 
   /**
    * Looks up the private members before any connection, so that an unsupported client version fails
@@ -32,6 +36,10 @@ public final class ClientInternals {
     try {
       consumers = ClientCnx.class.getDeclaredField("consumers");
       setQueueSize = ConsumerBase.class.getDeclaredMethod("setCurrentReceiverQueueSize", int.class);
+      markDeletePosition =
+          Class.forName(ConsumerImpl.class.getName() + "$GetLastMessageIdResponse")
+              .getDeclaredField("markDeletePosition");
+      markDeletePosition.setAccessible(true);
       consumers.setAccessible(true);
       setQueueSize.setAccessible(true);
     } catch (ReflectiveOperationException e) {
@@ -54,6 +62,22 @@ public final class ClientInternals {
     } catch (ReflectiveOperationException e) {
       throw unsupported(e);
     }
+  }
+
+  /**
+   * Asks the broker up to which entry the consumer's subscription is acknowledged. The future fails
+   * if the broker does not say.
+   */
+  CompletableFuture<MessageId> acknowledgedUpTo(ConsumerImpl<?> consumer) {
+    CompletableFuture<?> request = consumer.internalGetLastMessageIdAsync();
+    return request.thenApply(
+        response -> {
+          try {
+            return Objects.requireNonNull((MessageId) markDeletePosition.get(response));
+          } catch (ReflectiveOperationException e) {
+            throw unsupported(e);
+          }
+        });
   }
 
   private static IllegalStateException unsupported(ReflectiveOperationException cause) {

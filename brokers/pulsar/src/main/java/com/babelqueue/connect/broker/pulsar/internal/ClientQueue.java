@@ -1,10 +1,15 @@
 package com.babelqueue.connect.broker.pulsar.internal;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.impl.ConsumerImpl;
 import org.apache.pulsar.client.impl.MultiTopicsConsumerImpl;
+import org.apache.pulsar.common.naming.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +82,19 @@ public final class ClientQueue {
     return consumer instanceof ConsumerImpl<?> single
         ? Stream.of(single)
         : parts().stream().map(part -> (ConsumerImpl<?>) part);
+  }
+
+  /**
+   * Asks the broker for the subscription's mark-delete position, up to which all entries are
+   * acknowledged.
+   *
+   * @return the responses, by the full names of topics and partitions
+   */
+  public Map<String, CompletableFuture<MessageId>> acknowledgedUpTo() {
+    return consumers()
+        .collect(
+            Collectors.toMap(
+                part -> TopicName.get(part.getTopic()).toString(), internals::acknowledgedUpTo));
   }
 
   public boolean hasCommon() {

@@ -145,6 +145,22 @@ public final class PulsarAdmin {
     }
   }
 
+  /** Acknowledges all messages of the topic's subscription. */
+  public void clearBacklog(String topic) throws IOException, InterruptedException {
+    send(
+        "POST",
+        TOPICS + topic + "/subscription/" + PulsarTestBroker.SUBSCRIPTION + "/skip_all",
+        "");
+  }
+
+  /** Moves the topic's subscription back to its first message. */
+  public void resetCursor(String topic) throws IOException, InterruptedException {
+    send(
+        "POST",
+        TOPICS + topic + "/subscription/" + PulsarTestBroker.SUBSCRIPTION + "/resetcursor/1",
+        "");
+  }
+
   /** Deletes the topic, whoever produces or consumes. */
   public void delete(String name) throws IOException, InterruptedException {
     send("DELETE", TOPICS + name + "?force=true", "");
