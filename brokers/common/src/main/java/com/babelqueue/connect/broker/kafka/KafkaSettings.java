@@ -78,7 +78,8 @@ public final class KafkaSettings {
    */
   private static final int EVENT_HUBS_REQUEST_BYTES = 1_046_000;
 
-  private static final String COMPRESSION = "lz4";
+  /** The only codec that KafkaJS, kafka-python and aiokafka read without another package. */
+  private static final String COMPRESSION = "gzip";
 
   /** Matches the Event Hubs domains of Azure's public, US government and Chinese clouds. */
   private static final Pattern EVENT_HUBS =
@@ -242,9 +243,14 @@ public final class KafkaSettings {
     properties.putIfAbsent(
         ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
         isEventHubs() ? EVENT_HUBS_REQUEST_BYTES : MAX_REQUEST_BYTES);
-    // Event Hubs refuses lz4, and its Standard tier all compression.
-    properties.putIfAbsent(
-        ProducerConfig.COMPRESSION_TYPE_CONFIG, isEventHubs() ? "none" : COMPRESSION);
+    if (isEventHubs()) {
+      // Its Standard tier refuses all compression.
+      properties.putIfAbsent(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
+    } else if (properties.putIfAbsent(ProducerConfig.COMPRESSION_TYPE_CONFIG, COMPRESSION)
+        == null) {
+      // The fastest level. Kafka 3.7's client has no such setting, and ignores it.
+      properties.putIfAbsent("compression.gzip.level", "1");
+    }
     // Allow only one request in flight: if a producer's first batch fails and its second succeeds,
     // the partition refuses every retry of the first (KAFKA-15591).
     properties.putIfAbsent(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);

@@ -101,7 +101,7 @@ class KafkaSettingsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"shop.servicebus.windows.net:9093,none", "localhost:9092,lz4"})
+  @CsvSource({"shop.servicebus.windows.net:9093,none", "localhost:9092,gzip"})
   void compressesExceptOnEventHubs(String address, String compression) {
     ConfigDef def = new ConfigDef();
     KafkaSettings.addTo(new ConfigSection(def, "Kafka"), "", "of the test");
@@ -110,6 +110,22 @@ class KafkaSettingsTest {
             new AbstractConfig(def, Map.of(KafkaSettings.BOOTSTRAP_SERVERS, address), false));
 
     assertThat(settings.producerProperties("test")).containsEntry("compression.type", compression);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "linger.ms, 5, gzip, 1",
+    "compression.gzip.level, 9, gzip, 9",
+    "compression.type, gzip, gzip, ",
+    "compression.type, lz4, lz4, "
+  })
+  void usesTheFastestGzipUnlessTheSettingsChoose(
+      String key, String value, String codec, String level) {
+    Map<String, Object> producer =
+        KafkaSettings.of("localhost:9092", Map.of(key, value)).producerProperties("test");
+
+    assertThat(producer).containsEntry("compression.type", codec);
+    assertThat(producer.get("compression.gzip.level")).isEqualTo(level);
   }
 
   @Test
