@@ -76,6 +76,7 @@ class ProducerSettingsIT {
   @CsvSource({
     "new, 943700, lz4, not yet created",
     "small, 117900, lz4, max.record.bytes=130941",
+    "small producer.override.compression.type=gzip, 117900, gzip, max.record.bytes=130941",
     "plain, 943700, none, have no key",
     "wide kafka.key=id, 65536, '', 40 partitions",
     "new dead.letter.topic=small, 117900, lz4, 128 KiB",
@@ -138,6 +139,9 @@ class ProducerSettingsIT {
     assertThat(init.json().path("config").path(BATCH).asText()).isEqualTo(batch);
     assertThat(init.json().path("config").path(COMPRESSION).asText()).isEqualTo(codec);
     assertThat(init.err()).contains(note);
+    assertThat(init.err().lines().filter(line -> line.startsWith("KafkaJS, kafka-python")))
+        .hasSize(codec.equals("lz4") ? 1 : 0)
+        .allMatch(line -> line.contains("--set " + COMPRESSION + "=gzip"));
   }
 
   @ParameterizedTest
@@ -211,7 +215,7 @@ class ProducerSettingsIT {
           LIMIT,
           () -> cli.run("status" + at).out().contains("orders is limited by Connect's producer"));
       assertThat(cli.run("status" + at).exits(0).out())
-          .contains("flowing", lines, SEND_BUFFER, "\"max.record.bytes\": \"1047540\"");
+          .contains("flowing", lines, SEND_BUFFER, "\"max.record.bytes\": \"1047540\"", "KafkaJS");
 
       source.putAll(
           settings(

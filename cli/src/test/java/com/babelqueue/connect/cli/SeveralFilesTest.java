@@ -244,6 +244,21 @@ class SeveralFilesTest {
         .contains("  No such queue\n  Did you mean orders?\n");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "producer.override.compression.type=lz4, 'orders  records without a key, compression lz4'",
+    "producer.override.compression.type=${env:CODEC}, orders  records without a key",
+    "producer.override.linger.ms=0, orders  records without a key"
+  })
+  void checkShowsTheCodecThatASourceSets(String setting, String facts) throws IOException {
+    queues =
+        """
+        {"queues":[{"name":"jobs","waiting":3}],"queue_count":1,"skipped_count":0,"unseen":[]}""";
+
+    assertThat(run("check", write("a.properties", SOURCE + "\n" + setting)).out())
+        .contains(facts + "\n");
+  }
+
   @Test
   void checkAndApplyHaveTheDescriptionInTheirJson() throws IOException {
     queues =

@@ -71,8 +71,9 @@ public record ProducerTip(Map<String, String> settings, String remark) {
         rule.socketBuffer().isEmpty()
             ? ""
             : " A worker with producer.send.buffer.bytes=-1 needs no override of that setting.";
+    String ofCodec = rule.codecWarning("set").map(warning -> " " + warning).orElse("");
     return rule.areMuchFaster()
-        ? new ProducerTip(rule.overrides(), rule.assumptions() + ofWorker)
+        ? new ProducerTip(rule.overrides(), rule.assumptions() + ofCodec + ofWorker)
         : new ProducerTip(rule.socketBuffer(), rule.whyNoLargerBatch() + ofWorker);
   }
 

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.cli.connector;
 
+import static com.babelqueue.connect.broker.rules.ProducerSettings.COMPRESSION;
+
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
@@ -11,6 +13,7 @@ import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
 import com.babelqueue.connect.config.TopicTemplate;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +34,7 @@ public final class TopicSurvey {
       ConnectorState connector, SurveyResult queues, Set<String> existing) {
     ConnectorSettings settings = connector.view();
     Set<String> names = new TreeSet<>(connector.list(Keys.TOPICS));
-    String keys = null;
+    List<String> facts = new ArrayList<>();
     if (connector.isSource()) {
       Map<String, String> resolved = new HashMap<>(connector.config());
       resolved.put(
@@ -43,19 +46,22 @@ public final class TopicSurvey {
           topics.keySet().stream()
               .filter(topic -> Keys.KAFKA_TOPIC.equals(topics.get(topic)))
               .collect(Collectors.toCollection(TreeSet::new));
-      keys =
-          settings.transforms().maySetKey()
-              ? null
-              : settings.hasKey()
-                  ? "records keyed by " + settings.text(Keys.KAFKA_KEY)
-                  : "records without a key";
+      if (!settings.transforms().maySetKey()) {
+        facts.add(
+            settings.hasKey()
+                ? "records keyed by " + settings.text(Keys.KAFKA_KEY)
+                : "records without a key");
+      }
+      if (settings.has(COMPRESSION) && !settings.isUnknown(COMPRESSION)) {
+        facts.add("compression " + settings.text(COMPRESSION));
+      }
     } else {
       names.addAll(connector.topicsRead(existing));
     }
     QueueSurvey survey = new QueueSurvey();
     for (String name : names) {
       QueueFacts topic = new QueueFacts(name, null);
-      topic.reason = keys;
+      topic.reason = facts.isEmpty() ? null : String.join(", ", facts);
       survey.add(topic);
     }
     if (names.isEmpty()) {

@@ -85,6 +85,7 @@ final class ProducerOptions {
         ProducerSettings rule = ruleForSource(kafka, effective, chosen, worker);
         Map<String, String> overrides = writable(terminal, rule.overrides(), chosen, worker);
         note(terminal, "source", overrides, rule.assumptions());
+        rule.codecWarning("add --set").ifPresent(terminal::note);
         if (!overrides.containsKey(ProducerSettings.BATCH_SIZE)) {
           rule.aboveLimit().ifPresent(fault -> terminal.note("warning: " + fault.line()));
         }

@@ -282,10 +282,22 @@ public final class ProducerSettings {
         + (spread
             ? ", that records go to " + Amounts.partitions(partitions)
             : ", that records have no key")
-        + (addsCodec() ? ", that all consumers can read " + CODEC : "")
         + ", and that the producer's buffer.memory is "
         + Amounts.bytes(buffer())
         + ". Run check again when any of that changes.";
+  }
+
+  /**
+   * Returns a warning about clients that cannot read the codec, if the {@link #overrides} add one.
+   *
+   * @param set how the user gives a setting, such as {@code --set}
+   */
+  public Optional<String> codecWarning(String set) {
+    return addsCodec()
+        ? Optional.of(
+            "KafkaJS, kafka-python and aiokafka cannot read %s as installed. If they read the topic, %s %s=gzip."
+                .formatted(CODEC, set, COMPRESSION))
+        : Optional.empty();
   }
 
   /**
