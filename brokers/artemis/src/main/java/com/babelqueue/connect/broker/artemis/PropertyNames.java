@@ -32,11 +32,16 @@ final class PropertyNames {
 
   /**
    * Properties that an earlier broker added, which must not be forwarded. For example, ActiveMQ
-   * Classic does not delay a message that has a {@code scheduledJobId}.
+   * Classic does not delay a message that has a {@code scheduledJobId}, and Artemis gives a STOMP
+   * consumer the internal encoding of a text that has a {@code content-length}.
    */
   private static final Set<String> BOOKKEEPING =
       Set.of(
-          "scheduledJobId", "originalExpiration", "dlqDeliveryFailureCause", "NATIVE_MESSAGE_ID");
+          "scheduledJobId",
+          "originalExpiration",
+          "dlqDeliveryFailureCause",
+          "NATIVE_MESSAGE_ID",
+          "content-length");
 
   private PropertyNames() {}
 
