@@ -41,9 +41,23 @@ public final class AllowedNames {
 
   private final List<WildcardPattern> refused;
 
-  private AllowedNames(@Nullable List<WildcardPattern> allowed, List<String> refused) {
+  /** See {@link #guarding}. */
+  private final List<String> guarded;
+
+  private AllowedNames(
+      @Nullable List<WildcardPattern> allowed,
+      List<WildcardPattern> refused,
+      List<String> guarded) {
     this.allowed = allowed;
-    this.refused = refused.stream().map(name -> new WildcardPattern(folded(name))).toList();
+    this.refused = refused;
+    this.guarded = guarded;
+  }
+
+  private AllowedNames(@Nullable List<WildcardPattern> allowed, List<String> refused) {
+    this(
+        allowed,
+        refused.stream().map(name -> new WildcardPattern(folded(name))).toList(),
+        List.of());
   }
 
   /**
@@ -67,6 +81,11 @@ public final class AllowedNames {
     return new AllowedNames(null, refused);
   }
 
+  /** Returns a copy in which a name with one of these prefixes needs a pattern with that prefix. */
+  public AllowedNames guarding(List<String> prefixes) {
+    return new AllowedNames(allowed, refused, prefixes);
+  }
+
   /** Whether a message may be routed to this name. */
   public boolean allow(String name) {
     String folded = folded(name);
@@ -75,8 +94,14 @@ public final class AllowedNames {
         || refused.stream().anyMatch(pattern -> pattern.matches(folded))) {
       return false;
     }
+    String prefix =
+        guarded.stream().filter(start -> folded.startsWith(folded(start))).findAny().orElse("");
     return allowed == null
-        || allowed.stream().anyMatch(pattern -> matchesWithinSegments(pattern, name));
+        ? prefix.isEmpty()
+        : allowed.stream()
+            .anyMatch(
+                pattern ->
+                    pattern.toString().startsWith(prefix) && matchesWithinSegments(pattern, name));
   }
 
   /**

@@ -10,8 +10,10 @@ import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.settings.BridgeConfig;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.NameTemplate;
@@ -299,6 +301,11 @@ public abstract class SinkConfig extends BridgeConfig {
     return List.of();
   }
 
+  /** Returns the prefixes of reply queues, which an allow-list must spell out; none by default. */
+  protected List<String> replyPrefixes() {
+    return List.of();
+  }
+
   /**
    * Returns the message fields and header types that the broker supports; by default text headers
    * and no fields.
@@ -309,9 +316,11 @@ public abstract class SinkConfig extends BridgeConfig {
 
   /** The names that a record may choose as its destination. */
   public final AllowedNames allowedDestinations() {
-    return recordsChoose()
-        ? AllowedNames.of(getList(destinationSetting() + AllowedNames.SUFFIX), reservedNames())
-        : AllowedNames.allBut(reservedNames());
+    AllowedNames names =
+        recordsChoose()
+            ? AllowedNames.of(getList(destinationSetting() + AllowedNames.SUFFIX), reservedNames())
+            : AllowedNames.allBut(reservedNames());
+    return names.guarding(replyPrefixes());
   }
 
   private boolean recordsChoose() {
@@ -348,6 +357,16 @@ public abstract class SinkConfig extends BridgeConfig {
           setting + AllowedNames.SUFFIX,
           setting
               + " routes by record content, so this setting must list the allowed names, or patterns such as orders-*");
+    }
+    for (String entry : getList(setting + AllowedNames.SUFFIX)) {
+      if (!entry.contains("${") && !allowedDestinations().allow(entry)) {
+        PluginFindings.report(
+            this,
+            Finding.warning(
+                setting + AllowedNames.SUFFIX,
+                entry + " is reserved, so records that choose it become dead letters",
+                "use another destination"));
+      }
     }
     if (!kafka().isPresent() && !keepsFaultyRecords()) {
       problems.accept(

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** The settings of the RabbitMQ sink. Any thread may read it. */
 public final class RabbitMqSinkConfig extends SinkConfig {
 
+  /** The prefix of the queues that RabbitMQ names, and that no client can declare by name. */
+  static final String SERVER_NAMED = "amq.gen";
+
   private static final Validator DESTINATION_VALIDATOR =
       ConfigDef.CompositeValidator.of(
           new NameTemplate.Validator(VARIABLES), new ConfigDef.NonEmptyString());
@@ -197,10 +200,15 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return RabbitMqProperties.FIELDS;
   }
 
-  /** Returns the internal exchanges, and the queues in which clients wait for replies. */
+  /** Returns the internal exchanges, and the names of direct reply-to. */
   @Override
   protected List<String> reservedNames() {
-    return List.of("amq.rabbitmq.*", "amq.gen*");
+    return List.of("amq.rabbitmq.*");
+  }
+
+  @Override
+  protected List<String> replyPrefixes() {
+    return List.of(SERVER_NAMED);
   }
 
   /** Reports errors that involve several settings. */

@@ -67,7 +67,7 @@ final class Routing {
       }
       return new Route(destination, routingKey, true, null, drops);
     }
-    if (topology != null) {
+    if (topology != null && !destination.startsWith(RabbitMqSinkConfig.SERVER_NAMED)) {
       topology.needQueue(destination);
     }
     return new Route(DEFAULT_EXCHANGE, destination, true, null);

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of every message, and what it looks like at the broker. */
 class RabbitMqSenderTest extends SenderFixture {
@@ -325,6 +327,26 @@ class RabbitMqSenderTest extends SenderFixture {
                 .contentType("application/json")
                 .deliveryMode(2)
                 .build());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"passive", "active"})
+  void deliversToTheExclusiveReplyQueueOfAnotherConnection(String declare) throws Exception {
+    String replies = channel.queueDeclare().getQueue();
+    open(
+        Map.of(
+            "rabbitmq.queue", "${property.reply.to}",
+            "rabbitmq.queue.allowed", "amq.gen-*",
+            "rabbitmq.queue.declare", declare));
+    SendProbe reply = probe(replies, 1);
+    SendProbe late = probe("amq.gen-of-a-client-that-left", 2);
+
+    send(reply, late);
+
+    assertThat(kinds(List.of(reply, late))).containsExactly(Kind.SENT, Kind.UNROUTABLE);
+    assertThat(channel.basicGet(replies, true).getBody())
+        .asString(UTF_8)
+        .isEqualTo(Envelopes.of(1));
   }
 
   @Test

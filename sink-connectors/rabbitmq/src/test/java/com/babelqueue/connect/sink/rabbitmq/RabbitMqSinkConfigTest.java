@@ -3,6 +3,8 @@ package com.babelqueue.connect.sink.rabbitmq;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.harness.ConfigErrors;
 import java.util.HashMap;
 import java.util.List;
@@ -104,6 +106,46 @@ class RabbitMqSinkConfigTest {
     exchange.put("rabbitmq.delay", "none");
     exchange.put("rabbitmq.queue.declare", "active");
     assertThat(allBlamed(exchange)).containsExactly("rabbitmq.queue.declare");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "${property.reply.to}, amq.gen-*, amq.gen-Ab_c, true",
+    "${property.reply.to}, amq.gen-Ab_c, amq.gen-Ab_c, true",
+    "${property.reply.to}, 'amq.gen*,orders-*', orders-eu, true",
+    "${property.reply.to}, amq.*, amq.gen-Ab_c, false",
+    "${property.reply.to}, *gen-*, amq.gen-Ab_c, false",
+    "${property.reply.to}, *amq.gen-*, amq.gen-Ab_c, false",
+    "${property.reply.to}, 'amq.gen-X*,a*', amq.gen-Ab_c, false",
+    "${property.reply.to}, 'amq.gen-*,amq.rabbitmq.*', amq.rabbitmq.reply-to.x, false",
+    "${topic}, '', amq.gen-Ab_c, false",
+    "${topic}, amq.gen-*, amq.gen-Ab_c, false"
+  })
+  void onlyAnEntryThatSpellsOutItsPrefixAllowsAReplyQueue(
+      String template, String list, String queue, boolean allowed) {
+    Map<String, String> props = new HashMap<>(SHORTEST);
+    props.putAll(Map.of("rabbitmq.queue", template, "rabbitmq.queue.allowed", list));
+
+    assertThat(new RabbitMqSinkConfig(props).allowedDestinations().allow(queue)).isEqualTo(allowed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"amq.rabbitmq.reply-to.*, 1", "amq.gen-*, 0", "'orders-*, amq.*', 0"})
+  void warnsOfAnAllowListEntryThatNoMessageCanReach(String list, int warnings) {
+    Map<String, String> props = new HashMap<>(SHORTEST);
+    props.put("name", "replies");
+    props.put("rabbitmq.queue", "${property.reply.to}");
+    props.put("rabbitmq.queue.allowed", list);
+    props.put("kafka.bootstrap.servers", "localhost:9092");
+    props.put("validate.connection", "false");
+    props.put(CheckKey.WARNINGS.key(), "true");
+    for (String part : List.of("key", "value", "header")) {
+      props.put(part + ".converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
+    }
+
+    assertThat(PluginFindings.in(new RabbitMqSinkConnector().validate(props).configValues()))
+        .filteredOn(finding -> finding.setting().equals("rabbitmq.queue.allowed"))
+        .hasSize(warnings);
   }
 
   private static List<String> blamed(Map<String, String> more) {
