@@ -231,24 +231,28 @@ final class QueueSafetyCheck {
    * broker would skip all messages below the stored offset.
    *
    * @param next each stream's next offset, whose message need not exist yet
+   * @return the offset at which each stream continues, which is higher if retention has passed it
    */
-  void requireSame(Map<String, Long> next) throws BrokerException {
-    if (!next.isEmpty()) {
-      ask(List.copyOf(next.entrySet()), stream -> requireSame(stream.getKey(), stream.getValue()));
-    }
+  List<Map.Entry<String, Long>> requireSame(Map<String, Long> next) throws BrokerException {
+    return next.isEmpty()
+        ? List.of()
+        : ask(
+            List.copyOf(next.entrySet()),
+            stream -> Map.entry(stream.getKey(), requireSame(stream.getKey(), stream.getValue())));
   }
 
-  private String requireSame(String stream, long next) throws BrokerException {
+  private long requireSame(String stream, long next) throws BrokerException {
     try (Channel channel = connection.createChannel()) {
       channel.basicQos(1);
       // The last message read, or a later one, must exist: a stream keeps its newest messages.
-      if (next == 0 || delivers(channel, stream, next - 1)) {
-        return stream;
+      Long first = next == 0 ? (Long) next : firstOffset(channel, stream, next - 1);
+      if (first != null) {
+        return Math.max(first, next);
       }
-      boolean deliversOthers = delivers(channel, stream, "last");
+      boolean deliversOthers = firstOffset(channel, stream, "last") != null;
       if (!deliversOthers && channel.messageCount(stream) > 0) {
         // The messages are large and the network is slow, so none arrived in time.
-        return stream;
+        return next;
       }
       String fault =
           "stream "
@@ -266,14 +270,16 @@ final class QueueSafetyCheck {
     }
   }
 
-  /** Whether the stream delivers a message at or after an offset. */
-  private static boolean delivers(Channel channel, String stream, Object offset)
+  /** Returns the offset of the first message at or after an offset; null if none arrives. */
+  private static @Nullable Long firstOffset(Channel channel, String stream, Object offset)
       throws IOException, BrokerException, InterruptedException {
     PrefetchBuffer<Delivery> given = new PrefetchBuffer<>(new ByteBudget(0));
-    new QueueConsumer(channel, stream, 0, given, offset, DeliveryLimit.NONE).begin();
+    QueueConsumer consumer =
+        new QueueConsumer(channel, stream, 0, given, offset, DeliveryLimit.NONE);
+    consumer.begin();
     given.await(DELIVERY_TIMEOUT);
     given.signal().check();
-    return given.size() > 0;
+    return consumer.firstPosition();
   }
 
   private QueueTraits inspect(String queue) throws BrokerException {

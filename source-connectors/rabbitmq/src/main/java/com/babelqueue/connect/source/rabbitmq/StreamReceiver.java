@@ -60,6 +60,11 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   /** The total prefetch of the current consumers; zero before there are any. */
   private int credit;
 
+  /** The offset of each stream below which no deleted message is counted again. */
+  private final Map<String, Long> countedUpTo = new HashMap<>();
+
+  private long deleted;
+
   /** Whether the queues have passed {@link QueueSafetyCheck#run}. */
   private boolean inspected;
 
@@ -123,8 +128,22 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
       inspection.run(config.queues());
       inspected = true;
     }
-    inspection.requireSame(positions());
+    Map<String, Long> positions = positions();
+    for (Map.Entry<String, Long> stream : inspection.requireSame(positions)) {
+      String name = stream.getKey();
+      long counted =
+          countedUpTo.merge(name, Objects.requireNonNull(positions.get(name)), Math::max);
+      deleted += countedUpTo.merge(name, stream.getValue(), Math::max) - counted;
+    }
     consume(opened);
+  }
+
+  /** Returns an upper limit, since the offsets that consumers store in a stream count too. */
+  @Override
+  public long takeDeleted() {
+    long taken = deleted;
+    deleted = 0;
+    return taken;
   }
 
   /** The next offsets of the streams that were read before. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.source.Delivery;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,53 @@ class StreamReceiverTest extends ReceiverFixture {
     received.addAll(receive(150));
 
     assertThat(bodies(received)).isEqualTo(numbers(101, 300));
+    assertThat(receiver.takeDeleted()).isZero();
+  }
+
+  @Test
+  void countsOnceWhatRetentionDeletedBehindTheStoredOffset() throws Exception {
+    channel.queueDeclare(
+        queue,
+        true,
+        false,
+        false,
+        Map.of(
+            "x-queue-type", "stream",
+            "x-max-length-bytes", 20_000,
+            "x-stream-max-segment-size-bytes", 5_000));
+    for (int i = 0; i < 100; i++) {
+      broker.publish(queue, null, new byte[1_000]);
+    }
+    Await.until("retention has deleted the older messages", LIMIT, () -> firstOffset() > 70);
+
+    receiver = readUpTo(10);
+    receiver.open();
+    long deleted = receiver.takeDeleted();
+    long first = firstOffset();
+    receiver.close();
+    receiver.open();
+    deleted += receiver.takeDeleted();
+
+    assertThat(deleted).isEqualTo(first - 10);
+    assertThat(receive(1).get(0).position()).isEqualTo(first);
+    receiver.close();
+
+    receiver = readUpTo(first);
+    receiver.open();
+    assertThat(receiver.takeDeleted()).as("retention deleted only what was read").isZero();
+  }
+
+  private long firstOffset() throws Exception {
+    try (StreamReceiver reader =
+        new StreamReceiver(
+            config(Map.of("rabbitmq.stream.offset", "first")),
+            queues -> Map.of(),
+            System::nanoTime)) {
+      reader.open();
+      return Await.value(
+              "a message", LIMIT, () -> reader.receive(1, PLENTY, WAIT).stream().findFirst())
+          .position();
+    }
   }
 
   /** Nothing has come yet that would say where the stream stands. */
