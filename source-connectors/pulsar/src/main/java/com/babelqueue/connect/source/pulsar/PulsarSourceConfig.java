@@ -8,6 +8,8 @@ import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarSettings;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.pulsar.TopicStats;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.Setting;
@@ -114,6 +116,8 @@ public final class PulsarSourceConfig extends SourceConfig {
   static final String CHUNK_EXPIRY =
       PassThrough.CONSUMER.prefix() + "expireTimeOfIncompleteChunkedMessageMillis";
 
+  private static final String READ_COMPACTED = PassThrough.CONSUMER.prefix() + "readCompacted";
+
   private static final Duration DEFAULT_CHUNK_EXPIRY = Duration.ofMinutes(10);
 
   public static final ConfigDef CONFIG_DEF = define();
@@ -183,6 +187,14 @@ public final class PulsarSourceConfig extends SourceConfig {
       problems.accept(
           EncryptionKeys.PRIVATE.key(),
           "cannot be combined with a policy that rejects messages: their dead-letter copies in Pulsar would not be encrypted");
+    }
+    if (Boolean.parseBoolean(String.valueOf(originals().get(READ_COMPACTED)).strip())) {
+      PluginFindings.report(
+          this,
+          Finding.warning(
+              READ_COMPACTED,
+              "Messages that compaction removed are never acknowledged, so the backlog does not fall, and after a restart a key can end on an old value",
+              "Remove " + READ_COMPACTED));
     }
     deadLetters().check(queueNames(), problems);
     TopicPattern.check(this, problems);

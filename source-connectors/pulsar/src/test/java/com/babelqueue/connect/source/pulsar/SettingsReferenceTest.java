@@ -22,7 +22,7 @@ class SettingsReferenceTest extends SettingsReferenceContract {
         PulsarSettings.CLIENT_SETTINGS,
         Setting.text(PassThrough.CONSUMER.prefix() + "*")
             .low(
-                "Settings of Pulsar's consumer, such as readCompacted, priorityLevel or "
+                "Settings of Pulsar's consumer, such as consumerName, priorityLevel or "
                     + "maxPendingChunkedMessage."));
   }
 }
