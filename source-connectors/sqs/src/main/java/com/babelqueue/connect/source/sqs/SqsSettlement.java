@@ -41,6 +41,10 @@ final class SqsSettlement implements AutoCloseable {
   /** The longest pause before a throttled call is repeated. */
   private static final long THROTTLED_MILLIS = 250;
 
+  /** The codes with which SQS reports a fault of its own for one entry. */
+  private static final Set<String> INTERNAL =
+      Set.of("InternalError", "InternalFailure", "ServiceUnavailable");
+
   private final SqsClients clients;
   private final ExecutorService pool;
   private final int threads;
@@ -160,8 +164,8 @@ final class SqsSettlement implements AutoCloseable {
   }
 
   /**
-   * Sends one batch, and retries throttled entries for one request timeout. A FIFO queue's quota is
-   * easily reached, and an undeleted message blocks its group and is then redelivered.
+   * Sends one batch, and for one request timeout retries the entries that were throttled or failed
+   * inside SQS. An undeleted message blocks its group and is then redelivered.
    */
   private List<Unsettled> sendOne(List<Delivery> batch, String verb, BatchCall call)
       throws BrokerException {
@@ -169,18 +173,19 @@ final class SqsSettlement implements AutoCloseable {
     List<Unsettled> unsettled = new ArrayList<>();
     List<Delivery> next = batch;
     while (true) {
-      List<Delivery> throttled = new ArrayList<>();
+      List<Delivery> again = new ArrayList<>();
       for (Unsettled entry : attempt(next, verb, call)) {
-        if (SqsFailures.isThrottling(entry.reason()) && System.nanoTime() - end < 0) {
-          throttled.add(entry.delivery());
+        if ((SqsFailures.isThrottling(entry.reason()) || INTERNAL.contains(entry.reason()))
+            && System.nanoTime() - end < 0) {
+          again.add(entry.delivery());
         } else {
           unsettled.add(entry);
         }
       }
-      if (throttled.isEmpty()) {
+      if (again.isEmpty()) {
         return unsettled;
       }
-      next = throttled;
+      next = again;
       try {
         Thread.sleep(ThreadLocalRandom.current().nextLong(THROTTLED_MILLIS));
       } catch (InterruptedException e) {

@@ -116,6 +116,27 @@ class SqsRefusalsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "InternalError, 0",
+    "InternalFailure, 0",
+    "ServiceUnavailable, 0",
+    "ReceiptHandleIsInvalid, 1"
+  })
+  void repeatsTheEntryOfADeleteThatFailedInsideSqs(String code, int left) throws Exception {
+    broker.createQueue(code, 600);
+    broker.send(code, OpenReceiver.bodies(3));
+    try (OpenReceiver receiver =
+        OpenReceiver.of(
+            broker, code, "sqs.endpoint", gateway.endpoint(), "sqs.request.timeout.ms", "60000")) {
+      List<Delivery> received = receiver.receiveAll(3);
+      gateway.refuseEntry(Receipt.of(received.get(1)).handle(), false, code);
+
+      assertThat(receiver.get().accept(received)).hasSize(left);
+      assertThat(broker.unsettled(code)).isEqualTo(left);
+    }
+  }
+
   /** Giving the response up would hide the message for ten minutes, and count a receive. */
   @Test
   void aResponseThatTakesLongerThanTheRequestTimeoutIsStillUsed() throws Exception {

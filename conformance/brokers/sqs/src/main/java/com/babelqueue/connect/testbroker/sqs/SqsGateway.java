@@ -105,7 +105,10 @@ public final class SqsGateway {
     return String.format(Locale.ROOT, "http://127.0.0.1:%d", server.getAddress().getPort());
   }
 
-  /** Refuses, once, the next message whose body contains a text, as an entry of its batch. */
+  /**
+   * Refuses, once, the next batch entry that sends a body, or deletes a receipt handle, that
+   * contains a text.
+   */
   public void refuseEntry(String text, boolean senderFault, String code) {
     refusals.put(text, new Refusal(senderFault, code, true));
   }
@@ -251,6 +254,12 @@ public final class SqsGateway {
         yield receive(target, request);
       }
       case "ChangeMessageVisibilityBatch" -> each(target, call, this::beyondTwelveHours);
+      case "DeleteMessageBatch" ->
+          lateOnce(
+              target,
+              refusals.isEmpty()
+                  ? forward(target, request)
+                  : each(target, call, entry -> refusal(entry.path("ReceiptHandle").asText())));
       default -> lateOnce(target, forward(target, request));
     };
   }
