@@ -20,6 +20,7 @@ import com.babelqueue.connect.sink.sending.SenderConnection;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
@@ -78,6 +79,12 @@ final class SinkEngine {
 
   /** The failure that the next put throws. */
   private final TaskFailure failure;
+
+  /**
+   * Gives a commit by count the rest of {@link #COMMIT_WAIT} if {@link #close} follows it, and
+   * raises the returned offsets. Connect reads them only after close (SINK-5).
+   */
+  private @Nullable Runnable finishCommit;
 
   /**
    * Creates an engine.
@@ -163,6 +170,7 @@ final class SinkEngine {
    *     call late, since Connect commits nothing of a batch whose put threw
    */
   void put(Collection<SinkRecord> records) {
+    finishCommit = null;
     failure.raise();
     boolean paused = records.isEmpty() && pause.isPaused();
     if (!paused) {
@@ -217,10 +225,21 @@ final class SinkEngine {
     if (pause.isPaused()) {
       connection.returnUnsent();
     }
-    long begin = ticker.getAsLong();
     // Commits triggered by the record count are frequent, so an unresponsive destination may delay
     // them only briefly.
-    Duration limit = offsets.uncommitted() >= recordsPerCommit ? PUT_WAIT : COMMIT_WAIT;
+    boolean byCount = offsets.uncommitted() >= recordsPerCommit;
+    Map<TopicPartition, OffsetAndMetadata> committable =
+        awaitCommittable(current, byCount ? PUT_WAIT : COMMIT_WAIT);
+    finishCommit =
+        byCount
+            ? () -> committable.putAll(awaitCommittable(current, COMMIT_WAIT.minus(PUT_WAIT)))
+            : null;
+    return committable;
+  }
+
+  private Map<TopicPartition, OffsetAndMetadata> awaitCommittable(
+      Map<TopicPartition, OffsetAndMetadata> current, Duration limit) {
+    long begin = ticker.getAsLong();
     boolean more = true;
     while (more) {
       try {
@@ -251,7 +270,7 @@ final class SinkEngine {
       if (checkpoint == null) {
         // Commit nothing: if only this partition were omitted, Connect would still commit it,
         // without its metadata.
-        return Map.of();
+        return new HashMap<>();
       }
       OffsetAndMetadata offset = partition.getValue();
       partition.setValue(
@@ -301,6 +320,10 @@ final class SinkEngine {
 
   /** Forgets revoked partitions, and ignores their messages in flight. */
   void close(Collection<TopicPartition> partitions) {
+    if (finishCommit != null) {
+      finishCommit.run();
+      finishCommit = null;
+    }
     offsets.forget(partitions);
     dropRecords(partitions);
     partitionPauser.forget(partitions);

@@ -186,6 +186,61 @@ class CommitGuardsTest {
     assertThat(walk.committable(ORDERS_0)).isEqualTo(6);
   }
 
+  @Test
+  void aCommitByCountWaitsOnlyBriefly() {
+    SinkWalk walk = withACommitDueAndOneUnconfirmed();
+    long start = walk.metrics.now();
+
+    assertThat(walk.committable(ORDERS_0)).isEqualTo(SinkEngine.RECORDS_PER_COMMIT);
+    assertThat(Duration.ofNanos(walk.metrics.now() - start)).isEqualTo(SinkEngine.PUT_WAIT);
+  }
+
+  @Test
+  void aStopWaitsForConfirmationsEvenIfACommitByCountIsDue() {
+    SinkWalk walk = withACommitDueAndOneUnconfirmed();
+    int waits = walk.waits;
+    walk.whileWaiting =
+        () -> {
+          if (walk.waits > waits) {
+            walk.sender.confirmOpen();
+          }
+        };
+
+    assertThat(walk.close(ORDERS_0)).isEqualTo(SinkEngine.RECORDS_PER_COMMIT + 1);
+  }
+
+  @Test
+  void aStopCommitsNoUnconfirmedMessageAndWaitsNoLongerThanAnyOther() {
+    SinkWalk walk = withACommitDueAndOneUnconfirmed();
+    long start = walk.metrics.now();
+
+    assertThat(walk.close(ORDERS_0)).isEqualTo(SinkEngine.RECORDS_PER_COMMIT);
+    assertThat(Duration.ofNanos(walk.metrics.now() - start)).isEqualTo(SinkEngine.COMMIT_WAIT);
+  }
+
+  /** Connect closes a lost partition without a commit. */
+  @Test
+  void aLostPartitionIsClosedWithoutAWait() {
+    SinkWalk walk = withACommitDueAndOneUnconfirmed();
+    walk.committable(ORDERS_0);
+    walk.putAgain();
+    int waits = walk.waits;
+
+    walk.engine.close(List.of(ORDERS_0));
+
+    assertThat(walk.waits).isEqualTo(waits);
+  }
+
+  private static SinkWalk withACommitDueAndOneUnconfirmed() {
+    SinkWalk walk = SinkWalk.over().open(ORDERS_0);
+    for (int offset = 0; offset < SinkEngine.RECORDS_PER_COMMIT; offset++) {
+      walk.put(Records.of(ORDERS_0, offset, "m" + offset));
+    }
+    walk.sender.mute = true;
+    walk.put(Records.of(ORDERS_0, SinkEngine.RECORDS_PER_COMMIT, "slow"));
+    return walk;
+  }
+
   private static final class Losses implements LossDetection {
     final Map<TopicPartition, Long> lost = new HashMap<>();
     final Map<TopicPartition, String> checkpoints = new HashMap<>();

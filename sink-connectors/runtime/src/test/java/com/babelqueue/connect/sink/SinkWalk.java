@@ -112,8 +112,10 @@ final class SinkWalk {
   /** Takes a partition away, as a rebalance does; what is committed for it then. */
   long close(TopicPartition partition) {
     OffsetAndMetadata position = positions.get(partition);
-    long committed = engine.preCommit(Map.of(partition, position)).get(partition).offset();
+    Map<TopicPartition, OffsetAndMetadata> offsets = engine.preCommit(Map.of(partition, position));
     engine.close(List.of(partition));
+    // Connect reads the offsets only after close.
+    long committed = offsets.get(partition).offset();
     positions.remove(partition);
     context.assignment.remove(partition);
     return committed;

@@ -11,14 +11,20 @@ import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.Tier;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.ConnectWorker;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TopicReader;
+import com.babelqueue.connect.harness.WorkerSettings;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -133,6 +139,54 @@ class ServiceBusStandardTierIT {
     assertThat(emulator.connectionsOpened() - before).as("connections").isEqualTo(2);
     stage.rest().delete("quota");
     stage.rest().delete("quota-back");
+  }
+
+  @Test
+  void restartsInABacklogAtTheQuotaRepeatLittleWithTheGuidesSessionSettings() throws Exception {
+    String name = "restarted";
+    int count = 20_000;
+    broker.createQueue(name, EntityOptions.standard().withSessions());
+    stage.createTopic(name);
+    stage.feed(
+        IntStream.range(0, count)
+            .mapToObj(
+                i ->
+                    Stage.record(
+                        name, ("customer-" + i % 50).getBytes(UTF_8), Envelopes.of(i), Map.of()))
+            .toList());
+    Map<String, String> sink = Stage.settings(broker.sink(name, broker.address()));
+    sink.put("topics", name);
+    sink.putAll(sessionSettingsOfTheGuide());
+
+    // The stage's worker commits so often that a task never commits by count.
+    try (ConnectWorker worker =
+        ConnectWorker.start(
+            WorkerSettings.of(stage.kafka())
+                .withLongSession()
+                .withProperty("offset.flush.interval.ms", "60000")
+                .withPlugin(PluginJar.underTest()))) {
+      worker.rest().put(name, sink);
+      for (int arrived : List.of(5_000, 10_000, 15_000)) {
+        Await.until("the backlog shrinks", Stage.LIMIT, () -> emulator.depth(name) >= arrived);
+        worker.rest().restartTask(name, 0);
+      }
+      Await.until("all have arrived", Stage.LIMIT, () -> emulator.depth(name) >= count);
+    }
+
+    assertThat(emulator.throttled()).isPositive();
+    long duplicates = emulator.depth(name) - stage.committed(name, name);
+    System.out.printf("[quota] %d duplicates after three restarts%n", duplicates);
+    // Normally there is none, but a busy machine can exceed a stop's wait for confirmations.
+    assertThat(duplicates).isBetween(0L, count / 20L);
+  }
+
+  private static Map<String, String> sessionSettingsOfTheGuide() throws IOException {
+    Path guide = Path.of(System.getProperty("babelqueue.root"), "docs/brokers/servicebus.md");
+    return Files.readAllLines(guide).stream()
+        .dropWhile(line -> !line.startsWith("servicebus.session.id="))
+        .takeWhile(line -> !line.startsWith("```"))
+        .map(line -> line.split("=", 2))
+        .collect(Collectors.toMap(setting -> setting[0], setting -> setting[1]));
   }
 
   /** Validation would open connections of its own. */
