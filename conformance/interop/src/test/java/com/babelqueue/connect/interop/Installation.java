@@ -16,7 +16,7 @@ final class Installation {
   /**
    * Aborts the test, with a printed reason, unless something is installed.
    *
-   * @param what python, go, celery, laravel, or artemis for the Python SDK's Artemis client
+   * @param what a folder of this module, or artemis for the Python SDK's Artemis client
    */
   static void require(String what) {
     if (!has(what)) {
