@@ -252,7 +252,8 @@ final class SinkEngine {
       }
     }
     duplicates.flush();
-    Map<TopicPartition, OffsetAndMetadata> committable = offsets.committable(pause.limit(current));
+    pause.notePositions(current);
+    Map<TopicPartition, OffsetAndMetadata> committable = offsets.committable(current);
     stalls.addTo(committable, obstacle());
     // Schedule a put again: if a connector pause caused this commit, Connect discarded the last
     // timeout (CONNECT-32).
@@ -294,6 +295,7 @@ final class SinkEngine {
     lost.forEach(
         (partition, offset) -> {
           dropRecords(List.of(partition));
+          partitionPauser.restore(partition);
           long from = offsets.rewind(partition, offset);
           context.offset(partition, from);
           LOG.warn(
@@ -327,7 +329,6 @@ final class SinkEngine {
     offsets.forget(partitions);
     dropRecords(partitions);
     partitionPauser.forget(partitions);
-    pause.forget(partitions);
     connection.revoked(partitions);
     offsets.showOpen();
   }
@@ -337,6 +338,7 @@ final class SinkEngine {
     pipeline.forget(partitions);
     errant.forget(partitions);
     writes.forget(partitions);
+    pause.forget(partitions);
   }
 
   /** Closes all connections. Unconfirmed records are redelivered from their offsets. */

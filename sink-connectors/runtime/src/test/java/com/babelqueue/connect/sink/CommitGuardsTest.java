@@ -241,7 +241,7 @@ class CommitGuardsTest {
     return walk;
   }
 
-  private static final class Losses implements LossDetection {
+  static final class Losses implements LossDetection {
     final Map<TopicPartition, Long> lost = new HashMap<>();
     final Map<TopicPartition, String> checkpoints = new HashMap<>();
 

@@ -135,6 +135,26 @@ class SinkEnginePauseTest {
   }
 
   @Test
+  void theRewoundRecordIsSentAgainIfTheBrokerHasLostIt() {
+    CommitGuardsTest.Losses losses = new CommitGuardsTest.Losses();
+    register("pausing");
+    walk = SinkWalk.detecting(losses, "name", "pausing").open(ORDERS_0);
+    walk.sender.mute = true;
+    walk.put(Records.of(ORDERS_0, 0, "a", "b"));
+    walk.sender.confirm(walk.sender.open.remove());
+    pause();
+
+    status = "running";
+    walk.sender.mute = false;
+    losses.lost.put(ORDERS_0, 0L);
+    walk.putAgain();
+    assertThat(walk.context.seeks).isEqualTo(Map.of(ORDERS_0, 0L));
+    walk.put(Records.of(ORDERS_0, 0, "a", "b"));
+
+    assertThat(walk.sender.calls).containsExactly(List.of("a", "b"), List.of("a", "b"));
+  }
+
+  @Test
   void theRewoundRecordIsDiscardedInALaterPollToo() {
     start("pausing", RATE, "1");
     walk.put(Records.of(ORDERS_0, 0, "a", "b"));
@@ -222,7 +242,7 @@ class SinkEnginePauseTest {
   }
 
   /** Registers the task's status as a worker does. */
-  private void start(String connector, String... settings) {
+  private void register(String connector) {
     JmxReporter jmx = new JmxReporter();
     jmx.contextChange(new KafkaMetricsContext("kafka.connect"));
     connect.addReporter(jmx);
@@ -232,6 +252,10 @@ class SinkEnginePauseTest {
     connect.addMetric(
         connect.metricName("status", "connector-task-metrics", tags),
         (Gauge<String>) (config, now) -> status);
+  }
+
+  private void start(String connector, String... settings) {
+    register(connector);
     String[] named = Arrays.copyOf(settings, settings.length + 2);
     named[settings.length] = "name";
     named[settings.length + 1] = connector;

@@ -74,8 +74,8 @@ final class SinkWalk {
     return new SinkWalk(null, null, null, settings);
   }
 
-  static SinkWalk detecting(LossDetection losses) {
-    return new SinkWalk(losses, null, null, null, new String[0]);
+  static SinkWalk detecting(LossDetection losses, String... settings) {
+    return new SinkWalk(losses, null, null, null, settings);
   }
 
   static SinkWalk reportingTo(ErrantRecordReporter reporter, String... settings) {

@@ -126,13 +126,11 @@ public final class SinkPause {
     return Objects.requireNonNull(positions.get(partition));
   }
 
-  /** Notes the consumer's positions at a commit, and returns them. */
-  public Map<TopicPartition, OffsetAndMetadata> limit(
-      Map<TopicPartition, OffsetAndMetadata> current) {
+  /** Notes the consumer's positions at a commit. */
+  public void notePositions(Map<TopicPartition, OffsetAndMetadata> current) {
     if (isPaused()) {
       current.forEach((partition, now) -> positions.merge(partition, now.offset(), Math::max));
     }
-    return current;
   }
 
   /** Forgets partitions that are revoked, or that the task rewinds for another reason. */

@@ -85,7 +85,8 @@ final class ReinjectEngine implements TaskEngine {
     // Set the poll timeout again: if pausing the connector triggered this commit, Connect has
     // discarded the last timeout (CONNECT-32).
     context.timeout(1);
-    return parked.committable(pause.limit(consumed));
+    pause.notePositions(consumed);
+    return parked.committable(consumed);
   }
 
   @Override
