@@ -204,7 +204,11 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     Channel channel = consumer.getChannel();
     String setting = RabbitMqSourceConfig.QUEUES.key();
     try {
-      config.declarationOf(consumer.queue()).apply(channel, consumer.queue(), setting, failures);
+      // A mere check could be forbidden, which closes the channel. The consumer finds a missing
+      // stream too.
+      if (config.declaration().declares()) {
+        config.declarationOf(consumer.queue()).apply(channel, consumer.queue(), setting, failures);
+      }
       channel.basicQos(window);
       consumer.begin();
     } catch (IOException | ShutdownSignalException e) {
