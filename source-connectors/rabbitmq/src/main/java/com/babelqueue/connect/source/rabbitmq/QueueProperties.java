@@ -28,12 +28,15 @@ import org.jspecify.annotations.Nullable;
  * @param autoDelete whether the queue is deleted when its last consumer ends
  * @param deadLetters whether its arguments name a dead-letter exchange
  * @param singleActiveConsumer whether only one consumer at a time gets messages
+ * @param complete whether {@code singleActiveConsumer} was seen. RabbitMQ cuts a refusal at 255
+ *     bytes, which hides a long value and all properties after it
  * @param deliveryLimit a quorum queue's {@code x-delivery-limit}; null for none
  */
 record QueueProperties(
     boolean autoDelete,
     boolean deadLetters,
     boolean singleActiveConsumer,
+    boolean complete,
     @Nullable Long deliveryLimit) {
   static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
 
@@ -90,11 +93,19 @@ record QueueProperties(
     return Optional.empty();
   }
 
+  /** Whether RabbitMQ compares this user's declarations with the queue. */
+  static boolean mayProbe(String queue, Connection connection, RabbitMqFailures failures)
+      throws BrokerException {
+    return isRabbitMq(connection)
+        && !refusal(queue, DEAD_LETTER_EXCHANGE, Map.of(), connection, failures).isEmpty();
+  }
+
   private static QueueProperties of(Map<String, String> known) {
     return new QueueProperties(
         Boolean.parseBoolean(known.get(AUTO_DELETE)),
         known.get(DEAD_LETTER_EXCHANGE) != null,
         Boolean.parseBoolean(known.get(SINGLE_ACTIVE_CONSUMER)),
+        known.containsKey(SINGLE_ACTIVE_CONSUMER),
         typed(DeliveryLimit.ARGUMENT, known.get(DeliveryLimit.ARGUMENT)) instanceof Long limit
             ? limit
             : null);

@@ -153,7 +153,11 @@ final class QueueSafetyCheck {
   /** Notes in the survey which properties of these existing queues the broker does not reveal. */
   void describe(List<String> queues, QueueSurvey survey) throws BrokerException {
     List<Kind> kinds = ask(queues, this::kindIfHidden).stream().flatMap(Optional::stream).toList();
-    if (!kinds.isEmpty()) {
+    if (kinds.contains(Kind.TRUNCATED)) {
+      survey.unseen(
+          "some arguments of a queue, such as a single active consumer, so a standby may take over (RabbitMQ cuts its response at 255 bytes; shorten the queue's name or its dead-letter arguments)");
+    }
+    if (kinds.stream().anyMatch(kind -> kind != Kind.TRUNCATED)) {
       survey.unseen(
           "whether a queue has a single active consumer"
               + (drops() || kinds.contains(Kind.QUORUM)
@@ -171,11 +175,15 @@ final class QueueSafetyCheck {
    * skips the queue.
    */
   private Optional<Kind> kindIfHidden(String queue) throws BrokerException {
-    if (QueueProperties.of(queue, false, connection, failures).isPresent()) {
+    if (QueueProperties.of(queue, false, connection, failures)
+        .filter(QueueProperties::complete)
+        .isPresent()) {
       return Optional.empty();
     }
     try {
-      return Optional.of(requireReadable(queue));
+      Kind kind = requireReadable(queue);
+      return Optional.of(
+          QueueProperties.mayProbe(queue, connection, failures) ? Kind.TRUNCATED : kind);
     } catch (BrokerException e) {
       if (e.isRetriable()) {
         throw e;
@@ -222,6 +230,9 @@ final class QueueSafetyCheck {
               .map(counts -> counts.messages() > 0)
               .orElse(true);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
+      if (RabbitMqFailures.lacksPermission(e)) {
+        return true;
+      }
       throw failures.queue(queue, RabbitMqSourceConfig.QUEUES.key(), e);
     }
   }
@@ -331,11 +342,10 @@ final class QueueSafetyCheck {
   }
 
   private DeliveryLimit limit(@Nullable Long argument, boolean deadLetters) {
-    String version = String.valueOf(connection.getServerProperties().get("version"));
     return DeliveryLimit.of(
         argument,
         config.deliveryLimitByPolicy(),
-        !version.startsWith("3."),
+        !QueueProperties.isVersion3(connection),
         deadLetters || RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY.of(config));
   }
 
@@ -410,6 +420,8 @@ final class QueueSafetyCheck {
   private enum Kind {
     MISSING,
     QUORUM,
-    OTHER
+    OTHER,
+    /** Any kind, whose properties do not fit into RabbitMQ's response. */
+    TRUNCATED
   }
 }

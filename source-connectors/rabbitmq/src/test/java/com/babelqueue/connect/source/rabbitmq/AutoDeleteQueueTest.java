@@ -15,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A user with only {@code read} cannot see that a queue is auto-delete (SOURCE-19). */
@@ -130,6 +131,29 @@ class AutoDeleteQueueTest extends ReceiverFixture {
         .singleElement()
         .asString()
         .contains("dead-letter exchange", "configure");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, false", "62, true", "120, true", "250, true"})
+  void checkSaysWhenALongNameHidesTheArguments(int length, boolean hidden) throws Exception {
+    queue = (System.nanoTime() + "q".repeat(length)).substring(0, length);
+    broker.createQueue(
+        queue,
+        Map.of(
+            "x-single-active-consumer",
+            true,
+            "x-dead-letter-exchange",
+            "dead",
+            "x-dead-letter-routing-key",
+            queue));
+
+    assertThat(unseen(Map.of()))
+        .hasSize(hidden ? 1 : 0)
+        .allSatisfy(
+            reason ->
+                assertThat(reason)
+                    .contains("single active consumer", "255 bytes")
+                    .doesNotContain("configure"));
   }
 
   @Test
