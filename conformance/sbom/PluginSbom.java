@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -16,10 +15,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -29,17 +25,16 @@ import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Writes the software bill of materials of a plugin jar, as CycloneDX: beside the jar, and into it
  * below {@code META-INF/sbom}. The licences and notices of what is inside go below {@code
- * META-INF/licences}.
+ * META-INF/licences}, and the jar gets its {@code META-INF/NOTICE}.
  *
- * <p>It tells what the jar holds, not what was asked for: a dependency is listed when classes of it
- * are inside, and the build fails when a class is inside that no listed component accounts for.
- * What a dependency has shaded itself is listed as well, where its own jar or {@code shaded.txt}
- * says so.
+ * <p>It tells what the jar holds, not what was asked for: a dependency is listed when classes or
+ * native libraries of it are inside, and the build fails on any that no listed component accounts
+ * for. What a dependency has shaded itself is listed as well, where its own jar or {@code
+ * shaded.txt} says so.
  *
  * <p>The build compiles and runs this file: it takes a second and works offline. CycloneDX's
  * Maven plugin takes ten for each jar, runs only online, and sees nothing of what is shaded.
@@ -55,6 +50,11 @@ final class PluginSbom {
   /** Where a jar has its classes for newer versions of Java. */
   private static final Pattern VERSION = Pattern.compile("META-INF/versions/\\d+/");
 
+  private static final String NETTY_NATIVE = "META-INF/native/libnetty";
+
+  /** The name of a class file or of a native library. */
+  private static final Pattern CODE = Pattern.compile("\\.(class|so|dll|dylib|jnilib|a)$");
+
   private final Path repository;
   private final Map<String, Set<String>> shaded;
 
@@ -69,14 +69,12 @@ final class PluginSbom {
   private PluginSbom(Path repository, Path folder, Path plugin) throws IOException {
     this.repository = repository;
     shaded = readShaded(folder.resolve("shaded.txt"));
-    licences =
-        new Licences(
-            repository, List.of(folder.resolve("licences"), plugin.resolveSibling("licences")));
+    licences = new Licences(repository, folder, plugin.resolveSibling("licences"));
   }
 
   /**
    * Arguments: the plugin jar, the component that it is, the class path that it was packaged from,
-   * the local Maven repository, and the folder of {@code shaded.txt}.
+   * the local Maven repository, the folder of {@code shaded.txt}, and the project's own notice.
    */
   public static void main(String[] args) throws IOException {
     Path plugin = Path.of(args[0]);
@@ -87,6 +85,8 @@ final class PluginSbom {
     String name = plugin.getFileName().toString().replaceFirst("jar$", "cdx.json");
     Files.writeString(plugin.resolveSibling(name), json);
     Map<String, byte[]> texts = new TreeMap<>(sbom.licences.texts());
+    String notice = Files.readString(Path.of(args[5])) + sbom.licences.notices();
+    texts.put("META-INF/NOTICE", notice.getBytes(UTF_8));
     texts.put("META-INF/sbom/" + name(args[1]) + ".cdx.json", json.getBytes(UTF_8));
     addTo(plugin, texts);
   }
@@ -105,13 +105,16 @@ final class PluginSbom {
     }
     if (!unknown.isEmpty()) {
       throw new IllegalStateException(
-          plugin + " holds classes that come from no known component: " + unknown);
+          plugin + " holds code that comes from no known component: " + unknown);
     }
   }
 
   private static String relocated(String name) {
     if (name.startsWith(AWS_SDK)) {
       return AWS_SDK + "babelqueue/" + name.substring(AWS_SDK.length());
+    }
+    if (name.startsWith(NETTY_NATIVE)) {
+      return name.replace("libnetty", "liborg_apache_pulsar_shade_netty");
     }
     Matcher version = VERSION.matcher(name);
     return version.lookingAt()
@@ -125,7 +128,10 @@ final class PluginSbom {
     Set<String> inside = new TreeSet<>(named);
     inside.addAll(shadedIn(component));
     inside.remove(component);
-    inside.forEach(part -> hashes.putIfAbsent(part, ""));
+    for (String part : inside) {
+      hashes.putIfAbsent(part, "");
+      licences.addShaded(part);
+    }
     hashes.put(component, sha256(jar));
     licences.add(component, jar);
     contents.put(component, inside);
@@ -195,11 +201,11 @@ final class PluginSbom {
         hash.isEmpty()
             ? ""
             : ", \"hashes\": [{\"alg\": \"SHA-256\", \"content\": \"" + hash + "\"}]";
+    String spdx = licences.spdx(component);
     String licence =
-        licences
-            .name(component)
-            .map(name -> ", \"licenses\": [{\"license\": {\"name\": \"" + name + "\"}}]")
-            .orElse("");
+        spdx.contains(" ") || spdx.startsWith("LicenseRef-")
+            ? ", \"licenses\": [{\"expression\": \"" + spdx + "\"}]"
+            : ", \"licenses\": [{\"license\": {\"id\": \"" + spdx + "\"}}]";
     return ("{\"type\": \"library\", \"bom-ref\": \"%1$s\", \"group\": \"%2$s\", \"name\":"
             + " \"%3$s\", \"version\": \"%4$s\", \"purl\": \"%1$s\"%5$s%6$s}")
         .formatted(purl(component), parts[0], parts[1], parts[2], hashes, licence);
@@ -257,13 +263,13 @@ final class PluginSbom {
     return named;
   }
 
-  /** The classes in a jar or folder, as paths; none of what does not exist. */
+  /** The classes and native libraries in a jar or folder, as paths; none of what does not exist. */
   private static Set<String> classes(Path path) throws IOException {
     if (Files.isDirectory(path)) {
       try (var files = Files.walk(path)) {
         return files
             .map(file -> path.relativize(file).toString().replace(File.separatorChar, '/'))
-            .filter(name -> name.endsWith(".class"))
+            .filter(CODE.asPredicate())
             .collect(Collectors.toCollection(HashSet::new));
       }
     }
@@ -273,7 +279,7 @@ final class PluginSbom {
     try (JarFile jar = new JarFile(path.toFile())) {
       return jar.stream()
           .map(JarEntry::getName)
-          .filter(name -> name.endsWith(".class"))
+          .filter(CODE.asPredicate())
           .collect(Collectors.toCollection(HashSet::new));
     }
   }
@@ -305,112 +311,5 @@ final class PluginSbom {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has it", e);
     }
-  }
-}
-
-/**
- * The licences of libraries: their names, as their POMs give them, and their texts, as they lie in
- * the jars. Where a jar has none, {@code licences/<group>.txt} has it, or that of a group above;
- * for the Apache licence the plugin's own copy is enough. One such folder is beside this file, and
- * a module's build may fill another beside its jar.
- */
-final class Licences {
-  private static final Pattern TEXT =
-      Pattern.compile("(?i)(META-INF/)?((LICEN[SC]E|NOTICE|COPYING)S?([-./][^/]*)*)");
-  private static final Pattern LICENCE =
-      Pattern.compile("(?s)<license>.*?<name>\\s*(.*?)\\s*</name>");
-
-  /** As POMs name it. */
-  private static final Pattern APACHE = Pattern.compile("Apache|AL 2\\.0");
-
-  private static final Pattern PARENT = Pattern.compile("(?s)<parent>.*?</parent>");
-
-  private final Path repository;
-  private final List<Path> folders;
-  private final Map<String, byte[]> texts = new TreeMap<>();
-
-  Licences(Path repository, List<Path> folders) {
-    this.repository = repository;
-    this.folders = folders;
-  }
-
-  /** What belongs into the plugin jar, by its place there. */
-  Map<String, byte[]> texts() {
-    return texts;
-  }
-
-  void add(String component, Path file) throws IOException {
-    String[] parts = component.split(":");
-    if (parts[0].equals("com.babelqueue")) {
-      return;
-    }
-    String place = "META-INF/licences/" + parts[1] + "/";
-    boolean found = false;
-    try (JarFile jar = new JarFile(file.toFile())) {
-      for (JarEntry entry : (Iterable<JarEntry>) jar.stream()::iterator) {
-        Matcher name = TEXT.matcher(entry.getName());
-        if (!entry.isDirectory() && !entry.getName().endsWith(".class") && name.matches()) {
-          try (InputStream in = jar.getInputStream(entry)) {
-            texts.put(place + name.group(2), in.readAllBytes());
-          }
-          found |= !name.group(2).toUpperCase(Locale.ROOT).startsWith("NOTICE");
-        }
-      }
-    }
-    if (found || APACHE.matcher(name(component).orElse("")).find()) {
-      return;
-    }
-    Optional<Path> text = textOf(parts[0]);
-    if (text.isEmpty()) {
-      throw new IllegalStateException(
-          "%s has no licence text inside: put it into one of %s; %s"
-              .formatted(component, folders, name(component)));
-    }
-    texts.put(place + "LICENSE", Files.readAllBytes(text.get()));
-  }
-
-  private Optional<Path> textOf(String group) {
-    int dot = group.lastIndexOf('.');
-    return folders.stream()
-        .map(folder -> folder.resolve(group + ".txt"))
-        .filter(Files::exists)
-        .findFirst()
-        .or(() -> dot < 0 ? Optional.empty() : textOf(group.substring(0, dot)));
-  }
-
-  /** Empty for what was shaded by others, whose POMs nobody has fetched. */
-  Optional<String> name(String component) {
-    if (component.startsWith("com.babelqueue:")) {
-      return Optional.of("Apache-2.0");
-    }
-    String[] parts = component.split(":");
-    Path pom =
-        repository
-            .resolve(parts[0].replace('.', '/'))
-            .resolve(Path.of(parts[1], parts[2], parts[1] + "-" + parts[2] + ".pom"));
-    if (!Files.exists(pom)) {
-      return Optional.empty();
-    }
-    try {
-      String text = Files.readString(pom);
-      Matcher licence = LICENCE.matcher(text);
-      String names = "";
-      while (licence.find()) {
-        names += (names.isEmpty() ? "" : " or ") + licence.group(1);
-      }
-      Matcher parent = PARENT.matcher(text);
-      return names.isEmpty() && parent.find()
-          ? name(
-              Stream.of("groupId", "artifactId", "version")
-                  .map(tag -> value(parent.group(), tag))
-                  .collect(joining(":")))
-          : Optional.of(names).filter(found -> !found.isEmpty());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static String value(String xml, String tag) {
-    return xml.replaceFirst("(?s).*<" + tag + ">\\s*(.*?)\\s*</" + tag + ">.*", "$1");
   }
 }

@@ -31,7 +31,11 @@ final class BillOfMaterials {
         .put("group", "com.babelqueue")
         .put("name", name)
         .put("version", version)
-        .put("purl", reference);
+        .put("purl", reference)
+        .putArray("licenses")
+        .addObject()
+        .putObject("license")
+        .put("id", "Apache-2.0");
   }
 
   /** Adds a plugin, given by its own bill of materials. */

@@ -102,6 +102,9 @@ record Plugin(Path root, Path module, Path jar, String title, String version) {
       }
     }
     try (JarFile opened = new JarFile(jar.toFile())) {
+      try (InputStream in = opened.getInputStream(opened.getEntry("META-INF/NOTICE"))) {
+        files.put("doc/NOTICE", in.readAllBytes());
+      }
       for (JarEntry entry : (Iterable<JarEntry>) opened.stream()::iterator) {
         if (entry.getName().startsWith(LICENCES) && !entry.isDirectory()) {
           try (InputStream in = opened.getInputStream(entry)) {
