@@ -72,7 +72,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
               TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC,
               new TopicTemplate.Validator(UrnRoute.OWN_VARIABLES))
           .medium(
-              "The topic for a source's records whose target topic is invalid, is not allowed, or has a variable without a value."
+              "The topic for a source's records whose target topic is not allowed, remains illegal after illegal.topic=legalize, or has a variable without a value."
                   + " The name may use ${topic}."
                   + " The header bq-error-reason gives the cause."
                   + " In a sink, Connect's errors.* settings apply instead.");
