@@ -1,6 +1,6 @@
 # The documentation site: .ci/site builds it, and ".ci/site serve" shows it.
 site_name: BabelQueue for Kafka Connect
-site_description: Kafka Connect sources and sinks for SQS, RabbitMQ, Service Bus, Pulsar, Redis and Artemis
+site_description: Kafka Connect sources, sinks and single-message transforms for SQS, RabbitMQ, Service Bus, Pulsar, Redis and Artemis
 repo_url: https://github.com/babelqueue/babelqueue-kafka-connect
 site_dir: target/site
 exclude_docs: /site/

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,45 @@ class TransformExamplesIT {
         .map(
             example ->
                 dynamicTest(example.file(), () -> run(example, ChainCases.of(example.file()))));
+  }
+
+  /** The chain is added to the README's sink, whose dead-letter queue gets another version. */
+  @Test
+  void theReadmeChainGivesTheRecordThatItShows() throws IOException {
+    PageExample page = PageExample.read("README.md");
+    Map<String, String> config = page.connector("orders-to-rabbitmq");
+    config.putAll(page.chain());
+    // An example of config-examples may have a topic of the README's name.
+    config.putAll(Map.of("topics", "readme", DEAD_LETTERS, "readme.dlq"));
+    ChainInput before = page.before("readme");
+
+    run(
+        new ChainExample("README.md", "readme", config),
+        new ChainCase(
+            List.of(before.with("bq-schema-version", "2"), before),
+            List.of(
+                new ChainOutput(
+                    "readme.dlq", List.of("bq-schema-version=2", "bq-attempts=2"), before.value()),
+                page.after("readme"))));
+  }
+
+  @Test
+  void theGuidesSinkWritesTheLineThatItShows() throws IOException {
+    PageExample page = PageExample.read("docs/transforms.md");
+    Path file = directory.resolve("orders.txt");
+    Map<String, String> config = page.connector("orders-to-file");
+    config.putAll(Map.of("topics", "guide", "file", file.toString()));
+    fill(config, List.of(page.before("guide")));
+
+    worker.rest().verbatim().put("guide", config);
+    try {
+      worker.rest().awaitRunning("guide", 1, LIMIT);
+      Await.until("the sink has written", LIMIT, () -> file.toFile().length() > 0);
+    } finally {
+      worker.rest().delete("guide");
+    }
+
+    assertThat(file).hasContent(page.after("guide").value());
   }
 
   private static void run(ChainExample example, ChainCase chain) throws IOException {
