@@ -27,9 +27,12 @@ import org.junit.jupiter.api.Test;
  * what commands and JSON blocks name.
  */
 class DocumentationTest {
-  /** Such as GATE-7, K-MESH-4 or A3; encodings, digests and negative durations look alike. */
+  /**
+   * Such as GATE-7, K-MESH-4 or A3; encodings, digests, licences and negative durations look alike.
+   */
   private static final Pattern ID =
-      Pattern.compile("(?<![\\w-])(?![UW]TF|SHA|PT-)((K-)?[A-Z]{2,8}-\\d{1,2}|A\\d)(?![\\w-])");
+      Pattern.compile(
+          "(?<![\\w-])(?![UW]TF|SHA|PT-|MIT-|BSL-|[EM]PL-)((K-)?[A-Z]{2,8}-\\d{1,2}|A\\d)(?![\\w-])");
 
   private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\"></a>");
 
