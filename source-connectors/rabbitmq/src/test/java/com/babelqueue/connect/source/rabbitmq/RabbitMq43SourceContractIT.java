@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The promises of every source under the rules of RabbitMQ 4.3, with the guide's permissions. */
 @Variant
@@ -27,10 +28,16 @@ class RabbitMq43SourceContractIT extends RabbitMqSourceContractIT {
   protected Map<String, String> source(String queues, InetSocketAddress at) {
     Map<String, String> settings = super.source(queues, at);
     settings.putAll(
-        inspected.contains(queues)
+        Stream.of(queues.split(",", -1)).anyMatch(inspected::contains)
             ? newest.login(queues, "source", RabbitMqFlowContractTest.ORDER)
             : newest.login(queues, "source"));
     return settings;
+  }
+
+  @Override
+  protected void createOrderedQueue(TestBroker at, String name) throws Exception {
+    inspected.add(name);
+    super.createOrderedQueue(at, name);
   }
 
   @Override
