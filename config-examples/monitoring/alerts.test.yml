@@ -70,6 +70,15 @@ tests:
               summary: mails wrote dead letters
               description: Their headers say why. docs/dead-letters.md tells how to bring them back.
       - {eval_time: 40m, alertname: BabelQueueDeadLetters}
+  - name: messages that a source rejects are dead letters
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_rejected_total{direction="source",connector="c",task="0"}', values: '0x4 3x20'}
+      - {series: 'babelqueue_dead_lettered_total{direction="source",connector="c",task="0"}', values: '0x24'}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: [{labels: '{alertname="BabelQueueDeadLetters"}', value: 1}]
   # One case for each value of the metric Stall, named after it. The fault begins at 0 s. StatusIT holds
   # real tasks and status against these.
   - name: none

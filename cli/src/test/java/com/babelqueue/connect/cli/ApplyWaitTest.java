@@ -13,11 +13,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,11 +30,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How long {@code apply} waits, counted in polls of a worker whose tasks follow a script. */
 @SystemTest
 class ApplyWaitTest {
-  private static final String CONFIG = "{\"connector.class\":\"RedisSource\",\"name\":\"%s\"}";
+  private static final String CONFIG =
+      "{\"connector.class\":\"RedisSource\",\"kafka.topic\":\"orders\",\"name\":\"%s\"}";
+
+  /** What follows the stage in a progress line with dead letters, as 1.7.0's plugins write it. */
+  private static final String UNDELIVERED =
+      " has delivered no message, and has dead-lettered or skipped $1; fix it";
+
   private static final String STATUS =
       """
       "%s": {"info": {"config": %s}, "status": {"type": "source",
-        "connector": {"state": "RUNNING"}, "tasks": [{"id": 0, "state": "RUNNING"}]}}""";
+        "connector": {"state": "RUNNING"}, "tasks": [%s]}}""";
 
   @TempDir Path folder;
   private HttpServer server;
@@ -45,6 +53,12 @@ class ApplyWaitTest {
 
   /** The task's stage at each poll; the last one lasts. */
   private volatile List<String> stages = List.of("NO_MESSAGE");
+
+  /** The connectors whose stages differ from {@link #stages}. */
+  private final Map<String, List<String>> ownStages = new ConcurrentHashMap<>();
+
+  /** The tasks of each connector, as the worker lists them. */
+  private volatile String tasks = tasks(1);
 
   @BeforeEach
   void start() throws IOException {
@@ -74,18 +88,133 @@ class ApplyWaitTest {
     assertThat(polls).hasValue(expectedPolls);
   }
 
+  /** A number after a stage counts dead letters, and a plus sign separates tasks. */
   @ParameterizedTest
-  @CsvSource({"DEAD_LETTERED, created, 1", "DEAD_LETTERED, updated, 0", "REFUSED, updated, 1"})
-  void deadLettersFailOnlyANewConnector(String stage, String change, int exit) throws IOException {
-    stages = List.of(stage);
+  @CsvSource({
+    "DEAD_LETTERED:1, created",
+    "STRAYS:2+STRAYS:1, created",
+    "DEAD_LETTERED:8+FILTERED, created",
+    "DEAD_LETTERED:3, updated",
+    "DEAD_LETTERED:2+DEAD_LETTERED:2+DEAD_LETTERED:2, updated"
+  })
+  void onlyDeadLettersFailAChangeAndTheSourceGoesOn(String stage, String change)
+      throws IOException {
+    script(stage, change);
+
+    Run run = apply("1s").exits(1);
+
+    assertThat(run.out()).contains("in: " + change + ", stalled", "has delivered no message");
+    assertThat(run.err())
+        .contains("in is still emptying its queue", "PUT /connectors/in/stop", "in orders.dlq,");
+  }
+
+  /** With each of these, 1.7.0 either exited with 0 after two polls, or failed a right filter. */
+  @ParameterizedTest
+  @CsvSource({
+    "STRAYS:1, created",
+    "STRAYS:2, created",
+    "FILTERED:1, created",
+    "DEAD_LETTERED:1+FILTERED, created",
+    "DEAD_LETTERED:1, updated",
+    "DEAD_LETTERED:2, updated",
+    "FILTERED:5, updated",
+    "DEAD_LETTERED:2+FILTERED:5, updated",
+    "DEAD_LETTERED:9+DELIVERED, updated",
+    "DEAD_LETTERED:9 NO_MESSAGE, updated"
+  })
+  void straysNeitherFailNorDelayAChange(String stages, String change) throws IOException {
+    script(stages, change);
+
+    Run run = apply("5m").exits(0);
+
+    assertThat(run.out()).contains("in: " + change + ", running");
+    assertThat(run.err()).doesNotContain("/stop", "not verified");
+    assertThat(polls).hasValue(2);
+  }
+
+  @Test
+  void aRefusedUpdateFailsAndStaysDeployed() throws IOException {
+    script("REFUSED", "updated");
+
+    Run run = apply("1s").exits(1);
+
+    assertThat(run.out()).contains("in: updated, stalled", "task failed; fix it.");
+    assertThat(run.err()).contains("in stays deployed", "PUT /connectors/in/stop");
+    assertThat(run.err()).doesNotContain("dead letters");
+  }
+
+  @Test
+  void aConnectorThatHasPassedIsJudgedAgainWhileAnotherStarts() throws IOException {
+    scriptFolder("DEAD_LETTERED:3 DEAD_LETTERED:3 DELIVERED");
+
+    apply("5m").exits(0);
+
+    assertThat(polls).hasValue(6);
+  }
+
+  @Test
+  void aConnectorThatHasPassedFailsWithItsLaterDeadLetters() throws IOException {
+    scriptFolder("DEAD_LETTERED:3");
+
+    assertThat(apply("15s").exits(1).out())
+        .contains("slow: created, running", "quick: created, stalled");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NO_MESSAGE", "DELIVERED", "DEAD_LETTERED:2"})
+  void aRightFolderWaitsOnlyForItsSlowestConnector(String stage) throws IOException {
+    scriptFolder(stage);
+
+    apply("5m").exits(0);
+
+    assertThat(polls).hasValue(4);
+  }
+
+  @Test
+  void warnsOnceOfAWorkerThatGivesNoReport() throws IOException {
+    script("DEAD_LETTERED:5", "updated");
+    configs.put("other", configs.get("in"));
+    write("other");
+    tasks = tasks(2);
+
+    Run run = apply("5m").exits(0);
+
+    assertThat(run.err().lines().filter(line -> line.contains("not verified")))
+        .singleElement()
+        .asString()
+        .contains("for in, other:", "unreachable", "127.0.0.1:" + server.getAddress().getPort());
+    assertThat(polls).hasValue(2);
+  }
+
+  @Test
+  void warnsOfAPluginThatReportsNoProgress() throws IOException {
+    script("OF_AN_EARLIER_RELEASE", "created");
+
+    assertThat(apply("5m").exits(0).err()).contains("not verified for in:", "older than 1.7.0");
+  }
+
+  /** Scripts a connector that passes at the fourth poll, and one that is idle until then. */
+  private void scriptFolder(String fromFourthPoll) throws IOException {
+    stages = List.of("PENDING", "PENDING", "PENDING", "DELIVERED");
+    ownStages.put("quick", List.of(("NO_MESSAGE ".repeat(3) + fromFourthPoll).split(" ", -1)));
+    write("quick");
+    write("slow");
+  }
+
+  private void script(String script, String change) throws IOException {
+    stages = List.of(script.split(" ", -1));
+    tasks = tasks(stages.get(0).split("\\+", -1).length);
     write("in");
     if (change.equals("updated")) {
       configs.put("in", "{\"connector.class\":\"RedisSource\",\"tasks.max\":\"2\"}");
     }
+  }
 
-    assertThat(apply("1s").exits(exit).out())
-        .contains(
-            "in: " + change + (exit == 0 ? ", running" : ", stalled"), "task failed; fix it.");
+  private static String tasks(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(
+            id -> "{\"id\": %d, \"state\": \"RUNNING\", \"worker_id\": \"WORKER\"}".formatted(id))
+        .collect(Collectors.joining(","));
   }
 
   @ParameterizedTest
@@ -116,7 +245,7 @@ class ApplyWaitTest {
 
   @Test
   void pollsOnceForFiftyUnchangedFiles() throws IOException {
-    stages = List.of("DEAD_LETTERED");
+    stages = List.of("DEAD_LETTERED:9");
     for (int i = 0; i < 50; i++) {
       configs.put("in" + i, write("in" + i));
     }
@@ -159,10 +288,14 @@ class ApplyWaitTest {
       polls.incrementAndGet();
       text =
           configs.entrySet().stream()
-              .map(config -> STATUS.formatted(config.getKey(), config.getValue()))
+              .map(config -> STATUS.formatted(config.getKey(), config.getValue(), tasks))
+              .map(one -> one.replace("WORKER", "127.0.0.1:" + server.getAddress().getPort()))
               .collect(Collectors.joining(",", "{", "}"));
     } else if (path.endsWith("/validate")) {
-      text = request.contains("cli.check.reports") ? report() : "{\"configs\":[]}";
+      text =
+          request.contains("cli.check.reports")
+              ? report(new ObjectMapper().readTree(request).path("name").asText())
+              : "{\"configs\":[]}";
     } else if (exchange.getRequestMethod().equals("PUT")) {
       status = configs.put(name, request) == null ? 201 : 200;
     } else if (path.matches("/connectors/.*/config")) {
@@ -176,9 +309,17 @@ class ApplyWaitTest {
     }
   }
 
-  private String report() throws IOException {
-    String stage = stages.get(Math.min(polls.get(), stages.size()) - 1);
-    List<String> lines = List.of("0 OK 0 -1 ", "progress " + stage + " failed; fix it");
+  private String report(String connector) throws IOException {
+    List<String> script = ownStages.getOrDefault(connector, stages);
+    List<String> lines = new ArrayList<>();
+    for (String stage : script.get(Math.min(polls.get(), script.size()) - 1).split("\\+", -1)) {
+      lines.add(lines.size() / 2 + " OK 0 -1 ");
+      lines.add(
+          "progress "
+              + (stage.contains(":")
+                  ? stage.replaceFirst(":(\\d+)", UNDELIVERED)
+                  : stage + " failed; fix it"));
+    }
     return "{\"configs\":[{\"value\":{\"name\":\"cli.check.reports\",\"errors\":%s}}]}"
         .formatted(new ObjectMapper().writeValueAsString(lines));
   }

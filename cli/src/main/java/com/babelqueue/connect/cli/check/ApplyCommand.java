@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Exits with 1 if a file has a problem, a connector does not get healthy,",
-      "or a new connector writes only dead letters.",
+      "or a new or updated connector writes only dead letters.",
       "",
       "Examples:",
       "  babelqueue-connect apply orders.json",

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.check;
 
+import com.babelqueue.connect.broker.rules.BrokerFact;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.survey.QueueFacts;
@@ -8,6 +9,7 @@ import com.babelqueue.connect.cli.connector.ConnectorState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -21,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds message loops among our connectors, and sources that compete for a queue. Relies on the
- * settings, so it misses bindings in a broker, and destinations that a message or a transform
- * chooses. For one thread.
+ * Finds message loops among our connectors, sources that compete for a queue, and sinks that
+ * duplicate each other. Relies on the settings, so it misses bindings in a broker, and destinations
+ * that a message or a transform chooses. For one thread.
  */
 final class Topology {
   private final List<ConnectorState> sinks = new ArrayList<>();
@@ -112,8 +114,8 @@ final class Topology {
   }
 
   /**
-   * Returns warnings about a connector's message loops and competing sources. Neither is an error,
-   * since a filter may end a loop, and a queue may be shared on purpose.
+   * Returns warnings about a connector's message loops, competitors and duplicates. None is an
+   * error, since a filter may end a loop, and a queue may be shared on purpose.
    */
   List<Finding> warnings(ConnectorState connector) {
     String name = connector.name();
@@ -130,7 +132,34 @@ final class Topology {
         .filter(own -> own.source().name().equals(name))
         .flatMap(own -> competitors(own).map(other -> competition(own, other)))
         .forEach(warnings::add);
+    for (ConnectorState other : sinks) {
+      if (sinks.contains(connector) && duplicates(connector, other)) {
+        warnings.add(
+            Finding.warning(
+                connector.queueKey(),
+                "The sink "
+                    + other.name()
+                    + " also sends these records to this destination, so each arrives twice",
+                "Delete one of the two sinks, unless their transforms divide the records."));
+      }
+    }
     return warnings;
+  }
+
+  /** Whether two sinks each read all records of a topic, and send them to the same destination. */
+  private static boolean duplicates(ConnectorState sink, ConnectorState other) {
+    QueueAddress own = QueueAddress.of(sink, sink.setting(sink.queueKey()));
+    QueueAddress theirs = QueueAddress.of(other, other.setting(other.queueKey()));
+    Set<String> topics = new TreeSet<>(sink.list(Keys.TOPICS));
+    topics.addAll(other.list(Keys.TOPICS));
+    return !sink.group().equals(other.group())
+        && own.isOnBrokerOf(theirs)
+        && own.name().equals(theirs.name())
+        && Stream.of(BrokerFact.EXCHANGE_KEY, BrokerFact.ROUTING_KEY)
+            .allMatch(key -> sink.setting(key).equals(other.setting(key)))
+        && (topics.isEmpty()
+            ? sink.setting(Keys.TOPICS_REGEX).equals(other.setting(Keys.TOPICS_REGEX))
+            : !Collections.disjoint(sink.topicsRead(topics), other.topicsRead(topics)));
   }
 
   /** Returns the deployed sources that may be consuming the given queue now. */

@@ -268,15 +268,18 @@ public final class BridgeStatus {
     }
     List<Finding> problems = new ArrayList<>(validation.otherCluster().stream().toList());
     problems.addAll(topicProblems.getOrDefault(connector.name(), List.of()));
-    flows.put(
-        connector.name(),
+    Flow flow =
         Verdict.of(
             connector,
             validation,
             tasks,
             connector.isSource() ? validation.depth() > 0 : isUnassigned(connector),
             movement,
-            problems));
+            problems);
+    TaskProgress progress = progress(connector);
+    boolean warns = progress.undelivered() > 0 && !flow.isStalled();
+    flows.put(
+        connector.name(), warns ? flow.adding(Remedy.after("task " + progress.text())) : flow);
   }
 
   /**
@@ -318,16 +321,19 @@ public final class BridgeStatus {
     return new DetailsView(connector, responses(connector).details());
   }
 
-  private TaskReports.Responses responses(ConnectorState connector) {
+  TaskReports.Responses responses(ConnectorState connector) {
     return reports.getOrDefault(connector.name(), TaskReports.Responses.NOTHING);
   }
 
   /**
-   * Returns the progress of the task whose {@link TaskProgress.Stage} is declared first; empty if
-   * the plugin reports none.
+   * Returns the progress of the task whose {@link TaskProgress.Stage} is declared first. A
+   * connector that is not active, or reports no progress, counts as having delivered.
    */
-  Optional<TaskProgress> progress(ConnectorState connector) {
-    return responses(connector).progress().stream().min(Comparator.comparing(TaskProgress::stage));
+  TaskProgress progress(ConnectorState connector) {
+    return responses(connector).progress().stream()
+        .filter(task -> connector.isActive())
+        .min(Comparator.comparing(TaskProgress::stage))
+        .orElse(new TaskProgress(TaskProgress.Stage.DELIVERED, ""));
   }
 
   /**

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -53,10 +54,28 @@ public final class HealthWait {
             connector.name(),
             (name, rollout) -> rollout.update(status, connector) ? null : rollout);
       }
-    } while (!waiting.isEmpty() && System.nanoTime() - deadline < 0);
+    } while (!waiting.values().stream().allMatch(rollout -> rollout.done)
+        && System.nanoTime() - deadline < 0);
     rollouts.forEach(
         (name, rollout) -> print(terminal, name, rollout, json == null ? null : json.get(name)));
+    printNotes(terminal, rollouts);
     return rollouts.values().stream().allMatch(rollout -> rollout.healthy) ? 0 : 1;
+  }
+
+  /** Prints what each failure leaves behind, and one warning for each obstacle to verification. */
+  private static void printNotes(Terminal terminal, Map<String, Rollout> rollouts) {
+    Map<String, String> unverified = new TreeMap<>();
+    rollouts.forEach(
+        (name, rollout) -> {
+          if (!rollout.aftermath.isEmpty()) {
+            terminal.note(name + " " + rollout.aftermath);
+          } else if (!rollout.unverified.isEmpty()) {
+            unverified.merge(rollout.unverified, name, (names, next) -> names + ", " + next);
+          }
+        });
+    unverified.forEach(
+        (reason, names) ->
+            terminal.note("warning: delivery was not verified for " + names + ": " + reason + "."));
   }
 
   private static void print(

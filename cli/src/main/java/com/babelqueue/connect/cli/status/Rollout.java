@@ -2,8 +2,13 @@ package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
+import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Secrets;
+import com.babelqueue.connect.cli.worker.Worker;
+import java.util.List;
+import java.util.Set;
 
 /**
  * Tracks one connector's health after {@code apply} or {@code restart}, poll by poll. A RUNNING
@@ -37,36 +42,51 @@ final class Rollout {
   Flow flow = Flow.unknown("no worker has started the connector. See the worker's log.");
   boolean healthy;
 
+  /** Whether the latest poll found nothing more to wait for. */
+  boolean done;
+
+  /** Why a healthy connector's delivery could not be verified; empty if it could. */
+  String unverified = "";
+
+  /** What the connector goes on doing, or has left behind; may be empty. */
+  String aftermath = "";
+
   private final Secrets secrets;
   private int healthyPolls;
   private int failedPolls;
   private int pendingPolls;
+
+  /** Whether any poll has found nothing more to wait for. */
+  private boolean passed;
+
+  private boolean hadBacklog;
 
   Rollout(String change, Secrets secrets) {
     this.change = change;
     this.secrets = secrets;
   }
 
-  /** Judges the connector by a new status, and returns whether its wait has ended. */
+  /**
+   * Judges the connector by a new status, and returns whether it needs no further poll. A changed
+   * connector is polled while the command waits, since another may yet give it its first message.
+   */
   boolean update(BridgeStatus status, ConnectorState connector) {
     boolean unchanged = change.equals("unchanged");
-    // A plugin before 1.7.0 reports no progress.
-    TaskProgress progress =
-        status
-            .progress(connector)
-            .filter(ignored -> connector.isActive())
-            .orElse(new TaskProgress(Stage.DELIVERED, ""));
+    boolean deployed = change.matches("created|updated");
+    TaskReports.Responses tasks = status.responses(connector);
+    boolean allReported = tasks.progress().size() >= connector.tasks().size();
+    TaskProgress progress = status.progress(connector);
     Stage stage = progress.stage();
     boolean pending = stage == Stage.PENDING && !unchanged && !connector.commitsByInterval();
     pendingPolls = pending ? pendingPolls + 1 : 0;
     Flow seen = status.flow(connector);
-    boolean deadLettered = stage == Stage.DEAD_LETTERED;
+    boolean onlyDeadLetters =
+        deployed && !seen.isStalled() && hasOnlyDeadLetters(stage, tasks.progress(), allReported);
     if (!seen.isStalled()
-        && (stage == Stage.REFUSED || deadLettered || pendingPolls >= PENDING_POLLS)) {
+        && (stage == Stage.REFUSED || onlyDeadLetters || pendingPolls >= PENDING_POLLS)) {
       String cause = Remedy.after("task " + progress.text());
-      // A failure that may predate this command is only a warning.
-      boolean earlier = unchanged || (deadLettered && !change.equals("created"));
-      seen = earlier ? seen.adding(cause) : Flow.stalled("its " + cause);
+      // A failure that predates this command is only a warning.
+      seen = unchanged ? seen.adding(cause) : Flow.stalled("its " + cause);
     }
     flow =
         new Flow(
@@ -78,9 +98,69 @@ final class Rollout {
     // Once the tasks run, an unknown flow is printed but counts as healthy.
     healthy = flow.kind() == Flow.Kind.PAUSED || (connector.isRunning() && !flow.isStalled());
     boolean backlog = !unchanged && stage == Stage.NO_MESSAGE && status.mayHaveBacklog(connector);
-    healthyPolls = healthy && !(backlog && status.isUnassigned(connector)) ? healthyPolls + 1 : 0;
+    // Dead letters do not restart the count, since they may be those of an update's old task.
+    boolean counts = (healthy || onlyDeadLetters) && !(backlog && status.isUnassigned(connector));
+    healthyPolls = counts ? healthyPolls + 1 : 0;
     failedPolls = connector.hasFailed() ? failedPolls + 1 : 0;
     int needed = unchanged ? 1 : backlog ? BACKLOG_POLLS : HEALTHY_POLLS;
-    return failedPolls >= FAILED_POLLS || (healthyPolls >= needed && !pending);
+    // A backlog that appears after the connector has passed gets one poll to reach a task.
+    boolean waited = passed ? hadBacklog || !backlog : healthyPolls >= needed;
+    hadBacklog = backlog;
+    done = failedPolls >= FAILED_POLLS || (healthy && waited && !pending);
+    passed |= done;
+
+    unverified = "";
+    aftermath = "";
+    if (onlyDeadLetters || tasks.worst().filter(Rollout::deliversNothing).isPresent()) {
+      aftermath = ofDeadLetters(connector);
+    } else if (deployed && !healthy) {
+      aftermath = "stays deployed with these settings. " + howToStop(connector);
+    } else if (deployed && !allReported && connector.isBridge() && connector.isActive()) {
+      unverified =
+          tasks.silent().isEmpty()
+              ? "a task did not report within --timeout, or its plugin is older than 1.7.0"
+              : "no report came from a worker that may be unreachable from here, "
+                  + String.join(", ", tasks.silent());
+    }
+    return unchanged && done;
+  }
+
+  private static boolean deliversNothing(TaskReport report) {
+    return report.code() == TaskReport.Code.DELIVERS_NOTHING;
+  }
+
+  /**
+   * Whether the dead letters point to wrong settings. One is enough for a new connector that has no
+   * other outcome; otherwise they must be more than strays, and no task may be unaccounted for.
+   */
+  private boolean hasOnlyDeadLetters(Stage stage, List<TaskProgress> tasks, boolean allReported) {
+    List<TaskProgress> unfiltered =
+        tasks.stream().filter(task -> task.stage() != Stage.FILTERED).toList();
+    if (change.equals("created")
+        && !passed
+        && stage == Stage.DEAD_LETTERED
+        && unfiltered.equals(tasks)) {
+      return true;
+    }
+    return (stage == Stage.DEAD_LETTERED || stage == Stage.STRAYS)
+        && allReported
+        && unfiltered.stream().mapToLong(TaskProgress::undelivered).sum() > TaskProgress.MAX_STRAYS;
+  }
+
+  private static String ofDeadLetters(ConnectorState connector) {
+    String topics =
+        connector.isSource() && connector.view().is(Keys.POISON_POLICY, "reject")
+            ? "the broker's dead-letter queue"
+            : String.join(
+                " or ", connector.namedDeadLetterTopics(Set.copyOf(connector.list(Keys.TOPICS))));
+    return "is still %s into dead letters. %s Look for them in %s, and redrive them after the fix."
+        .formatted(
+            connector.isSource() ? "emptying its queue" : "turning its records",
+            howToStop(connector),
+            topics.isEmpty() ? "the topic or queue that the worker's log names" : topics);
+  }
+
+  private static String howToStop(ConnectorState connector) {
+    return "Stop it with PUT " + Worker.connector(connector.name()) + "/stop.";
   }
 }

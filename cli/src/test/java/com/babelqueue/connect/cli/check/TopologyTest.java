@@ -191,6 +191,41 @@ class TopologyTest {
     assertThat(topology.isStillRead(old, "q")).isEqualTo(needed);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Redis | .queue=q | topics=u,t | true
+          Redis | .queue=q | name=old | false
+          Redis | .queue=q | .queue=p | false
+          Redis | .queue=q | topics=u | false
+          Redis | .queue=q | .uri=redis://elsewhere | false
+          Redis | .queue=q | consumer.override.group.id=connect-old | false
+          Redis | .queue=q | consumer.override.bootstrap.servers=other | false
+          Redis | .queue=q | topics= topics.regex=t.* | true
+          Redis | .queue=${topic} topics= topics.regex=t.* | tasks.max=2 | true
+          Redis | .queue=q topics= topics.regex=t.* | topics.regex=u.* | false
+          RabbitMq | .queue=q | tasks.max=2 | true
+          RabbitMq | .exchange=e .routing.key=k | tasks.max=2 | true
+          RabbitMq | .exchange=e .routing.key=k | .routing.key=l | false
+          RabbitMq | .exchange=e | .exchange=f | false
+          Sqs | .region=eu-west-1 .queue=q | .queue=https://sqs.eu-west-1.amazonaws.com/111111111111/q | true
+          ServiceBus | .entity=q | .entity=Q | true
+          Pulsar | .topic=q | .topic=persistent://public/default/q | true
+          Artemis | .queue=q | .queue=queue://q | true
+          """)
+  void warnsOfASecondSinkThatSendsEachRecordAgain(
+      String broker, String settings, String change, boolean duplicates) {
+    ConnectorState first = connector("old", broker + "Sink", "topics=t " + settings);
+    ConnectorState second =
+        connector("new", broker + "Sink", "topics=t " + settings + " " + change);
+
+    assertThat(new Topology(List.of(first), List.of(second)).warnings(second))
+        .hasSize(duplicates ? 1 : 0)
+        .allMatch(warning -> warning.cause().startsWith("The sink old also sends"));
+  }
+
   @Test
   void noExamplesOrGuidesFormALoop() throws IOException {
     List<ConnectorState> all = documented();

@@ -43,10 +43,13 @@ public abstract class BridgeSinkTask extends SinkTask {
   private ErrorCounter skipped;
 
   /**
-   * Connect's count of records read, used to detect transforms that drop every record. Null without
-   * transforms, or once a record has arrived.
+   * Connect's count of records read, used to count the records that the transforms drop. Null
+   * without transforms, or once a message was sent.
    */
   private @Nullable ErrorCounter read;
+
+  /** The records that have passed the transforms while {@link #read} was set. */
+  private long passed;
 
   private LossLog losses;
 
@@ -132,9 +135,13 @@ public abstract class BridgeSinkTask extends SinkTask {
       metrics.noteOutcomes(errors);
       metrics.skippedAfterErrors = tolerant && !keepsErrantRecords ? errors : 0;
       losses.update();
+      if (keepsErrantRecords) {
+        losses.logDeadLettersOfConnect(errors - metrics.getFaults());
+      }
       if (read != null) {
-        metrics.filtered(read.count().orElse(0) - errors, !records.isEmpty());
-        read = records.isEmpty() ? read : null;
+        passed += records.size();
+        metrics.filtered(read.count().orElse(0) - errors - passed, passed > 0);
+        read = metrics.getSent() == 0 ? read : null;
       }
     } catch (RuntimeException e) {
       metrics.failed(e);

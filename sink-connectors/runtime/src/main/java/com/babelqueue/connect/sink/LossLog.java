@@ -7,8 +7,8 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Logs, at most once a minute, how many messages were lost. The {@code status} command shows the
- * same counts. Owned by the task's thread.
+ * Logs, at most once a minute, how many messages were lost or dead-lettered by Connect. The {@code
+ * status} command shows the same counts. Owned by the task's thread.
  */
 final class LossLog {
   private static final EscapingLogger LOG = EscapingLogger.of(LossLog.class);
@@ -17,6 +17,8 @@ final class LossLog {
   private final SinkMetrics metrics;
   private final RepeatedWarnings warnings;
   private final Map<Loss, Long> logged = new EnumMap<>(Loss.class);
+
+  private long deadLettersOfConnect;
 
   LossLog(String task, SinkMetrics metrics) {
     this.task = task;
@@ -39,6 +41,18 @@ final class LossLog {
           loss.event(),
           count,
           loss.remedy());
+    }
+  }
+
+  /** Logs the records that failed before they reached the task, which Connect does not log. */
+  void logDeadLettersOfConnect(long count) {
+    if (count > deadLettersOfConnect) {
+      deadLettersOfConnect = count;
+      warnings.warn(
+          "dead letters",
+          "Task {}: Connect dead-lettered records on which a converter or transform failed; see dlq"
+              + " list, or set errors.log.enable=true to log the cause",
+          task);
     }
   }
 

@@ -135,7 +135,10 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
    */
   void noteOutcomes(long errorsOfConnect) {
     long deadLetters = getDeadLettered().values().stream().mapToLong(Long::longValue).sum();
-    outcomes(getSent(), Math.max(errorsOfConnect, Math.max(getFaults(), deadLetters)));
+    long sentLetters = routed.sum();
+    outcomes(
+        getSent() - sentLetters,
+        Math.max(deadLetters, sentLetters + Math.max(errorsOfConnect, getFaults())));
   }
 
   @Override

@@ -48,8 +48,8 @@ public interface SinkMetricsMXBean extends TaskStateMXBean {
   Map<String, Long> getRetriedToTier();
 
   /**
-   * Records written to a dead-letter topic by the connector itself and acknowledged, by the topic
-   * they were read from.
+   * Dead letters that the connector itself wrote to a topic, or sent to a queue for a transform, by
+   * the topic they were read from.
    */
   Map<String, Long> getDeadLettered();
 

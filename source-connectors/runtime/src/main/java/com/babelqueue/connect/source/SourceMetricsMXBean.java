@@ -50,7 +50,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Messages held unacknowledged because they are too large for one record. */
   long getHeld();
 
-  /** Messages written to a dead-letter topic. */
+  /** Messages that the source or a transform sent to a dead-letter topic. */
   long getDeadLettered();
 
   /** Messages refused because of an unsupported envelope schema version. */

@@ -28,12 +28,15 @@ final class FilterWatch {
 
   volatile boolean droppedAll;
 
+  volatile long dropped;
+
   /**
    * Updates the warning.
    *
    * @param oldest the monotonic arrival time of the oldest message in flight; null if there is none
    */
   void update(long dropped, boolean passedAny, long now, @Nullable Long oldest) {
+    this.dropped = dropped;
     droppedAll = !passedAny && dropped > 0;
     if (passedAny || dropped < DROP_THRESHOLD) {
       warning = "";

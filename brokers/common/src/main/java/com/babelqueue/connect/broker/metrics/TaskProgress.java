@@ -1,6 +1,8 @@
 package com.babelqueue.connect.broker.metrics;
 
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -11,6 +13,16 @@ import java.util.stream.Stream;
  * @param text why nothing was delivered, or empty; it is printed after the words "its task"
  */
 public record TaskProgress(Stage stage, String text) {
+  /**
+   * The most dead letters that do not yet point to wrong settings. An update that gets past a
+   * poison message causes one, and a quiet queue may hold nothing but a stray or two.
+   */
+  public static final int MAX_STRAYS = 2;
+
+  /** The start of the text before the count. It is part of the line's format since 1.7.0. */
+  static final String UNDELIVERED = "has delivered no message, and has dead-lettered or skipped ";
+
+  private static final Pattern COUNT = Pattern.compile(UNDELIVERED + "(\\d{1,18})");
 
   /**
    * The stages of a task. A connector's stage is the first in this list that any of its tasks has.
@@ -21,11 +33,22 @@ public record TaskProgress(Stage stage, String text) {
     REFUSED,
     /** Messages were dead-lettered or skipped after an error, and none was delivered. */
     DEAD_LETTERED,
-    /** The transforms have dropped messages, and passed none. */
+    /**
+     * Transforms have dead-lettered up to {@link #MAX_STRAYS} messages, and none was delivered. The
+     * command line of 1.7.0 ignores this stage.
+     */
+    STRAYS,
+    /** The transforms have dropped messages, and there are no more dead letters than that. */
     FILTERED,
     /** The task is still connecting, or its first messages are in flight. */
     PENDING,
     NO_MESSAGE
+  }
+
+  /** Returns how many messages were dead-lettered or skipped; 0 once one was delivered. */
+  public long undelivered() {
+    Matcher count = COUNT.matcher(text);
+    return count.lookingAt() ? Long.parseLong(count.group(1)) : 0;
   }
 
   String line() {

@@ -40,6 +40,9 @@ public class TaskState implements TaskStateMXBean {
   public final AtomicLong inFlightMessages = new AtomicLong();
   public final AtomicLong inFlightBytes = new AtomicLong();
 
+  /** Counts the dead letters that a transform made, and that went the way of ordinary messages. */
+  public final LongAdder routed = new LongAdder();
+
   private final LongSupplier ticker;
   private final FilterWatch filter = new FilterWatch();
   private final LongAdder connectionsLost = new LongAdder();
@@ -245,21 +248,20 @@ public class TaskState implements TaskStateMXBean {
     if (deliveredBefore > 0) {
       return new TaskProgress(Stage.DELIVERED, "");
     }
-    if (undelivered > 0) {
-      return new TaskProgress(
-          Stage.DEAD_LETTERED,
-          "has delivered no message, and has dead-lettered or skipped "
-              + undelivered
-              + "; "
-              + causeOfUndelivered());
-    }
+    boolean few = undelivered <= TaskProgress.MAX_STRAYS;
     // The in-flight count is checked too, since a sink whose send blocks has not set oldestAt yet.
-    if (!filter.droppedAll && (starting || oldestAt != null || getInFlightMessages() > 0)) {
+    if (few && !filter.droppedAll && (starting || oldestAt != null || getInFlightMessages() > 0)) {
       return new TaskProgress(
           Stage.PENDING,
           "is still connecting, or waits for its first confirmation of a delivery; raise --wait, or run status for the cause");
     }
-    return new TaskProgress(filter.droppedAll ? Stage.FILTERED : Stage.NO_MESSAGE, "");
+    if (undelivered == 0) {
+      return new TaskProgress(filter.droppedAll ? Stage.FILTERED : Stage.NO_MESSAGE, "");
+    }
+    Stage stage = few && undelivered <= routed.sum() ? Stage.STRAYS : Stage.DEAD_LETTERED;
+    return new TaskProgress(
+        filter.dropped >= undelivered ? Stage.FILTERED : stage,
+        TaskProgress.UNDELIVERED + undelivered + "; " + causeOfUndelivered());
   }
 
   /** Returns the most urgent cause of a stall, or {@code Stall.NONE}. */

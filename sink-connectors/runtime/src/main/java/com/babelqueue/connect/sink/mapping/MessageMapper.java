@@ -9,7 +9,6 @@ import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import com.babelqueue.connect.envelope.ContractHeaders;
-import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.HeaderText;
@@ -128,9 +127,7 @@ public final class MessageMapper {
     if (PutAsideHeaders.areOf(record) && !routesByTopic) {
       // A transform dead-lettered this record by changing its topic. This sink's destination
       // ignores the topic, so dead-letter the record here.
-      return new MessageMappingResult.Errant(
-          new RecordError(
-              header(record, DeadLetterHeaders.REASON), header(record, DeadLetterHeaders.DETAIL)));
+      return new MessageMappingResult.Errant(RecordError.ofLetter(record));
     }
     if (format != MessageFormat.RAW && !VersionGate.passesAll(versions(record))) {
       metrics.gateRefusals.increment();
@@ -199,10 +196,6 @@ public final class MessageMapper {
             ? envelope.body()
             : envelope.edit().attempts(attempts).toBytes();
     return message(record, origin, sent, envelope, attempts);
-  }
-
-  private static String header(SinkRecord record, String name) {
-    return String.valueOf(HeaderText.of(HeaderText.last(record.headers(), name)));
   }
 
   private MessageMappingResult withoutValue(SinkRecord record, RecordOrigin origin) {

@@ -1,9 +1,12 @@
 package com.babelqueue.connect.sink.mapping;
 
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.Envelope;
+import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.Refusal;
 import com.babelqueue.connect.logging.PrintableText;
+import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
  * Why a record cannot become a message, or why the broker did not take it.
@@ -32,6 +35,16 @@ public record RecordError(String reason, String detail) {
 
   static RecordError of(Envelope scanned, Refusal refusal) {
     return new RecordError(refusal.code(), MessageFormat.explain(scanned, refusal));
+  }
+
+  /** Returns the reason that a transform has written into a dead letter's headers. */
+  public static RecordError ofLetter(SinkRecord record) {
+    return new RecordError(
+        header(record, DeadLetterHeaders.REASON), header(record, DeadLetterHeaders.DETAIL));
+  }
+
+  private static String header(SinkRecord record, String name) {
+    return String.valueOf(HeaderText.of(HeaderText.last(record.headers(), name)));
   }
 
   @Override

@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.sending;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.retry.Backoff;
+import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.Chooser;
@@ -290,6 +291,12 @@ public final class SendPipeline {
       pending.settled = true;
       pending.entry.done();
       metrics.sent.increment();
+      if (PutAsideHeaders.areOf(pending.record)) {
+        // A transform dead-lettered the record, and ${topic} chose a queue for it.
+        metrics.routed.increment();
+        metrics.deadLettered.increment(pending.origin.partition().topic());
+        metrics.deadLetterReason(RecordError.ofLetter(pending.record).toString());
+      }
       metrics.settledAfter(ticker.getAsLong() - pending.entry.takenAt());
       queues.remove(pending);
       duplicates.succeeded(pending).forEach(this::admit);

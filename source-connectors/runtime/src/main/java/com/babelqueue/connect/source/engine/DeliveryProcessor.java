@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.connect.header.Headers;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -221,10 +222,16 @@ final class DeliveryProcessor {
   void written(InFlightMessage message) {
     metrics.written();
     settlements.acknowledge(message);
+    Poison reason = message.poison;
     if (!message.deadLetter && !message.replaced) {
-      delivered++;
-      deduplication.succeeded(message);
-      return;
+      Headers routed = message.letterHeaders();
+      if (routed == null) {
+        delivered++;
+        deduplication.succeeded(message);
+        return;
+      }
+      metrics.routed.increment();
+      reason = Poison.of(routed);
     }
     // A dead letter's id is not remembered, so that its message can be sent again.
     deduplication.failed(message);
@@ -232,7 +239,7 @@ final class DeliveryProcessor {
       metrics.deadLettered.increment();
       warnOfDeadLetter(
           message,
-          Objects.requireNonNullElse(message.poison, Poison.OF_REFUSED),
+          Objects.requireNonNullElse(reason, Poison.OF_REFUSED),
           "went to its dead-letter topic");
     }
   }

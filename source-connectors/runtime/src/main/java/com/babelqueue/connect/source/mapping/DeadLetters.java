@@ -6,7 +6,6 @@ import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.broker.rules.TransformChain;
 import com.babelqueue.connect.envelope.DeadLetter;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
-import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.PoisonRecord;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
@@ -171,17 +170,11 @@ final class DeadLetters {
     if (fits(whole)) {
       return List.of(whole);
     }
-    Poison reason =
-        new Poison(
-            header(refused, DeadLetterHeaders.REASON), header(refused, DeadLetterHeaders.DETAIL));
+    Poison reason = Poison.of(refused.headers());
     // Give the parts an id, since every part except the first also passes through the earlier
     // transforms, which may change its key and headers.
     List<SourceRecord> parts = new Parts(message, reason, topic, refused.topic(), true).all();
     return parts.isEmpty() ? List.of(whole) : parts;
-  }
-
-  private static String header(SourceRecord record, String name) {
-    return String.valueOf(HeaderText.of(HeaderText.last(record.headers(), name)));
   }
 
   private SourceRecord completed(InboundMessage message, String topic, SourceRecord refused) {

@@ -1,9 +1,12 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.Envelope;
+import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.Refusal;
 import com.babelqueue.connect.logging.PrintableText;
+import org.apache.kafka.connect.header.Headers;
 
 /**
  * Why a message cannot become an ordinary record.
@@ -52,6 +55,16 @@ public record Poison(String code, String detail) {
   public static Poison of(Throwable fault) {
     return new Poison(
         INTERNAL, "The connector cannot handle the message: " + fault.getClass().getName());
+  }
+
+  /** Returns the reason that a transform has written into a dead letter's headers. */
+  public static Poison of(Headers letter) {
+    return new Poison(
+        header(letter, DeadLetterHeaders.REASON), header(letter, DeadLetterHeaders.DETAIL));
+  }
+
+  private static String header(Headers headers, String name) {
+    return String.valueOf(HeaderText.of(HeaderText.last(headers, name)));
   }
 
   public boolean isGateRefusal() {

@@ -50,6 +50,7 @@ public final class MessageRecord extends SourceRecord {
     this.deadLetter = PutAsideHeaders.areOf(content);
     progress.saw(super.value());
     progress.letter = deadLetter;
+    progress.letterHeaders = deadLetter ? content.headers() : null;
     progress.topic = content.topic();
     progress.keylessLetter = deadLetter && content.key() == null;
   }

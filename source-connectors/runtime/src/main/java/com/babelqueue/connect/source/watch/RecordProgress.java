@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Map;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ public final class RecordProgress {
 
   /** Whether the latest copy is a dead letter. */
   boolean letter;
+
+  /** The headers of the latest copy if that is a dead letter, since they have the reason. */
+  @Nullable Headers letterHeaders;
 
   /** Whether the record is known to have passed all transforms. */
   boolean transformed;

@@ -5,6 +5,7 @@ import com.babelqueue.connect.source.offsets.TrackedDelivery;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,12 @@ public abstract class WatchedMessage extends TrackedDelivery {
   public final boolean wasSentAsLetter() {
     RecordProgress last = sent;
     return last != null && last.letter;
+  }
+
+  /** The headers of the message's last record; null unless that was a dead letter. */
+  public final @Nullable Headers letterHeaders() {
+    RecordProgress last = sent;
+    return last == null ? null : last.letterHeaders;
   }
 
   /**

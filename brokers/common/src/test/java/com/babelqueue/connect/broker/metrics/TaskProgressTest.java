@@ -1,0 +1,64 @@
+package com.babelqueue.connect.broker.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The progress that a task reports, and how other releases of the command line read it. */
+class TaskProgressTest {
+  /** The stages that 1.7.0's command line knows. It takes a task without one as delivering. */
+  private static final String RELEASED =
+      "(?s)progress (DELIVERED|REFUSED|DEAD_LETTERED|FILTERED|PENDING|NO_MESSAGE) .*";
+
+  @ParameterizedTest
+  @CsvSource({
+    // delivered, dead letters, those of a transform, filtered, in flight, stage, count, 1.7.0 reads
+    "0, 0, 0,   0, 0, NO_MESSAGE,    0, true",
+    "0, 0, 0,   0, 1, PENDING,       0, true",
+    "1, 9, 0,   0, 0, DELIVERED,     0, true",
+    "0, 1, 0,   0, 0, DEAD_LETTERED, 1, true",
+    "0, 1, 0,   0, 7, PENDING,       0, true",
+    "0, 3, 0,   0, 7, DEAD_LETTERED, 3, true",
+    "0, 2, 2,   0, 0, STRAYS,        2, false",
+    "0, 2, 1,   0, 0, DEAD_LETTERED, 2, true",
+    "0, 3, 3,   0, 0, DEAD_LETTERED, 3, true",
+    "0, 0, 0, 400, 1, FILTERED,      0, true",
+    "0, 1, 0, 400, 0, FILTERED,      1, true",
+    "0, 8, 8,   1, 0, DEAD_LETTERED, 8, true"
+  })
+  void reportsTheFirstOutcomes(
+      long delivered,
+      long deadLetters,
+      long routed,
+      long filtered,
+      long inFlight,
+      TaskProgress.Stage stage,
+      long count,
+      boolean isReadByRelease) {
+    TaskState task = new TaskState(() -> 0);
+    task.connected(true);
+    task.routed.add(routed);
+    task.outcomes(delivered, deadLetters);
+    task.filtered(filtered, delivered > 0);
+    task.inFlightMessages.set(inFlight);
+
+    String line = task.progress().line();
+
+    TaskProgress read = TaskProgress.parse(line).orElseThrow();
+    assertThat(read.stage()).isEqualTo(stage);
+    assertThat(read.undelivered()).isEqualTo(count);
+    assertThat(line.matches(RELEASED)).isEqualTo(isReadByRelease);
+    assertThat(TaskReport.parse(line)).isEmpty();
+  }
+
+  @Test
+  void readsTheCountFromALineOfTheReleasedPlugins() {
+    String line =
+        "progress DEAD_LETTERED has delivered no message, and has dead-lettered or skipped 6; check"
+            + " the converters and transforms, and see dlq list or the log";
+
+    assertThat(TaskProgress.parse(line).orElseThrow().undelivered()).isEqualTo(6);
+  }
+}
