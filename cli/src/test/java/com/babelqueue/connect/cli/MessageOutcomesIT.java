@@ -4,7 +4,6 @@ import static com.babelqueue.connect.cli.Installation.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ConnectWorker;
 import com.babelqueue.connect.harness.KafkaServer;
@@ -15,6 +14,7 @@ import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.management.ObjectName;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.log4j.AppenderSkeleton;
 import org.apache.log4j.Level;
@@ -210,11 +211,13 @@ class MessageOutcomesIT {
   }
 
   /** Computes the series as jmx-exporter.yml names them, and selects those of the alert's rule. */
-  private static void assertMetricsAndAlert(Row row) throws IOException {
+  private static void assertMetricsAndAlert(Row row) throws Exception {
     Map<String, Long> series = new HashMap<>();
-    series.put(
-        "kafka_connect_record_errors_total",
-        new ErrorCounter(row.name, 0, "total-record-errors").count().orElseThrow());
+    ObjectName ofConnect =
+        new ObjectName("kafka.connect:type=task-error-metrics,task=0,connector=" + row.name);
+    Object errors =
+        ManagementFactory.getPlatformMBeanServer().getAttribute(ofConnect, "total-record-errors");
+    series.put("kafka_connect_record_errors_total", ((Number) errors).longValue());
     long deadLettered;
     if (row.isSource()) {
       TaskCounters task = TaskCounters.of(row.name);

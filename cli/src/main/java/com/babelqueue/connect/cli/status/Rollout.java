@@ -2,7 +2,7 @@ package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
-import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Secrets;
@@ -111,7 +111,8 @@ final class Rollout {
 
     unverified = "";
     aftermath = "";
-    if (onlyDeadLetters || tasks.worst().filter(Rollout::deliversNothing).isPresent()) {
+    if (onlyDeadLetters
+        || tasks.reports().stream().anyMatch(task -> task.code() == Code.DELIVERS_NOTHING)) {
       aftermath = ofDeadLetters(connector);
     } else if (deployed && !healthy) {
       aftermath = "stays deployed with these settings. " + howToStop(connector);
@@ -123,10 +124,6 @@ final class Rollout {
                   + String.join(", ", tasks.silent());
     }
     return unchanged && done;
-  }
-
-  private static boolean deliversNothing(TaskReport report) {
-    return report.code() == TaskReport.Code.DELIVERS_NOTHING;
   }
 
   /**

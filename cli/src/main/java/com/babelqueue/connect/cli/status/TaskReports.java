@@ -12,7 +12,6 @@ import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.worker.Worker;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -96,7 +95,7 @@ final class TaskReports implements AutoCloseable {
   private Responses ask(ConnectorState connector) throws InterruptedException {
     Map<Integer, TaskReport> reports = new TreeMap<>();
     Map<Integer, TaskDetails> details = new TreeMap<>();
-    List<TaskProgress> progress = new ArrayList<>();
+    Map<Integer, TaskProgress> progress = new TreeMap<>();
     // Asks the --worker address first, since that worker's advertised address may be unreachable
     // from here.
     if (!ask(given, connector, reports, details, progress)) {
@@ -125,7 +124,8 @@ final class TaskReports implements AutoCloseable {
       }
     }
     TaskDetails sum = details.values().stream().reduce(TaskDetails.NONE, TaskDetails::plus);
-    return new Responses(List.copyOf(reports.values()), sum, silent, false, progress);
+    return new Responses(
+        List.copyOf(reports.values()), sum, silent, false, List.copyOf(progress.values()));
   }
 
   /** Adds one worker's reports, and returns false if its plugin is too old to give any. */
@@ -134,7 +134,7 @@ final class TaskReports implements AutoCloseable {
       ConnectorState connector,
       Map<Integer, TaskReport> reports,
       Map<Integer, TaskDetails> details,
-      List<TaskProgress> progress)
+      Map<Integer, TaskProgress> progress)
       throws InterruptedException {
     String type = connector.setting(Keys.CLASS);
     Map<String, String> request =
@@ -164,14 +164,19 @@ final class TaskReports implements AutoCloseable {
     // A worker may still hold the details of a failed task that now runs on another worker; the
     // running task's details then replace the failed task's.
     own.forEach(details::putIfAbsent);
+    int task = 0;
     for (String line : lines) {
-      TaskProgress.parse(line).ifPresent(progress::add);
-      TaskReport.parse(line)
-          .ifPresent(
-              report -> {
-                reports.put(report.task(), report);
-                details.put(report.task(), own.getOrDefault(report.task(), TaskDetails.NONE));
-              });
+      TaskReport report = TaskReport.parse(line).orElse(null);
+      if (report != null) {
+        task = report.task();
+        reports.put(task, report);
+        details.put(task, own.getOrDefault(task, TaskDetails.NONE));
+      }
+      // A task's progress follows its report. A worker that is asked twice must not count twice.
+      TaskProgress parsed = TaskProgress.parse(line).orElse(null);
+      if (parsed != null) {
+        progress.put(task, parsed);
+      }
     }
     return true;
   }

@@ -62,8 +62,7 @@ public abstract class WatchedMessage extends TrackedDelivery {
 
   /** Whether the message's last record was a dead letter, including one made by a transform. */
   public final boolean wasSentAsLetter() {
-    RecordProgress last = sent;
-    return last != null && last.letter;
+    return letterHeaders() != null;
   }
 
   /** The headers of the message's last record; null unless that was a dead letter. */
