@@ -48,39 +48,40 @@ import org.junit.jupiter.api.io.TempDir;
 class MessageOutcomesIT {
   /**
    * The columns: connector; messages; {@link #SETTINGS}; the metric DeadLettered; the count behind
-   * the alert; a warning in the log; the verdict of status; whether apply passes. A name with
-   * "updated" belongs to a connector that ran with the plain settings before.
+   * the alert; a warning in the log; the verdict of status; whether apply passes. Only apply warns
+   * of "strays". A name with "updated" belongs to a connector that ran with the plain settings
+   * before.
    */
   private static final String TABLE =
       """
-      delivered-source       | 12 good        |                 |  0 |  0 |                 | ok      | true
-      foreign-letters-source | 12 letter      |                 |  0 |  0 |                 | ok      | true
-      forwarded-source       | 12 bad         | forward         |  0 |  0 |                 | ok      | true
-      filtered-source        | 12 good        | filter          |  0 |  0 |                 | ok      | true
-      filter-poison-source   | 12 good, 1 bad | filter          |  1 |  1 | missing_urn     | warns   | true
-      one-poison-source      | 1 bad, 5 good  |                 |  1 |  1 | missing_urn     | ok      | true
-      strays-source          | 2 bad          | raw parse route |  2 |  2 | schema_mismatch | warns   | true
-      past-poison-updated-source | 1 bad      |                 |  1 |  1 | missing_urn     | warns   | true
-      strays-updated-source  | 2 bad          |                 |  2 |  2 | missing_urn     | warns   | true
-      poison-source          | 12 bad         |                 | 12 | 12 | missing_urn     | stalled | false
-      rejected-source        | 12 bad         | reject          |  0 | 12 | is rejected     | stalled | false
-      parsed-source          | 12 bad         | raw parse route | 12 | 12 | schema_mismatch | stalled | false
-      validated-source       | 12 bad         | raw check route | 12 | 12 | missing_urn     | stalled | false
-      failed-source          | 12 bad         | raw check skip  | 12 | 12 | record_refused  | stalled | false
-      wrong-updated-source   | 8 bad          | raw parse route |  8 |  8 | schema_mismatch | warns   | false
-      delivered-sink         | 12 good        |                 |  0 |  0 |                 | ok      | true
-      foreign-letters-sink   | 12 letter      |                 |  0 |  0 |                 | ok      | true
-      filtered-sink          | 12 good        | filter          |  0 |  0 |                 | ok      | true
-      filter-poison-sink     | 12 good, 1 bad | filter own      |  1 |  1 | missing_urn     | warns   | true
-      strays-sink            | 2 bad          | raw check route topic | 2 | 2 | missing_urn | warns   | true
-      strays-updated-sink    | 2 bad          | skip letters    |  0 |  2 | missing_urn     | warns   | true
-      poison-sink            | 12 bad         | own             | 12 | 12 | missing_urn     | stalled | false
-      reported-sink          | 12 bad         | skip letters    |  0 | 12 | missing_urn     | stalled | false
-      routed-sink            | 12 bad         | raw check route own | 12 | 12 | missing_urn | stalled | false
-      routed-queue-sink      | 12 bad         | raw check route topic | 12 | 12 | missing_urn | stalled | false
-      failed-sink            | 12 bad         | raw check skip letters | 0 | 12 | Connect dead-lettered | stalled | false
-      skipped-sink           | 12 bad         | raw check skip  |  0 | 12 | skipped         | stalled | false
-      wrong-updated-sink     | 6 bad          | own             |  6 |  6 | missing_urn     | warns   | false
+      delivered-source           | 12 good        |                        | 0  | 0  |                       | ok      | true
+      foreign-letters-source     | 12 letter      |                        | 0  | 0  |                       | ok      | true
+      forwarded-source           | 12 bad         | forward                | 0  | 0  |                       | ok      | true
+      filtered-source            | 12 good        | filter                 | 0  | 0  |                       | ok      | true
+      filter-poison-source       | 12 good, 1 bad | filter                 | 1  | 1  | missing_urn           | strays  | true
+      one-poison-source          | 1 bad, 5 good  |                        | 1  | 1  | missing_urn           | ok      | true
+      strays-source              | 2 bad          | raw parse route        | 2  | 2  | schema_violation      | strays  | true
+      past-poison-updated-source | 1 bad          |                        | 1  | 1  | missing_urn           | strays  | true
+      strays-updated-source      | 2 bad          |                        | 2  | 2  | missing_urn           | strays  | true
+      poison-source              | 12 bad         |                        | 12 | 12 | missing_urn           | stalled | false
+      rejected-source            | 12 bad         | reject                 | 0  | 12 | is rejected           | stalled | false
+      parsed-source              | 12 bad         | raw parse route        | 12 | 12 | schema_violation      | stalled | false
+      validated-source           | 12 bad         | raw check route        | 12 | 12 | missing_urn           | stalled | false
+      failed-source              | 12 bad         | raw check skip         | 12 | 12 | record_refused        | stalled | false
+      wrong-updated-source       | 8 bad          | raw parse route        | 8  | 8  | schema_violation      | warns   | false
+      delivered-sink             | 12 good        |                        | 0  | 0  |                       | ok      | true
+      foreign-letters-sink       | 12 letter      |                        | 0  | 0  |                       | ok      | true
+      filtered-sink              | 12 good        | filter                 | 0  | 0  |                       | ok      | true
+      filter-poison-sink         | 12 good, 1 bad | filter own             | 1  | 1  | missing_urn           | strays  | true
+      strays-sink                | 2 bad          | raw check route topic  | 2  | 2  | missing_urn           | strays  | true
+      strays-updated-sink        | 2 bad          | skip letters           | 0  | 2  | missing_urn           | strays  | true
+      poison-sink                | 12 bad         | own                    | 12 | 12 | missing_urn           | stalled | false
+      reported-sink              | 12 bad         | skip letters           | 0  | 12 | missing_urn           | stalled | false
+      routed-sink                | 12 bad         | raw check route own    | 12 | 12 | missing_urn           | stalled | false
+      routed-queue-sink          | 12 bad         | raw check route topic  | 12 | 12 | missing_urn           | stalled | false
+      failed-sink                | 12 bad         | raw check skip letters | 0  | 12 | Connect dead-lettered | stalled | false
+      skipped-sink               | 12 bad         | raw check skip         | 0  | 12 | skipped               | stalled | false
+      wrong-updated-sink         | 6 bad          | own                    | 6  | 6  | missing_urn           | warns   | false
       """;
 
   /** Settings by a word of the table. SELF stands for the connector's name. */
@@ -262,7 +263,7 @@ class MessageOutcomesIT {
         .as(status.toString())
         .matches(row.status.equals("stalled") ? "stalled" : "idle|flowing");
     switch (row.status) {
-      case "ok" -> assertThat(detail).as(row.name).isEmpty();
+      case "ok", "strays" -> assertThat(detail).as(row.name).isEmpty();
       case "warns" -> assertThat(detail).as(row.name).contains("or skipped " + row.alerted + ";");
       default -> assertThat(detail).as(row.name).contains("its last " + row.alerted + " messages");
     }
@@ -273,6 +274,9 @@ class MessageOutcomesIT {
     assertThat(result.path("change").asText())
         .isEqualTo(row.name.contains("updated") ? "updated" : "created");
     assertThat(result.path("healthy").asBoolean()).as(result.toString()).isEqualTo(row.passes);
+    if (row.status.equals("strays")) {
+      assertThat(result.path("flow_detail").asText()).contains("or skipped " + row.alerted + ";");
+    }
     assertThat(run.exit()).as("exit code").isEqualTo(row.passes ? 0 : 1);
     assertThat(run.err().lines().anyMatch(line -> line.startsWith(row.name + " is still ")))
         .as(run.err())

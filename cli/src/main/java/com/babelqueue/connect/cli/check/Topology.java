@@ -1,6 +1,8 @@
 package com.babelqueue.connect.cli.check;
 
-import com.babelqueue.connect.broker.rules.BrokerFact;
+import static com.babelqueue.connect.broker.rules.BrokerFact.EXCHANGE_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.ROUTING_KEY;
+
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.survey.QueueFacts;
@@ -132,15 +134,17 @@ final class Topology {
         .filter(own -> own.source().name().equals(name))
         .flatMap(own -> competitors(own).map(other -> competition(own, other)))
         .forEach(warnings::add);
-    for (ConnectorState other : sinks) {
-      if (sinks.contains(connector) && duplicates(connector, other)) {
-        warnings.add(
-            Finding.warning(
-                connector.queueKey(),
-                "The sink "
-                    + other.name()
-                    + " also sends these records to this destination, so each arrives twice",
-                "Delete one of the two sinks, unless their transforms divide the records."));
+    for (ConnectorState own : sinks) {
+      for (ConnectorState other : sinks) {
+        if (own.name().equals(name) && duplicates(own, other)) {
+          warnings.add(
+              Finding.warning(
+                  connector.queueKey(),
+                  "The sink "
+                      + other.name()
+                      + " also sends these records to this destination, so each arrives twice",
+                  "Delete one of the two sinks, unless their transforms divide the records."));
+        }
       }
     }
     return warnings;
@@ -155,7 +159,7 @@ final class Topology {
     return !sink.group().equals(other.group())
         && own.isOnBrokerOf(theirs)
         && own.name().equals(theirs.name())
-        && Stream.of(BrokerFact.EXCHANGE_KEY, BrokerFact.ROUTING_KEY)
+        && Stream.of(EXCHANGE_KEY, ROUTING_KEY)
             .allMatch(key -> sink.setting(key).equals(other.setting(key)))
         && (topics.isEmpty()
             ? sink.setting(Keys.TOPICS_REGEX).equals(other.setting(Keys.TOPICS_REGEX))

@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.TaskProgress;
+import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
@@ -277,9 +278,10 @@ public final class BridgeStatus {
             movement,
             problems);
     TaskProgress progress = progress(connector);
-    boolean warns = progress.undelivered() > 0 && !flow.isStalled();
-    flows.put(
-        connector.name(), warns ? flow.adding(Remedy.after("task " + progress.text())) : flow);
+    if (progress.undelivered() > TaskProgress.MAX_STRAYS && !flow.isStalled()) {
+      flow = flow.adding(Remedy.after("task " + progress.text()));
+    }
+    flows.put(connector.name(), flow);
   }
 
   /**
@@ -333,7 +335,7 @@ public final class BridgeStatus {
     return responses(connector).progress().stream()
         .filter(task -> connector.isActive())
         .min(Comparator.comparing(TaskProgress::stage))
-        .orElse(new TaskProgress(TaskProgress.Stage.DELIVERED, ""));
+        .orElse(new TaskProgress(Stage.DELIVERED, ""));
   }
 
   /**

@@ -4,6 +4,7 @@ import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Terminal.Style;
 import com.babelqueue.connect.cli.console.Times;
+import com.babelqueue.connect.cli.worker.Worker;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
@@ -68,7 +69,13 @@ public final class HealthWait {
     rollouts.forEach(
         (name, rollout) -> {
           if (!rollout.aftermath.isEmpty()) {
-            terminal.note(name + " " + rollout.aftermath);
+            terminal.note(
+                name
+                    + " "
+                    + rollout.aftermath
+                    + " Stop it with PUT "
+                    + Worker.connector(name)
+                    + "/stop.");
           } else if (!rollout.unverified.isEmpty()) {
             unverified.merge(rollout.unverified, name, (names, next) -> names + ", " + next);
           }

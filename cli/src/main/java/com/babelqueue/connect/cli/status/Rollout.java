@@ -6,7 +6,6 @@ import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Secrets;
-import com.babelqueue.connect.cli.worker.Worker;
 import java.util.List;
 import java.util.Set;
 
@@ -48,7 +47,7 @@ final class Rollout {
   /** Why a healthy connector's delivery could not be verified; empty if it could. */
   String unverified = "";
 
-  /** What the connector goes on doing, or has left behind; may be empty. */
+  /** What a connector that has failed goes on doing; empty otherwise. */
   String aftermath = "";
 
   private final Secrets secrets;
@@ -82,11 +81,15 @@ final class Rollout {
     Flow seen = status.flow(connector);
     boolean onlyDeadLetters =
         deployed && !seen.isStalled() && hasOnlyDeadLetters(stage, tasks.progress(), allReported);
-    if (!seen.isStalled()
-        && (stage == Stage.REFUSED || onlyDeadLetters || pendingPolls >= PENDING_POLLS)) {
+    boolean fails = stage == Stage.REFUSED || onlyDeadLetters || pendingPolls >= PENDING_POLLS;
+    if (!seen.isStalled() && (fails || progress.undelivered() > 0)) {
       String cause = Remedy.after("task " + progress.text());
-      // A failure that predates this command is only a warning.
-      seen = unchanged ? seen.adding(cause) : Flow.stalled("its " + cause);
+      // Strays, and a failure that predates this command, are only a warning.
+      if (fails && !unchanged) {
+        seen = Flow.stalled("its " + cause);
+      } else if (!seen.detail().contains(cause)) {
+        seen = seen.adding(cause);
+      }
     }
     flow =
         new Flow(
@@ -115,7 +118,7 @@ final class Rollout {
         || tasks.reports().stream().anyMatch(task -> task.code() == Code.DELIVERS_NOTHING)) {
       aftermath = ofDeadLetters(connector);
     } else if (deployed && !healthy) {
-      aftermath = "stays deployed with these settings. " + howToStop(connector);
+      aftermath = "stays deployed with these settings.";
     } else if (deployed && !allReported && connector.isBridge() && connector.isActive()) {
       unverified =
           tasks.silent().isEmpty()
@@ -146,18 +149,13 @@ final class Rollout {
 
   private static String ofDeadLetters(ConnectorState connector) {
     String topics =
-        connector.isSource() && connector.view().is(Keys.POISON_POLICY, "reject")
+        connector.view().is(Keys.POISON_POLICY, "reject")
             ? "the broker's dead-letter queue"
             : String.join(
                 " or ", connector.namedDeadLetterTopics(Set.copyOf(connector.list(Keys.TOPICS))));
-    return "is still %s into dead letters. %s Look for them in %s, and redrive them after the fix."
+    return "is still %s into dead letters. Look for them in %s, and redrive them after the fix."
         .formatted(
             connector.isSource() ? "emptying its queue" : "turning its records",
-            howToStop(connector),
             topics.isEmpty() ? "the topic or queue that the worker's log names" : topics);
-  }
-
-  private static String howToStop(ConnectorState connector) {
-    return "Stop it with PUT " + Worker.connector(connector.name()) + "/stop.";
   }
 }

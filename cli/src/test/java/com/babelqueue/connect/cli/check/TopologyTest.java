@@ -221,7 +221,10 @@ class TopologyTest {
     ConnectorState second =
         connector("new", broker + "Sink", "topics=t " + settings + " " + change);
 
-    assertThat(new Topology(List.of(first), List.of(second)).warnings(second))
+    // As in a command, the connector in question is another object than the planned one.
+    ConnectorState asked = ConnectorState.ofFile(second.config());
+
+    assertThat(new Topology(List.of(first), List.of(second)).warnings(asked))
         .hasSize(duplicates ? 1 : 0)
         .allMatch(warning -> warning.cause().startsWith("The sink old also sends"));
   }

@@ -104,7 +104,7 @@ final class StoppedQueues {
    * returns whether the message stays in a stopped queue.
    */
   boolean keeps(InFlightMessage message) {
-    boolean written = message.isInKafka() && !message.wasSentAsLetter();
+    boolean written = message.isInKafka() && message.letterHeaders() == null;
     if (message.stopsItsQueue()) {
       stopped.computeIfAbsent(scopeOf(message), this::stop).messages.add(message);
     } else if (written && !stopped.isEmpty()) {

@@ -49,7 +49,6 @@ public final class MessageRecord extends SourceRecord {
     this.progress = progress;
     this.deadLetter = PutAsideHeaders.areOf(content);
     progress.saw(super.value());
-    progress.letter = deadLetter;
     progress.letterHeaders = deadLetter ? content.headers() : null;
     progress.topic = content.topic();
     progress.keylessLetter = deadLetter && content.key() == null;

@@ -40,10 +40,7 @@ public final class RecordProgress {
   /** The topic of the record's latest copy; the engine's thread reads this field too. */
   volatile String topic = "";
 
-  /** Whether the latest copy is a dead letter. */
-  boolean letter;
-
-  /** The headers of the latest copy if that is a dead letter, since they have the reason. */
+  /** The headers of the latest copy, which have the reason; null unless it is a dead letter. */
   @Nullable Headers letterHeaders;
 
   /** Whether the record is known to have passed all transforms. */

@@ -135,7 +135,7 @@ public final class RecordWatch {
     if (!(record instanceof BridgeSourceRecord own)) {
       return true;
     }
-    if (metadata != null && !own.progress().letter) {
+    if (metadata != null && own.progress().letterHeaders == null) {
       groups.written(own.message().delivery(), metadata);
     }
     return isSafe(own, metadata, onTaskThread) && isLastReport(own, metadata != null);

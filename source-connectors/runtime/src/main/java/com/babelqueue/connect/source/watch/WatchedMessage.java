@@ -60,12 +60,10 @@ public abstract class WatchedMessage extends TrackedDelivery {
         .map(progress -> progress.topic);
   }
 
-  /** Whether the message's last record was a dead letter, including one made by a transform. */
-  public final boolean wasSentAsLetter() {
-    return letterHeaders() != null;
-  }
-
-  /** The headers of the message's last record; null unless that was a dead letter. */
+  /**
+   * The headers of the message's last record; null unless that was a dead letter, even a
+   * transform's.
+   */
   public final @Nullable Headers letterHeaders() {
     RecordProgress last = sent;
     return last == null ? null : last.letterHeaders;
@@ -77,6 +75,6 @@ public abstract class WatchedMessage extends TrackedDelivery {
    */
   public final @Nullable String destination() {
     RecordProgress last = sent;
-    return last != null && last.transformed && !last.letter ? last.topic : null;
+    return last != null && last.transformed && last.letterHeaders == null ? last.topic : null;
   }
 }
