@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Map;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +40,8 @@ public final class RecordProgress {
   /** The topic of the record's latest copy; the engine's thread reads this field too. */
   volatile String topic = "";
 
-  /** Whether the latest copy is a dead letter. */
-  boolean letter;
+  /** The headers of the latest copy, which have the reason; null unless it is a dead letter. */
+  @Nullable Headers letterHeaders;
 
   /** Whether the record is known to have passed all transforms. */
   boolean transformed;

@@ -5,6 +5,7 @@ import com.babelqueue.connect.source.offsets.TrackedDelivery;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,10 +60,13 @@ public abstract class WatchedMessage extends TrackedDelivery {
         .map(progress -> progress.topic);
   }
 
-  /** Whether the message's last record was a dead letter, including one made by a transform. */
-  public final boolean wasSentAsLetter() {
+  /**
+   * The headers of the message's last record; null unless that was a dead letter, even a
+   * transform's.
+   */
+  public final @Nullable Headers letterHeaders() {
     RecordProgress last = sent;
-    return last != null && last.letter;
+    return last == null ? null : last.letterHeaders;
   }
 
   /**
@@ -71,6 +75,6 @@ public abstract class WatchedMessage extends TrackedDelivery {
    */
   public final @Nullable String destination() {
     RecordProgress last = sent;
-    return last != null && last.transformed && !last.letter ? last.topic : null;
+    return last != null && last.transformed && last.letterHeaders == null ? last.topic : null;
   }
 }
