@@ -171,6 +171,15 @@ class ApplyWaitTest {
   }
 
   @Test
+  void aBacklogThatAppearsInTheLastPollGetsOneMore() throws IOException {
+    scriptFolder("BACKLOG");
+
+    apply("5m").exits(0);
+
+    assertThat(polls).hasValue(5);
+  }
+
+  @Test
   void warnsOnceOfAWorkerThatGivesNoReport() throws IOException {
     script("DEAD_LETTERED:5", "updated");
     configs.put("other", configs.get("in"));
@@ -313,12 +322,12 @@ class ApplyWaitTest {
     List<String> script = ownStages.getOrDefault(connector, stages);
     List<String> lines = new ArrayList<>();
     for (String stage : script.get(Math.min(polls.get(), script.size()) - 1).split("\\+", -1)) {
-      lines.add(lines.size() / 2 + " OK 0 -1 ");
+      lines.add(lines.size() / 2 + (stage.equals("BACKLOG") ? " OK 5 -1 " : " OK 0 -1 "));
       lines.add(
           "progress "
               + (stage.contains(":")
                   ? stage.replaceFirst(":(\\d+)", UNDELIVERED)
-                  : stage + " failed; fix it"));
+                  : stage.replace("BACKLOG", "NO_MESSAGE") + " failed; fix it"));
     }
     return "{\"configs\":[{\"value\":{\"name\":\"cli.check.reports\",\"errors\":%s}}]}"
         .formatted(new ObjectMapper().writeValueAsString(lines));

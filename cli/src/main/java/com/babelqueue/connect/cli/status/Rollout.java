@@ -115,11 +115,12 @@ final class Rollout {
     unverified = "";
     aftermath = "";
     if (onlyDeadLetters
-        || tasks.reports().stream().anyMatch(task -> task.code() == Code.DELIVERS_NOTHING)) {
+        || (!healthy
+            && tasks.reports().stream().anyMatch(task -> task.code() == Code.DELIVERS_NOTHING))) {
       aftermath = ofDeadLetters(connector);
     } else if (deployed && !healthy) {
       aftermath = "stays deployed with these settings.";
-    } else if (deployed && !allReported && connector.isBridge() && connector.isActive()) {
+    } else if (deployed && !allReported && connector.isBridge()) {
       unverified =
           tasks.silent().isEmpty()
               ? "a task did not report within --timeout, or its plugin is older than 1.7.0"
