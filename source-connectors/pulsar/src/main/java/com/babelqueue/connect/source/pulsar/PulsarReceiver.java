@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * cluster offer those messages to other consumers. To avoid that, the consumers stay open if the
  * in-flight limit already withholds permits, as when Kafka stalls. The consumer of an Exclusive or
  * Failover subscription always stays open, since a standby would take over permanently. {@link
- * PausedPrefetch} checks what such a consumer has prefetched meanwhile.
+ * TopicSubscription#resume} checks what such a consumer has prefetched meanwhile.
  *
  * <p><b>Stop.</b> Closing the consumers requeues everything at once and in order, unlike negative
  * acknowledgements, which are delayed. If no other consumer is connected, the cluster then resets
@@ -143,7 +143,6 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
       throws BrokerException {
     suspended = false;
     PulsarSession open = session();
-    open.resume(unsettled.size());
     if (!open.resubscribe(unsettled.size(), ticker.getAsLong())) {
       return List.of();
     }
@@ -199,7 +198,6 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
       AckHandle handle = AckHandle.of(delivery);
       credit.received(handle.source(), delivery.size(), delivery.isRedelivered(), now);
       if (!stale.drops(handle.position())
-          && !session().pausedPrefetch().wasCleared(handle)
           && !batches.drops(handle, session())
           && unsettled.add(handle.position())) {
         handle.chunks().forEach(id -> unsettledChunks.add(Position.of(id)));

@@ -49,6 +49,7 @@ final class PulsarSession implements PushReceiver.Session {
   private static final Duration RECONNECT_GRACE_PERIOD = Duration.ofSeconds(5);
 
   private final PulsarSourceConfig config;
+  private final boolean compacted;
   private final PulsarClients clients;
   private final PulsarClient client;
   private final WakeupSignal wakeup = new WakeupSignal();
@@ -63,7 +64,6 @@ final class PulsarSession implements PushReceiver.Session {
   private final WriterSchemas schemas;
   private final LongSupplier ticker;
   private final PermitRotation rotation = new PermitRotation();
-  private final PausedPrefetch pausedPrefetch;
 
   /** The topics being read and their partition counts, in the order of {@link #subscriptions}. */
   private final Map<String, Integer> topics = new LinkedHashMap<>();
@@ -114,11 +114,11 @@ final class PulsarSession implements PushReceiver.Session {
     this.staleCopies = staleCopies;
     this.ticker = ticker;
     this.config = config;
+    this.compacted = config.readsCompacted();
     this.clients = clients;
     this.client = client;
     this.deadLetters = new DeadLetterProducers(client, config.deadLetters());
     this.schemas = new WriterSchemas(clients, client);
-    this.pausedPrefetch = new PausedPrefetch(config, clients);
     this.credit = credit;
     this.overflow = new OverflowInterceptor(credit.budget(), pins);
     this.listed = new ListedTopics(config, clients, client);
@@ -220,25 +220,7 @@ final class PulsarSession implements PushReceiver.Session {
 
   /** Begins a pause in which the consumers stay open. */
   void suspendOnlyReader() {
-    subscriptions.forEach(pausedPrefetch::suspend);
-  }
-
-  /**
-   * Ends a pause in which the consumers stayed open; does nothing otherwise.
-   *
-   * @param unsettled how many messages the engine has not settled
-   */
-  void resume(int unsettled) {
-    for (TopicSubscription outdated : pausedPrefetch.resume()) {
-      if (unsettled == 0 && subscriptions.contains(outdated)) {
-        replace(outdated);
-        credit.budget().consumersReplaced();
-      }
-    }
-  }
-
-  PausedPrefetch pausedPrefetch() {
-    return pausedPrefetch;
+    subscriptions.forEach(TopicSubscription::suspend);
   }
 
   boolean isSubscribed() {
@@ -247,7 +229,8 @@ final class PulsarSession implements PushReceiver.Session {
 
   /**
    * Subscribes to each topic that lacks a consumer: after {@link #leave}, after lost permits, or
-   * because the topic was just created.
+   * because the topic was just created. Also replaces a consumer whose prefetch a pause has
+   * outdated.
    *
    * @param unsettled how many messages the engine has not settled
    * @return whether the subscriptions can be read now; if not, retry after waiting on {@link
@@ -257,6 +240,12 @@ final class PulsarSession implements PushReceiver.Session {
     chunks.tick(now);
     if ((permitsLost && unsettled == 0) || chunks.needsNewConsumers(unsettled)) {
       leave();
+    }
+    for (TopicSubscription subscription : subscriptions) {
+      if (subscription.resume(compacted) && unsettled == 0) {
+        replace(subscription);
+        credit.budget().consumersReplaced();
+      }
     }
     topics.putAll(listed.appeared(now));
     skipped.refresh(client, now);
@@ -392,19 +381,22 @@ final class PulsarSession implements PushReceiver.Session {
     for (int i = 0; i < subscriptions.size(); i++) {
       int source = (turn + i) % subscriptions.size();
 
+      TopicSubscription subscription = subscriptions.get(source);
       if (credit.hasPaused()
-          && credit.isPaused(PulsarTopic.of(subscriptions.get(source).name().strip()).queue())) {
+          && credit.isPaused(PulsarTopic.of(subscription.name().strip()).queue())) {
         continue;
       }
-      Message<byte[]> message = subscriptions.get(source).take(clients);
-      if (message != null && !overflow.taken(message)) {
-        return null;
-      }
-      if (message != null) {
-        turn = source;
+      Message<byte[]> message;
+      while ((message = subscription.take(clients)) != null) {
+        if (!overflow.taken(message)) {
+          return null;
+        }
         permitsLost |=
             message.getEncryptionCtx().flatMap(EncryptionContext::getBatchSize).orElse(1) > 1;
-        return schemas.attach(subscriptions.get(source).name(), message);
+        if (!subscription.wasCleared(message, clients)) {
+          turn = source;
+          return schemas.attach(subscription.name(), message);
+        }
       }
     }
 

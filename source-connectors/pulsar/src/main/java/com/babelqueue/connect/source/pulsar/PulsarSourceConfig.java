@@ -188,7 +188,7 @@ public final class PulsarSourceConfig extends SourceConfig {
           EncryptionKeys.PRIVATE.key(),
           "cannot be combined with a policy that rejects messages: their dead-letter copies in Pulsar would not be encrypted");
     }
-    if (Boolean.parseBoolean(String.valueOf(originals().get(READ_COMPACTED)).strip())) {
+    if (readsCompacted()) {
       PluginFindings.report(
           this,
           Finding.warning(
@@ -284,6 +284,10 @@ public final class PulsarSourceConfig extends SourceConfig {
 
   Map<String, Object> consumerSettings() {
     return PassThrough.CONSUMER.of(this);
+  }
+
+  boolean readsCompacted() {
+    return Boolean.parseBoolean(String.valueOf(originals().get(READ_COMPACTED)).strip());
   }
 
   /**

@@ -6,9 +6,13 @@ import com.babelqueue.connect.broker.pulsar.internal.ClientInternals;
 import com.babelqueue.connect.broker.pulsar.internal.ClientQueue;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.flow.WakeupSignal;
+import com.babelqueue.connect.source.pulsar.AckHandle.Position;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.ConsumerBuilder;
@@ -39,7 +43,7 @@ final class TopicSubscription {
    */
   private static final int SEARCH_SECONDS = 30;
 
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final String name;
   private final ClientQueue queue;
@@ -66,6 +70,18 @@ final class TopicSubscription {
    * voids those permits.
    */
   private long lastDisconnectMillis;
+
+  /** Whether the consumer stays open in a pause; see {@link #suspend}. */
+  private boolean suspended;
+
+  /** The client's last disconnect time in ms, recorded at the last {@link #suspend}. */
+  private long disconnectBeforePause;
+
+  /**
+   * The mark-delete position of each topic or partition at the last {@link #resume}, until a later
+   * message has arrived.
+   */
+  private final Map<String, Future<MessageId>> marks = new HashMap<>();
 
   private TopicSubscription(
       String name,
@@ -173,6 +189,56 @@ final class TopicSubscription {
         lastDisconnectMillis = consumer.getLastDisconnectedTimestamp();
       }
     }
+  }
+
+  /** Begins a pause in which this consumer stays open, and so uses up its permits. */
+  void suspend() {
+    suspended = subscribed;
+    if (suspended) {
+      marks.clear();
+      disconnectBeforePause = consumer().getLastDisconnectedTimestamp();
+      // The pending receive shows later whether the client holds a message.
+      ask();
+    }
+  }
+
+  /**
+   * Ends a {@link #suspend suspension}, if any. An operator may have cleared the backlog meanwhile,
+   * which moves the mark-delete position, or reset the subscription, which disconnects the
+   * consumer. Requesting a redelivery would cover both, but a client that is reconnecting then
+   * discards all further messages (apache/pulsar#20032).
+   *
+   * @param compacted whether topics are read compacted, which also delivers messages below that
+   *     position
+   * @return whether the consumer holds messages from before a disconnect, and so should be replaced
+   */
+  boolean resume(boolean compacted) {
+    boolean holdsMessages = suspended && hasArrived();
+    suspended = false;
+    if (holdsMessages && !compacted) {
+      marks.putAll(queue.acknowledgedUpTo());
+    }
+    return holdsMessages && !isOpenSince(disconnectBeforePause);
+  }
+
+  /**
+   * Whether the subscription had acknowledged this message when the last pause ended. False if that
+   * is unknown, and after a disconnect, since the subscription may have been reset.
+   */
+  boolean wasCleared(Message<?> message, PulsarClients clients) {
+    Future<MessageId> mark = marks.get(message.getTopicName());
+    try {
+      if (mark != null
+          && !Position.of(message.getMessageId())
+              .isAfter(Position.of(clients.await(mark, RESPONSE_TIMEOUT, "reading the cursor")))
+          && isOpenSince(disconnectBeforePause)) {
+        return true;
+      }
+    } catch (BrokerException e) {
+      LOG.debug("The messages that {} prefetched in the pause are kept", name, e);
+    }
+    marks.remove(message.getTopicName());
+    return false;
   }
 
   /** Whether the cluster has a permit for another message. */
@@ -284,7 +350,7 @@ final class TopicSubscription {
   }
 
   /** Whether the consumer is open, and its last disconnect was at this time in ms. */
-  boolean isOpenSince(long disconnect) {
+  private boolean isOpenSince(long disconnect) {
     return !left && consumer().getLastDisconnectedTimestamp() == disconnect;
   }
 
@@ -314,7 +380,7 @@ final class TopicSubscription {
 
   void awaitLeft(PulsarClients clients) {
     try {
-      clients.await(leaving, CLOSE_TIMEOUT, "leaving " + name);
+      clients.await(leaving, RESPONSE_TIMEOUT, "leaving " + name);
     } catch (BrokerException e) {
       LOG.debug("A consumer of {} did not close cleanly", name, e);
     }
