@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink.rabbitmq;
 
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.contract.Variant;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMq43Profile;
@@ -10,6 +11,7 @@ import java.util.Map;
 @Variant
 class RabbitMq43SinkContractIT extends RabbitMqSinkContractIT {
   private RabbitMq43Profile newest;
+  private String missing;
 
   @Override
   protected TestBroker startBroker() {
@@ -18,9 +20,21 @@ class RabbitMq43SinkContractIT extends RabbitMqSinkContractIT {
   }
 
   @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    missing = name;
+    return super.createUnfitQueue(at, name);
+  }
+
+  @Override
   protected Map<String, String> sink(String queue, InetSocketAddress at) {
     Map<String, String> settings = super.sink(queue, at);
-    settings.putAll(newest.login(queue, "rabbitmq.queue=orders", "rabbitmq.delay=queue"));
+    // Validation sees a missing queue only with the permission that the guide names for this,
+    // which is that of the row "sink". PassiveDeclarationTest shows what happens without it.
+    settings.putAll(
+        newest.login(
+            queue,
+            "rabbitmq.queue=orders",
+            queue.equals(missing) ? "sink" : "rabbitmq.delay=queue"));
     return settings;
   }
 }
