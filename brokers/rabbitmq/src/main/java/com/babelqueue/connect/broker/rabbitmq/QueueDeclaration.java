@@ -193,6 +193,20 @@ public final class QueueDeclaration {
     return allowed;
   }
 
+  /** The same on a new channel, which a refusal or a forbidden check may close. */
+  public boolean apply(
+      Connection connection, String queue, String queueSetting, RabbitMqFailures failures)
+      throws BrokerException {
+    try {
+      Channel channel = failures.channelOf(connection);
+      boolean allowed = apply(channel, queue, queueSetting, failures);
+      channel.abort();
+      return allowed;
+    } catch (IOException | ShutdownSignalException e) {
+      throw failures.inUse("cannot check queue " + queue, e);
+    }
+  }
+
   private boolean declare(
       Channel channel, String queue, String queueSetting, RabbitMqFailures failures)
       throws BrokerException {

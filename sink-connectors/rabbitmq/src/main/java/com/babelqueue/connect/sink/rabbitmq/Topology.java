@@ -285,15 +285,7 @@ final class Topology {
 
   /** Checks or declares a queue; returns false if the user may not check it. */
   private boolean applyDeclaration(String queue) throws BrokerException {
-    try {
-      Channel channel = failures.channelOf(connection);
-      boolean allowed =
-          config.declaration().apply(channel, queue, RabbitMqSinkConfig.QUEUE.key(), failures);
-      channel.abort();
-      return allowed;
-    } catch (IOException | ShutdownSignalException e) {
-      throw failures.inUse("cannot check queue " + queue, e);
-    }
+    return config.declaration().apply(connection, queue, RabbitMqSinkConfig.QUEUE.key(), failures);
   }
 
   private void checkExchange(String exchange, String setting) throws BrokerException {

@@ -125,30 +125,10 @@ final class ChannelSession implements PushReceiver.Session {
         queues,
         QueueChannels.leftForInspection(connection),
         "rabbitmq-open",
-        queue -> declare(queue, config));
-  }
-
-  /**
-   * Checks or declares one queue. It gets a new channel if possible, since a channel handles one
-   * request at a time, and a forbidden check closes it.
-   */
-  private String declare(String queue, RabbitMqSourceConfig config) throws BrokerException {
-    try {
-      Channel own = connection.createChannel();
-      config
-          .declarationOf(queue)
-          .apply(
-              own == null ? channels.of(queue) : own,
-              queue,
-              RabbitMqSourceConfig.QUEUES.key(),
-              failures);
-      if (own != null) {
-        own.abort();
-      }
-      return queue;
-    } catch (IOException | ShutdownSignalException e) {
-      throw failures.inUse("cannot open a channel", e);
-    }
+        queue ->
+            config
+                .declarationOf(queue)
+                .apply(connection, queue, RabbitMqSourceConfig.QUEUES.key(), failures));
   }
 
   Connection connection() {
