@@ -88,12 +88,7 @@ public final class TopicTemplate {
   }
 
   private static boolean isLegal(int c) {
-    return (c >= 'a' && c <= 'z')
-        || (c >= 'A' && c <= 'Z')
-        || (c >= '0' && c <= '9')
-        || c == '.'
-        || c == '_'
-        || c == '-';
+    return (c < 0x80 && Character.isLetterOrDigit(c)) || "._-".indexOf(c) >= 0;
   }
 
   /** Validates a topic template setting; null is accepted. */

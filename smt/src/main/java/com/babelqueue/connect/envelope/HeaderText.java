@@ -45,4 +45,9 @@ public final class HeaderText {
     Header last = headers.lastWithName(name);
     return last == null ? null : last.value();
   }
+
+  /** Returns the text of the {@link #last} header with a name; null if it has none. */
+  public static @Nullable String lastText(Headers headers, String name) {
+    return of(last(headers, name));
+  }
 }

@@ -112,12 +112,12 @@ public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends Envelo
     int before =
         AttemptsRule.KAFKA.reconcile(
             envelope.attempts(), HeaderText.last(headers, ContractHeaders.ATTEMPTS));
-    String stage = ConnectErrorHeaders.text(headers, ConnectErrorHeaders.STAGE);
+    String stage = HeaderText.lastText(headers, ConnectErrorHeaders.STAGE);
     boolean poison = stage != null && POISON_STAGES.contains(stage);
     return new DeadLetter(
         poison ? DeadLetter.Reason.POISON : DeadLetter.Reason.FAILED,
-        ConnectErrorHeaders.text(headers, ConnectErrorHeaders.EXCEPTION_MESSAGE),
-        ConnectErrorHeaders.text(headers, ConnectErrorHeaders.EXCEPTION_CLASS),
+        HeaderText.lastText(headers, ConnectErrorHeaders.EXCEPTION_MESSAGE),
+        HeaderText.lastText(headers, ConnectErrorHeaders.EXCEPTION_CLASS),
         clock.millis(),
         originalQueue(record, envelope),
         before == Integer.MAX_VALUE ? before : before + 1);
@@ -128,11 +128,11 @@ public final class AnnotateDeadLetter<R extends ConnectRecord<R>> extends Envelo
    * in {@code __connect.errors.topic} (DL-3).
    */
   private String originalQueue(R record, Envelope envelope) {
-    String work = HeaderText.of(HeaderText.last(record.headers(), ContractHeaders.ORIGINAL_TOPIC));
+    String work = HeaderText.lastText(record.headers(), ContractHeaders.ORIGINAL_TOPIC);
     if (work != null && !AsciiWhitespace.isBlank(work)) {
       return work;
     }
-    String consumed = ConnectErrorHeaders.text(record.headers(), ConnectErrorHeaders.TOPIC);
+    String consumed = HeaderText.lastText(record.headers(), ConnectErrorHeaders.TOPIC);
     if (consumed != null && !AsciiWhitespace.isBlank(consumed)) {
       return consumed;
     }

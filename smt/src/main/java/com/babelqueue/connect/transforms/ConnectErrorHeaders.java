@@ -1,10 +1,8 @@
 package com.babelqueue.connect.transforms;
 
 import com.babelqueue.connect.envelope.ContractHeaders;
-import com.babelqueue.connect.envelope.HeaderText;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.header.Headers;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The headers that a worker adds to a record in its dead-letter queue if {@code
@@ -34,11 +32,6 @@ final class ConnectErrorHeaders {
       }
     }
     return false;
-  }
-
-  /** Returns a header's text, or null if the header is absent, null or not text. */
-  static @Nullable String text(Headers headers, String name) {
-    return HeaderText.of(HeaderText.last(headers, name));
   }
 
   static void removeAll(Headers headers) {

@@ -168,6 +168,6 @@ final class StructSchemas {
   }
 
   private static boolean isNamePart(int c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
+    return (c < 0x80 && Character.isLetterOrDigit(c)) || c == '_';
   }
 }

@@ -134,6 +134,14 @@ public final class BrokerException extends Exception {
     return copy;
   }
 
+  /**
+   * Returns an outage as a misconfiguration of the setting with the server's address, and any other
+   * failure as it is.
+   */
+  public BrokerException blaming(String addressSetting) {
+    return retriable ? misconfigured(addressSetting, getMessage(), this) : this;
+  }
+
   /** The queue at fault, as the settings name it; null if that is unknown. */
   public @Nullable String queue() {
     return queue;

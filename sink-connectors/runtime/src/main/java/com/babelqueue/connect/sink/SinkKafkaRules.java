@@ -136,9 +136,7 @@ final class SinkKafkaRules {
         throw BrokerException.misconfigured(Keys.TOPICS_REGEX, loopProblem(read.get()), null);
       }
     } catch (BrokerException e) {
-      throw e.isRetriable()
-          ? BrokerException.misconfigured(KafkaSettings.BOOTSTRAP_SERVERS, e.getMessage(), e)
-          : e;
+      throw e.blaming(KafkaSettings.BOOTSTRAP_SERVERS);
     }
   }
 

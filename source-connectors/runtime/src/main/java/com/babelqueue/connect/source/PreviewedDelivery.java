@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Previews one sample: maps it, and passes its records to the command line, which runs the
@@ -100,8 +99,8 @@ final class PreviewedDelivery {
         outcome =
             Preview.outcome(
                 "dead_letter",
-                header(transformed, DeadLetterHeaders.REASON),
-                header(transformed, DeadLetterHeaders.DETAIL));
+                HeaderText.lastText(transformed.headers(), DeadLetterHeaders.REASON),
+                HeaderText.lastText(transformed.headers(), DeadLetterHeaders.DETAIL));
       }
       written.add(Objects.requireNonNull(sent.get("record")));
       MessageRecord nextPart = record.nextPart();
@@ -111,10 +110,6 @@ final class PreviewedDelivery {
     }
     outcome.put("records", written);
     return outcome;
-  }
-
-  private static @Nullable String header(SourceRecord record, String name) {
-    return HeaderText.of(HeaderText.last(record.headers(), name));
   }
 
   private Map<String, Object> dropped(Map<String, Object> sent) {

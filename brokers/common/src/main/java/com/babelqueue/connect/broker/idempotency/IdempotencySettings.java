@@ -151,7 +151,7 @@ public final class IdempotencySettings {
       store.forget(none);
       store.warnOfEviction();
     } catch (BrokerException e) {
-      throw e.isRetriable() ? BrokerException.misconfigured(STORE.key(), e.getMessage(), e) : e;
+      throw e.blaming(STORE.key());
     }
   }
 

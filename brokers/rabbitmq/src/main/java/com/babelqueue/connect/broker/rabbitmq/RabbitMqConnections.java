@@ -140,9 +140,7 @@ public final class RabbitMqConnections {
         connection.abort(PROBE_CLOSE_TIMEOUT_MS);
       }
     } catch (BrokerException e) {
-      throw e.isRetriable() && !e.isOfPlace()
-          ? BrokerException.misconfigured(blamedKey, e.getMessage(), e)
-          : e;
+      throw e.isOfPlace() ? e : e.blaming(blamedKey);
     }
   }
 

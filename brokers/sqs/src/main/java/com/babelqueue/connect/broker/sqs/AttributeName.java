@@ -25,11 +25,6 @@ final class AttributeName {
   }
 
   private static boolean isLegal(int c) {
-    return (c >= 'a' && c <= 'z')
-        || (c >= 'A' && c <= 'Z')
-        || (c >= '0' && c <= '9')
-        || c == '_'
-        || c == '-'
-        || c == '.';
+    return (c < 0x80 && Character.isLetterOrDigit(c)) || "_-.".indexOf(c) >= 0;
   }
 }

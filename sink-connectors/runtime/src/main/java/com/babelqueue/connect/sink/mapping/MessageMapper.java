@@ -117,7 +117,7 @@ public final class MessageMapper {
       return new MessageMappingResult.Aside();
     }
     ReturnAddress owner =
-        ReturnAddress.parse(HeaderText.of(HeaderText.last(record.headers(), ContractHeaders.SINK)));
+        ReturnAddress.parse(HeaderText.lastText(record.headers(), ContractHeaders.SINK));
     if (owner != null && config.leavesTo(owner, origin.partition().topic())) {
       return new MessageMappingResult.OfOtherSink(owner.group());
     }

@@ -40,11 +40,8 @@ public record RecordError(String reason, String detail) {
   /** Returns the reason that a transform has written into a dead letter's headers. */
   public static RecordError ofLetter(SinkRecord record) {
     return new RecordError(
-        header(record, DeadLetterHeaders.REASON), header(record, DeadLetterHeaders.DETAIL));
-  }
-
-  private static String header(SinkRecord record, String name) {
-    return String.valueOf(HeaderText.of(HeaderText.last(record.headers(), name)));
+        String.valueOf(HeaderText.lastText(record.headers(), DeadLetterHeaders.REASON)),
+        String.valueOf(HeaderText.lastText(record.headers(), DeadLetterHeaders.DETAIL)));
   }
 
   @Override

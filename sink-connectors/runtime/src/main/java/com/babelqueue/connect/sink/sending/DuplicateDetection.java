@@ -109,7 +109,7 @@ public final class DuplicateDetection {
 
   /** Whether the record has the replay bypass header (HDR-10). */
   private static boolean asksForReplay(SinkRecord record) {
-    String bypass = HeaderText.of(HeaderText.last(record.headers(), ContractHeaders.REPLAY_BYPASS));
+    String bypass = HeaderText.lastText(record.headers(), ContractHeaders.REPLAY_BYPASS);
     return !AsciiWhitespace.isBlank(bypass);
   }
 

@@ -15,13 +15,15 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -209,12 +211,12 @@ final class QueueConsumers {
    * taking a message grants credit.
    */
   void suspend() throws BrokerException {
+    Queue<Link> closing = new ConcurrentLinkedQueue<>();
     prefetch.creditless(true);
-    List<Link> closing =
-        ParallelCalls.ask(List.copyOf(links.values()), "artemis-consume", this::prepareClose)
-            .stream()
-            .flatMap(Optional::stream)
-            .toList();
+    ParallelCalls.ask(
+        List.copyOf(links.values()),
+        "artemis-consume",
+        link -> prepareClose(link) && closing.add(link));
     prefetch.creditless(false);
     if (!closing.isEmpty()) {
       close(closing);
@@ -224,22 +226,19 @@ final class QueueConsumers {
   /**
    * Opens a placeholder if the queue needs one. May run on any thread.
    *
-   * @return the link; empty if its consumer must stay open, because a standby would take over its
-   *     exclusive queue, or because the queue accepts no further consumer
+   * @return false if the consumer must stay open, because a standby would take over its exclusive
+   *     queue, or because the queue accepts no further consumer
    */
-  private Optional<Link> prepareClose(Link link) {
-    if (link.consumer != null && keepsConsumer(link.queue)) {
-      if (limits.of(link.queue).exclusive()) {
-        return Optional.empty();
-      }
-      try {
-        link.placeholder = consume(link);
-      } catch (BrokerException e) {
-        LOG.debug("Queue {} keeps its consumer in the pause", link.queue, e);
-        return Optional.empty();
-      }
+  private boolean prepareClose(Link link) {
+    if (link.consumer == null || !keepsConsumer(link.queue)) {
+      return true;
     }
-    return Optional.of(link);
+    try {
+      link.placeholder = limits.of(link.queue).exclusive() ? null : consume(link);
+    } catch (BrokerException e) {
+      LOG.debug("Queue {} keeps its consumer in the pause", link.queue, e);
+    }
+    return link.placeholder != null;
   }
 
   private Link link(String queue) {
@@ -303,12 +302,12 @@ final class QueueConsumers {
 
   /** Closes the consumers, which requeues what the client has buffered. */
   void close() throws BrokerException {
-    close(List.copyOf(links.values()));
+    close(links.values());
   }
 
-  private void close(List<Link> some) throws BrokerException {
+  private void close(Collection<Link> some) throws BrokerException {
     ParallelCalls.ask(
-        some,
+        List.copyOf(some),
         "artemis-close",
         link -> {
           prefetch.withdraw(attachment.nameOf(link.queue));

@@ -60,9 +60,6 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   /** The total prefetch of the current consumers; zero before there are any. */
   private int credit;
 
-  /** The offset of each stream below which no deleted message is counted again. */
-  private final Map<String, Long> countedUpTo = new HashMap<>();
-
   private long deleted;
 
   /** Whether the queues have passed {@link QueueSafetyCheck#run}. */
@@ -128,12 +125,11 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
       inspection.run(config.queues());
       inspected = true;
     }
-    Map<String, Long> positions = positions();
-    for (Map.Entry<String, Long> stream : inspection.requireSame(positions)) {
-      String name = stream.getKey();
-      long counted =
-          countedUpTo.merge(name, Objects.requireNonNull(positions.get(name)), Math::max);
-      deleted += countedUpTo.merge(name, stream.getValue(), Math::max) - counted;
+    for (Map.Entry<String, Long> stream : inspection.requireSame(positions())) {
+      // Moving past the deleted messages keeps a reconnect from counting them again.
+      deleted +=
+          stream.getValue()
+              - (Long) Objects.requireNonNull(next.put(stream.getKey(), stream.getValue()));
     }
     consume(opened);
   }

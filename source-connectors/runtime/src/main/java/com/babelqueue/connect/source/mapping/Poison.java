@@ -60,11 +60,8 @@ public record Poison(String code, String detail) {
   /** Returns the reason that a transform has written into a dead letter's headers. */
   public static Poison of(Headers letter) {
     return new Poison(
-        header(letter, DeadLetterHeaders.REASON), header(letter, DeadLetterHeaders.DETAIL));
-  }
-
-  private static String header(Headers headers, String name) {
-    return String.valueOf(HeaderText.of(HeaderText.last(headers, name)));
+        String.valueOf(HeaderText.lastText(letter, DeadLetterHeaders.REASON)),
+        String.valueOf(HeaderText.lastText(letter, DeadLetterHeaders.DETAIL)));
   }
 
   public boolean isGateRefusal() {

@@ -215,7 +215,7 @@ final class RecordHeaders {
       }
     }
     for (String name : List.of(DeadLetterHeaders.REASON, DeadLetterHeaders.DETAIL)) {
-      set(headers, name, HeaderText.of(HeaderText.last(routed, name)));
+      set(headers, name, HeaderText.lastText(routed, name));
     }
     headers.remove(DeadLetterHeaders.ORIGIN).remove(DeadLetterHeaders.MESSAGE_ID);
     addOrigin(headers, message.delivery());

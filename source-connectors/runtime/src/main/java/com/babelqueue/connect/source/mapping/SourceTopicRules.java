@@ -109,9 +109,7 @@ public final class SourceTopicRules {
       }
       TopicRules.ofSource(ConnectorSettings.of(config), List.of()).validate(topics::factsForWriter);
     } catch (BrokerException e) {
-      throw e.isRetriable()
-          ? BrokerException.misconfigured(KafkaSettings.BOOTSTRAP_SERVERS, e.getMessage(), e)
-          : e;
+      throw e.blaming(KafkaSettings.BOOTSTRAP_SERVERS);
     }
   }
 
