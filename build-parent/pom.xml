@@ -129,7 +129,16 @@
       <id>mutation</id>
       <properties>
         <!-- The classes that acknowledge, requeue, reject or commit. -->
-        <targetClasses>*.InFlightMessage,*.DeliveryProcessor,*.DeliveryBudget,*.StoppedQueue,*.Settlements,*.OffsetTracker,*.OffsetTracker$*,*.SendPipeline,*.ErrantRecords</targetClasses>
+        <mutation.settling>*.InFlightMessage,*.DeliveryProcessor,*.DeliveryBudget,*.StoppedQueue,*.Settlements,*.OffsetTracker,*.OffsetTracker$*,*.SendPipeline,*.ErrantRecords</mutation.settling>
+        <!-- The classes that decide to skip a message or record. -->
+        <mutation.offsets>com.babelqueue.connect.source.offsets.*,*.RedeliveryCheck</mutation.offsets>
+        <mutation.deduplication>*.Deduplication,*.DuplicateDetection,*.Deduplicator,*.IdempotencyKeys,*.MemoryStore,*.RedisStore</mutation.deduplication>
+        <mutation.sinks>*.ConfirmedOffsets,*.OffsetAudit,*.OncePush,*.TopicProducer,*.BatchBounds</mutation.sinks>
+        <mutation.redrive>*.LedgerState,*.TopicLedger,*.PartitionRedrive,*.PartitionRedrive$*</mutation.redrive>
+        <targetClasses>${mutation.settling},${mutation.offsets},${mutation.deduplication},${mutation.sinks},${mutation.redrive}</targetClasses>
+        <targetTests>com.babelqueue.connect.source.engine.*Test,com.babelqueue.connect.source.offsets.*Test,*.StoredPositionTest,*.BridgeSourceConnectorTest,com.babelqueue.connect.sink.*Test,com.babelqueue.connect.broker.idempotency.*Test,*.RedisStoreTest,*.RedisGoldenTest</targetTests>
+        <!-- The ms after which a mutant counts as an endless loop. Modules whose tests start Kafka raise it. -->
+        <timeoutConstant>3000</timeoutConstant>
       </properties>
       <build>
         <plugins>
@@ -145,15 +154,17 @@
               </dependency>
             </dependencies>
             <configuration>
-              <targetTests>com.babelqueue.connect.source.engine.*Test,*.StoredPositionTest,com.babelqueue.connect.sink.*Test</targetTests>
+              <mutators>DEFAULTS,REMOVE_CONDITIONALS</mutators>
               <!-- Each surviving mutant runs every test that reaches it. -->
-              <excludedTestClasses>*.OffsetSimulationTest,*.SinkSimulationTest,*.SinkWindowTest,*.SinkEngineWalkTest,*.RecordIdentityTest,*MapperTest,*SignalsTest,*.Bridge*,*ReferenceTest,*ConformanceTest</excludedTestClasses>
-              <excludedGroups>slow</excludedGroups>
+              <excludedTestClasses>*.OffsetSimulationTest,*.SinkSimulationTest,*.SinkWindowTest,*.SinkEngineWalkTest,*.RecordIdentityTest,*MapperTest,*SignalsTest,*.BridgeSink*,*ReferenceTest,*ConformanceTest</excludedTestClasses>
+              <excludedGroups>slow,system</excludedGroups>
               <avoidCallsTo>com.babelqueue.connect.logging,com.babelqueue.connect.broker.retry.RepeatedWarnings,java.util.concurrent.atomic.LongAdder</avoidCallsTo>
               <parseSurefireConfig>false</parseSurefireConfig>
               <parseSurefireArgLine>false</parseSurefireArgLine>
               <jvmArgs>-Xmx512m,-XX:+UseSerialGC,-XX:TieredStopAtLevel=1,-Dbabelqueue.root=${repository.root}</jvmArgs>
-              <timeoutConstant>3000</timeoutConstant>
+              <environmentVariables>
+                <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+              </environmentVariables>
               <outputFormats>HTML,XML</outputFormats>
             </configuration>
             <executions>

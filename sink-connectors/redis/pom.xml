@@ -12,6 +12,11 @@
   <artifactId>babelqueue-connect-sink-redis</artifactId>
   <name>BabelQueue Connect: Redis sink</name>
 
+  <properties>
+    <!-- For the mutation profile: the first test of each of PIT's JVMs starts Kafka. -->
+    <timeoutConstant>20000</timeoutConstant>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.babelqueue</groupId>

@@ -12,6 +12,11 @@
   <artifactId>babelqueue-connect-sink-reinject</artifactId>
   <name>BabelQueue Connect: re-injection and redrive</name>
 
+  <properties>
+    <!-- For the mutation profile: the first test of each of PIT's JVMs starts Kafka. -->
+    <timeoutConstant>20000</timeoutConstant>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.babelqueue</groupId>

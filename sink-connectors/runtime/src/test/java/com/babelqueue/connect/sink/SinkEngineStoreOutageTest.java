@@ -181,4 +181,32 @@ class SinkEngineStoreOutageTest {
     assertThat(walk.sender.holds).containsExactly("orders:a", "orders:b");
     assertThat(walk.committable(ORDERS_0)).isEqualTo(2);
   }
+
+  @Test
+  void storesIdsOnceTheStoreIsBackAlthoughNoRecordFollows() {
+    SinkWalk walk = sentWhileTheStoreWasUnavailable();
+
+    walk.pass(BACKOFF);
+    walk.putAgain();
+
+    assertThat(store.ids).containsExactly("a");
+  }
+
+  @Test
+  void aStopStoresIdsWithoutWaitingForTheBackoff() {
+    SinkWalk walk = sentWhileTheStoreWasUnavailable();
+
+    walk.engine.stop();
+
+    assertThat(store.ids).containsExactly("a");
+  }
+
+  private SinkWalk sentWhileTheStoreWasUnavailable() {
+    SinkWalk walk = SinkWalk.deduplicating(store).open(ORDERS_0);
+    store.rememberFails = ScriptedStore.away();
+    walk.put(Records.of(ORDERS_0, 0, "a"));
+    assertThat(store.ids).isEmpty();
+    store.rememberFails = null;
+    return walk;
+  }
 }

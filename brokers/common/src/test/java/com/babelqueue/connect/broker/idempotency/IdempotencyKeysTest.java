@@ -90,4 +90,45 @@ class IdempotencyKeysTest {
   void differentIdsHaveDifferentDigestsForABrokersOwnDeduplication() {
     assertThat(TEXTS.stream().map(DigestedId::of)).doesNotHaveDuplicates();
   }
+
+  @Test
+  void aMissingIdHasNoKey() {
+    assertThat(ofEnvelope(null)).isNull();
+    assertThat(ofMessage("a", null, null)).isNull();
+    assertThat(IdempotencyKeys.withTimestamp(null, 5L)).isNull();
+  }
+
+  /** Redis keeps the keys across upgrades. */
+  @Test
+  void escapesOnlySpacesPercentSignsAndBrokenCharacters() {
+    assertThat(ofMessage("orders", null, "é 1%\ud800"))
+        .isEqualTo("#2 orders string é%00201%0025%d800");
+  }
+
+  /** A recreated topic repeats offsets, and with them the ids that a template makes. */
+  @Test
+  void aTimestampSeparatesEqualIds() {
+    String key = ofMessage("orders", null, "t-0-7");
+
+    assertThat(IdempotencyKeys.withTimestamp(key, 5L)).isEqualTo("#t 5 " + key);
+    assertThat(IdempotencyKeys.withTimestamp(key, null)).isEqualTo(key);
+  }
+
+  @Test
+  void aMessageIsAlsoKnownByTheKeysOfEarlierReleases() {
+    String key = ofMessage("orders", null, "7");
+
+    assertThat(IdempotencyKeys.withFormer(key)).containsExactly(key, "orders 7");
+    assertThat(IdempotencyKeys.withFormer("#t 5 " + key))
+        .containsExactly("#t 5 " + key, key, "orders 7");
+    assertThat(IdempotencyKeys.withFormer("#t 5 plain")).containsExactly("#t 5 plain");
+    assertThat(IdempotencyKeys.withFormer("plain")).containsExactly("plain");
+  }
+
+  @Test
+  void anIdThatLooksLikeAnotherMessagesKeyIsNotKnownByThatKey() {
+    String key = ofEnvelope("#t 5 plain");
+
+    assertThat(IdempotencyKeys.withFormer(key)).containsExactly(key);
+  }
 }

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.sink.redis;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -91,5 +93,66 @@ class ConfirmedOffsetsTest {
             ConfirmedOffsets.read(metadata, 100, queue -> true)
                 .expected("name:orders-0", "queue-99"))
         .isEqualTo(99);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 10", "10, 11", "15, 16"})
+  void resendsTheQueuesRecordsAfterTheOffsetThatRedisStillHas(long stored, long resentFrom) {
+    confirmed.confirm(ID, "orders", 10, 19, 0);
+
+    assertThat(confirmed.lost("orders", stored)).hasValue(resentFrom);
+    assertThat(confirmed.expected(ID, "orders")).isEqualTo(stored < 10 ? -1 : stored);
+  }
+
+  @Test
+  void resendsWhatAFailoverLostOfAQueueThatHasLongBeenWritten() {
+    for (int i = 0; i < 3; i++) {
+      confirmed.confirm(ID, "orders", 10L * i, 10L * i + 9, i * WINDOW);
+    }
+
+    assertThat(confirmed.lost("orders", 25L)).hasValue(26);
+  }
+
+  @Test
+  void recordsStayRecentUntilAWholeWindowHasFollowedTheirs() {
+    long start = 5 * WINDOW;
+    confirmed.confirm(ID, "orders", 0, 9, start);
+    confirmed.confirm(ID, "other", 10, 19, start + 1);
+    confirmed.confirm(ID, "other", 20, 29, start + WINDOW);
+    confirmed.confirm(ID, "other", 30, 39, start + 2 * WINDOW - 1);
+    assertThat(nextOwner(40).lost("orders", null)).hasValue(0);
+
+    confirmed.confirm(ID, "other", 40, 49, start + 2 * WINDOW);
+
+    assertThat(nextOwner(50).lost("orders", null)).isEmpty();
+  }
+
+  @Test
+  void resendsTheFirstRecentRecordIfItsQueueIsForgotten() {
+    ConfirmedOffsets next = ConfirmedOffsets.read("redis/1 topic-0 7 7 b:8:9", 10, queue -> true);
+
+    assertThat(next.id()).isEqualTo(ID);
+    assertThat(next.lost("b", 8L)).hasValue(7);
+  }
+
+  @Test
+  void expectsNothingOfAQueueThatIsUnusedOrHasNoCommittedRecord() {
+    ConfirmedOffsets next =
+        ConfirmedOffsets.read(
+            "redis/1 topic-0 0 -1 uncommitted:10:12 unused:3:9 orders:0:2",
+            10,
+            queue -> !queue.equals("unused"));
+
+    assertThat(next.queues()).containsExactly("orders");
+    assertThat(next.lost("unused", null)).isEmpty();
+  }
+
+  @Test
+  void aCheckpointWithoutQueuesStillSaysWhichRecordsAreRecent() {
+    String checkpoint = "redis/1 topic-0 3 5";
+
+    assertThat(confirmed.checkpoint()).as("before the first confirmation").isEmpty();
+    assertThat(ConfirmedOffsets.read(checkpoint, 9, queue -> true).checkpoint())
+        .isEqualTo(checkpoint);
   }
 }

@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
-import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.LogCapture;
+import com.babelqueue.connect.harness.SharedKafka;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Protocol.Command;
 
 /** A list and the offsets beside it, on a real server; the topics' ids come from a real Kafka. */
-@SystemTest
 class OncePushTest {
   private static RedisTestBroker broker;
   private static KafkaServer kafka;
@@ -33,15 +32,12 @@ class OncePushTest {
   @BeforeAll
   static void start() {
     broker = RedisTestBroker.start();
-    kafka = KafkaServer.start();
-    for (String topic : List.of("orders", "bills")) {
-      kafka.createTopic(topic, 1, Map.of());
-    }
+    kafka = SharedKafka.get();
+    List.of("orders", "bills").forEach(SharedKafka::ensureTopic);
   }
 
   @AfterAll
   static void stop() {
-    kafka.close();
     broker.close();
   }
 

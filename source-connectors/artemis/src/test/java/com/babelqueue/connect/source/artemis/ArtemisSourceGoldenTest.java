@@ -3,13 +3,32 @@ package com.babelqueue.connect.source.artemis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.GoldenFile;
+import com.babelqueue.connect.envelope.AttemptsRule;
+import com.babelqueue.connect.receivers.ListedMetadata;
+import com.babelqueue.connect.receivers.StoredDigests;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.testbroker.artemis.EncodedMessage;
 import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the exactly-once offsets of release 1.0.0 name a message of Artemis by. */
+/** What the exactly-once offsets of the releases name a message of Artemis by. */
 class ArtemisSourceGoldenTest extends ReceiverFixture {
+  /**
+   * Messages as Qpid JMS and Proton-J encoded them. The test replays their bytes, since a JMS
+   * client chooses another id and timestamp at each send.
+   */
+  private static final List<String> SAMPLES =
+      List.of(
+          "artemis, JMS text",
+          "artemis, JMS map with properties",
+          "artemis, JMS bytes without id and timestamp",
+          "artemis, every AMQP field");
+
   @Test
   void identityIsUnchanged() throws Exception {
     sendNumbers(1);
@@ -25,6 +44,39 @@ class ArtemisSourceGoldenTest extends ReceiverFixture {
             identity
                 .replace(delivery.messageId(), "<JMSMessageID>")
                 .replace(Long.toString(sent.toEpochMilli()), "<JMSTimestamp>"));
+  }
+
+  @ParameterizedTest(name = "headers.metadata={0}")
+  @ValueSource(strings = {"false", "true"})
+  void digestsOfDeliveriesAndRedeliveriesAreUnchanged(String metadata) throws Exception {
+    sendSamples();
+    open(Map.of("headers.metadata", metadata));
+    StoredDigests.assertUnchanged(SAMPLES, receive(SAMPLES.size()));
+
+    receiver.close();
+    receiver.open();
+
+    StoredDigests.assertUnchanged(SAMPLES, receive(SAMPLES.size()));
+  }
+
+  @Test
+  void metadataHeadersListsWhatTheSourceWrites() throws Exception {
+    sendSamples();
+    open(Map.of("headers.metadata", "true"));
+
+    List<Delivery> received = receive(SAMPLES.size());
+
+    ListedMetadata.assertMatches(
+        "artemis",
+        received.stream().flatMap(delivery -> delivery.metadata().stream()).toList(),
+        AttemptsRule.ARTEMIS_JMS.countHeader());
+  }
+
+  private void sendSamples() throws Exception {
+    GoldenFile golden = GoldenFile.of("content-digests");
+    for (String sample : SAMPLES) {
+      broker.send(queue, EncodedMessage.of(HexFormat.of().parseHex(golden.get(sample + ", sent"))));
+    }
   }
 
   private static Object metadata(Delivery delivery, String name) {

@@ -1,19 +1,25 @@
 package com.babelqueue.connect.source.redis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.GoldenFile;
+import com.babelqueue.connect.receivers.ListedMetadata;
+import com.babelqueue.connect.receivers.StoredDigests;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.testbroker.redis.RedisStreamBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.StreamEntryID;
 
-/** Where sources of the releases kept the messages that they had in flight. */
+/** Where sources of the releases kept the messages in flight, and how offsets listed them. */
 class RedisSourceGoldenTest {
   private static RedisTestBroker broker;
 
@@ -36,6 +42,38 @@ class RedisSourceGoldenTest {
 
     try (OpenReceiver receiver = OpenReceiver.of(broker, "jobs", "name", "bridge")) {
       assertThat(OpenReceiver.bodies(receiver.receive(2))).containsExactly("left behind", "new");
+    }
+  }
+
+  @ParameterizedTest(name = "headers.metadata={0}")
+  @ValueSource(strings = {"false", "true"})
+  void digestsOfDeliveriesAndRedeliveriesAreUnchanged(String metadata) throws Exception {
+    List<String> samples =
+        List.of("redis, text", "redis, bytes", "redis, frame", "redis, binary frame");
+    GoldenFile frames = GoldenFile.of("redis-frame");
+    String list = "digests-" + metadata;
+    broker.client().rpush(list, "naïve ☕");
+    broker.client().rpush(list.getBytes(UTF_8), new byte[] {0, -1});
+    broker.client().rpush(list, frames.get("frame"), frames.get("binary frame"));
+
+    for (int start = 0; start < 2; start++) {
+      try (OpenReceiver receiver = OpenReceiver.of(broker, list, "headers.metadata", metadata)) {
+        StoredDigests.assertUnchanged(samples, receiver.receive(samples.size()));
+      }
+    }
+  }
+
+  @Test
+  void metadataHeadersListsWhatTheSourceWrites() throws Exception {
+    broker.send("plain-list", List.of("a"));
+    broker.client().xadd("plain-stream", new StreamEntryID(1), Map.of("body", "a"));
+    broker.run(Command.XGROUP, "CREATE", "plain-stream", RedisStreamBroker.GROUP, "0");
+
+    try (OpenReceiver list = OpenReceiver.of(broker, "plain-list");
+        OpenReceiver stream =
+            OpenReceiver.of(broker, "plain-stream", OpenReceiver.pairs("stream"))) {
+      assertThat(list.receive(1).get(0).metadata()).isEmpty();
+      ListedMetadata.assertMatches("redis", stream.receive(1).get(0).metadata());
     }
   }
 

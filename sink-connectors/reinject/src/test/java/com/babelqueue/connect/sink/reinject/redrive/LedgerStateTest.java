@@ -60,6 +60,39 @@ class LedgerStateTest {
     assertThat(state.holder(0)).isNull();
   }
 
+  @Test
+  void onlyTheFirstOfTwoSimultaneousAttemptsWasGranted() throws Exception {
+    assertThat(state.wasGranted(0, "a")).isFalse();
+
+    apply(state.lock(0, "a", 0).value(), NOW);
+    apply(state.lock(0, "b", 0).value(), NOW);
+
+    assertThat(state.wasGranted(0, "a")).isTrue();
+    assertThat(state.wasGranted(0, "b")).isFalse();
+  }
+
+  @Test
+  void anImportOfOffsetsOrATombstoneLocksNothing() throws Exception {
+    apply(state.redriven(0, List.of(), "a group").value(), NOW);
+    state.apply(offset++, NOW, null);
+
+    assertThat(state.holder(0)).isNull();
+  }
+
+  @Test
+  void containsNoOffsetOutsideItsRange() {
+    state.add(0, 0, 4_999_999_998L);
+    assertThat(state.contains(0, 5_000_000_000L)).isFalse();
+
+    state.add(0, 0, 9_000_000_000L);
+
+    assertThat(state.contains(0, 4_999_999_999L)).isFalse();
+    assertThat(state.contains(0, 5_000_000_000L)).isTrue();
+    assertThat(state.contains(0, 5_000_000_009L)).isTrue();
+    assertThat(state.contains(0, 5_000_000_010L)).isFalse();
+    assertThat(state.contains(0, 5_000_000_000L + (1L << 32))).isFalse();
+  }
+
   private void apply(String value, long timestamp) throws BrokerException {
     state.apply(offset++, timestamp, value.getBytes(UTF_8));
   }

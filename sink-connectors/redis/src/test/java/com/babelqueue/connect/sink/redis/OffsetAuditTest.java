@@ -1,0 +1,130 @@
+package com.babelqueue.connect.sink.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.contract.SendProbe;
+import com.babelqueue.connect.harness.SharedKafka;
+import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Which records an exactly-once sink sends again after Redis has lost confirmed messages. */
+class OffsetAuditTest {
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+  private static RedisTestBroker broker;
+
+  private final String connector = "bridge-" + UUID.randomUUID();
+
+  @BeforeAll
+  static void start() {
+    broker = RedisTestBroker.start();
+    SharedKafka.ensureTopic(ORDERS.topic());
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  @Test
+  void rewindsNothingWhileRedisHasAllThatItConfirmed() throws Exception {
+    try (OpenSender task = owner()) {
+      send(task, "a", 0, 1);
+      task.reopen();
+
+      assertThat(task.losses().findLost()).isEmpty();
+    }
+  }
+
+  @Test
+  void rewindsToTheFirstRecordThatAnyQueueHasLost() throws Exception {
+    try (OpenSender task = owner()) {
+      send(task, "a", 0, 1, 2);
+      send(task, "b", 3, 4);
+      rollBack("a", 0);
+      rollBack("b", 3);
+      task.reopen();
+
+      assertThat(task.losses().findLost()).isEqualTo(Map.of(ORDERS, 1L));
+    }
+  }
+
+  @Test
+  void rewindsAllOfANewQueueWhoseOffsetsAreGone() throws Exception {
+    try (OpenSender task = owner()) {
+      send(task, "a", 5, 6);
+      broker.client().del(offsetsOf("a"));
+      task.reopen();
+
+      assertThat(task.losses().findLost()).isEqualTo(Map.of(ORDERS, 5L));
+    }
+  }
+
+  @Test
+  void theNextOwnerFindsALossByTheCommittedCheckpoint() throws Exception {
+    try (OpenSender first = owner()) {
+      send(first, "a", 0, 1, 2);
+      String checkpoint = first.losses().checkpoint(ORDERS);
+      SharedKafka.commit("connect-" + connector, ORDERS.topic(), 3, checkpoint);
+    }
+    rollBack("a", 1);
+
+    try (OpenSender next = owner()) {
+      assertThat(next.losses().findLost()).isEqualTo(Map.of(ORDERS, 2L));
+    }
+  }
+
+  /** Offset 0 is the lowest that Redis can confirm. */
+  @Test
+  void pushesNothingPastALostFirstRecord() throws Exception {
+    try (OpenSender task = owner()) {
+      send(task, "a", 0);
+      broker.client().del(offsetsOf("a"));
+
+      assertThatThrownBy(() -> send(task, "a", 1)).isInstanceOf(BrokerException.class);
+      assertThat(broker.client().exists(offsetsOf("a"))).isFalse();
+    }
+  }
+
+  private OpenSender owner() throws BrokerException {
+    OpenSender task =
+        OpenSender.of(
+            broker,
+            OpenSender.ANY_LIST,
+            "name",
+            connector,
+            "delivery.guarantee",
+            "exactly-once",
+            "kafka.bootstrap.servers",
+            SharedKafka.get().bootstrapServers());
+    task.losses().assigned(List.of(ORDERS));
+    return task;
+  }
+
+  private static void send(OpenSender task, String queue, int... offsets) throws Exception {
+    task.send(
+        IntStream.of(offsets)
+            .mapToObj(offset -> OpenSender.probe(queue, offset).at(ORDERS.topic(), offset))
+            .toArray(SendProbe[]::new));
+  }
+
+  /** Sets a queue's stored offset back, as a failover to a replica that lags does. */
+  private void rollBack(String queue, long offset) {
+    for (String partition : broker.client().hkeys(offsetsOf(queue))) {
+      broker.client().hset(offsetsOf(queue), partition, Long.toString(offset));
+    }
+  }
+
+  private String offsetsOf(String queue) {
+    return "{" + queue + "}:kafka-offsets:" + connector;
+  }
+}

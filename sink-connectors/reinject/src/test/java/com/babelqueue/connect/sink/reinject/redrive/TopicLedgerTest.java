@@ -1,0 +1,143 @@
+package com.babelqueue.connect.sink.reinject.redrive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.kafka.KafkaWriter;
+import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.SharedKafka;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What redrives learn of each other through the ledger topic, on Kafka without a worker. */
+class TopicLedgerTest {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  /** Keeps locks from expiring. */
+  private static final Clock STOPPED_CLOCK = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
+
+  private final String topic = "dlq-" + UUID.randomUUID();
+  private final String group = "redrive-of-" + topic;
+  private final List<TopicLedger> opened = new ArrayList<>();
+
+  private KafkaAdmin admin;
+  private KafkaWriter writer;
+
+  @BeforeEach
+  void connect() throws BrokerException {
+    ConfigDef definition = new ConfigDef();
+    KafkaSettings.addTo(new ConfigSection(definition, "Kafka"), "", "of the test");
+    Map<String, String> address = Map.of(KafkaSettings.BOOTSTRAP_SERVERS, SharedKafka.get().bootstrapServers());
+    KafkaSettings settings = new KafkaSettings(new AbstractConfig(definition, address, false));
+    admin = KafkaAdmin.open(settings, "test", LIMIT);
+    writer = KafkaWriter.open(settings, "test");
+  }
+
+  @AfterEach
+  void disconnect() {
+    opened.forEach(TopicLedger::close);
+    writer.close();
+    admin.close();
+  }
+
+  @Test
+  void otherRedrivesWaitForTheLockAndThenSkipExactlyWhatWasRecorded() throws Exception {
+    TopicLedger first = read();
+    TopicLedger concurrent = read();
+    assertThat(first.tryLock(0)).isTrue();
+    assertThat(concurrent.tryLock(0)).as("before it has read the lock").isFalse();
+    assertThat(concurrent.tryLock(0)).as("after it has read the lock").isFalse();
+
+    first.recordAndUnlock(0, List.of(1L, 2L, 5L));
+
+    assertThat(redriven(first)).containsExactly(1L, 2L, 5L);
+    Await.until("the other redrive has the lock", LIMIT, () -> concurrent.tryLock(0));
+    assertThat(redriven(concurrent)).containsExactly(1L, 2L, 5L);
+    assertThat(redriven(read())).containsExactly(1L, 2L, 5L);
+  }
+
+  @Test
+  void repeatsAnEntryAfterAnOutageAndReportsARefusal() throws Exception {
+    Queue<BrokerException> failures = new ArrayDeque<>();
+    TopicLedger ledger =
+        read(
+            (record, result) -> {
+              if (failures.isEmpty()) {
+                writer.write(record, result);
+              } else {
+                result.accept(failures.remove());
+              }
+            });
+    assertThat(ledger.tryLock(0)).isTrue();
+
+    BrokerException refusal = BrokerException.misconfigured("ledger", "denied", null);
+    failures.add(refusal);
+    assertThatThrownBy(() -> ledger.recordAndUnlock(0, List.of(1L))).isSameAs(refusal);
+    failures.add(BrokerException.outage("no leader", null));
+    ledger.recordAndUnlock(0, List.of(2L));
+
+    assertThat(redriven(read())).containsExactly(2L);
+  }
+
+  /** Each record before such an offset was either redriven or copied to the topic's end. */
+  @Test
+  void importsTheOffsetsOfAConnectorThatHadNoLedger() throws Exception {
+    SharedKafka.commit(group, topic, 3, "1.0.0");
+    TopicLedger dryRun = read();
+    assertThat(dryRun.takeOver(group, false)).isTrue();
+    assertThat(redriven(dryRun)).containsExactly(0L, 1L, 2L);
+    TopicLedger ledger = read();
+    assertThat(redriven(ledger)).as("after a dry run").isEmpty();
+
+    assertThat(ledger.takeOver(group, true)).isTrue();
+
+    assertThat(redriven(read())).containsExactly(0L, 1L, 2L);
+    assertThat(ledger.takeOver(group, true)).as("again").isFalse();
+  }
+
+  @Test
+  void importsNoOffsetOfAnotherTopicOrOfAnOperatorOrOfAConnectorWithALedger() throws Exception {
+    SharedKafka.commit(group, "other-" + topic, 3, "1.0.0");
+    TopicLedger ledger = read();
+
+    for (String metadata : List.of("", TopicLedger.OFFSET_METADATA)) {
+      SharedKafka.commit(group, topic, 3, metadata);
+      assertThat(ledger.takeOver(group, true)).isFalse();
+    }
+    assertThat(redriven(ledger)).isEmpty();
+  }
+
+  private TopicLedger read() throws Exception {
+    return read(writer::write);
+  }
+
+  private TopicLedger read(RecordWriter through) throws Exception {
+    TopicRange tenLetters = new TopicRange(topic, "id", List.of(0L), List.of(10L));
+    TopicLedger ledger = TopicLedger.read(admin, through, tenLetters, STOPPED_CLOCK);
+    opened.add(ledger);
+    return ledger;
+  }
+
+  private static List<Long> redriven(Ledger ledger) {
+    return LongStream.range(0, 10).filter(offset -> ledger.contains(0, offset)).boxed().toList();
+  }
+}
