@@ -44,6 +44,11 @@ public final class TestSourceConfig extends SourceConfig {
   }
 
   @Override
+  public boolean mayLoseAcknowledgements() {
+    return !originals().containsKey("scripted.keeps.acknowledgements");
+  }
+
+  @Override
   public String queuesSetting() {
     return "scripted.queues";
   }

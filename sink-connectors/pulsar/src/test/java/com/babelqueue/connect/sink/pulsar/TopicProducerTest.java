@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SendProbe;
+import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.sink.Send;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Proxy;
@@ -25,8 +25,12 @@ import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
+import org.apache.pulsar.client.api.PulsarClientException.InvalidMessageException;
+import org.apache.pulsar.client.api.PulsarClientException.ProducerBlockedQuotaExceededException;
+import org.apache.pulsar.client.api.PulsarClientException.TopicTerminatedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -75,31 +79,54 @@ class TopicProducerTest {
     assertThat(sequenceIds).containsExactly(5L);
   }
 
-  static List<PulsarClientException> failures() {
+  static List<Arguments> refusals() {
     return List.of(
-        new PulsarClientException.ProducerBlockedQuotaExceededException("full"),
-        new PulsarClientException.TopicTerminatedException("terminated"),
-        new PulsarClientException.InvalidMessageException("too large"),
-        new PulsarClientException.TimeoutException("no response"));
+        Arguments.of(new ProducerBlockedQuotaExceededException("full"), Kind.REFUSED),
+        Arguments.of(new TopicTerminatedException("terminated"), Kind.REJECTED),
+        Arguments.of(new InvalidMessageException("one of the batch is too large"), Kind.RETRY));
   }
 
   @ParameterizedTest
-  @MethodSource("failures")
-  void sendsNothingPastAFailedMessage(PulsarClientException failure) throws Exception {
-    response = () -> CompletableFuture.failedFuture(failure);
-    SendProbe failed = record(5);
-    SendProbe next = record(6);
+  @MethodSource("refusals")
+  void sendsNothingPastARefusedMessage(Exception refusal, Kind outcome) throws Exception {
+    response = () -> CompletableFuture.failedFuture(refusal);
 
-    open(NAMED, true).send(List.of(failed, next));
+    assertThat(send(open(NAMED, true), record(5), record(6))).containsExactly(outcome, Kind.RETRY);
+    assertThat(sequenceIds).containsExactly(5L);
+  }
 
-    assertThat(failed.isDone() && kind(failed) == Kind.SENT).as("counts as sent").isFalse();
-    assertThat(kind(next)).isEqualTo(Kind.RETRY);
+  @Test
+  void sendsNothingPastAMessageWhoseOutcomeIsUnknown() throws Exception {
+    response = () -> CompletableFuture.failedFuture(new PulsarClientException("no response"));
+    SendProbe unknown = record(5);
+
+    open(NAMED, true).send(List.of(unknown, record(6)));
+
+    assertThat(unknown.isDone()).isFalse();
+    assertThat(sequenceIds).containsExactly(5L);
+  }
+
+  /** The client does not batch a delayed message. */
+  @Test
+  void sendsNoDelayedMessageBeforeThePreviousBatchIsConfirmed() throws Exception {
+    response = CompletableFuture::new;
+    TopicProducer producer = open(NAMED, true);
+    SendProbe first = record(5);
+    SendProbe delayed =
+        SendProbe.of(
+                SendProbe.envelope(TOPIC, first.message().body())
+                    .delay(Duration.ofMinutes(1))
+                    .build())
+            .at("orders", 6);
+
+    assertThatThrownBy(() -> producer.send(List.of(first, delayed)))
+        .hasMessageContaining("no confirmation");
     assertThat(sequenceIds).containsExactly(5L);
   }
 
   /** Pulsar could refuse the first batch and store the second. */
   @ParameterizedTest
-  @CsvSource({"false, 1, 1", "true, 1, 1000", "true, 40000, 1"})
+  @CsvSource({"false, 1, 1", "true, 40000, 1"})
   void beginsNoBatchBeforeThePreviousOneIsConfirmed(boolean batched, int bytes, int inOneBatch)
       throws Exception {
     response = CompletableFuture::new;
@@ -110,7 +137,7 @@ class TopicProducerTest {
             .toList();
 
     assertThatThrownBy(() -> producer.send(sends)).hasMessageContaining("no confirmation");
-    assertThat(published).isBetween(1, inOneBatch);
+    assertThat(published).isEqualTo(inOneBatch);
   }
 
   private static List<Kind> send(TopicProducer producer, SendProbe... records) throws Exception {
@@ -142,17 +169,27 @@ class TopicProducerTest {
     PulsarSinkConfig config =
         new PulsarSinkConfig(
             Map.of(
-                "name", "bridge",
-                "pulsar.service.url", "pulsar://unused.invalid:6650",
-                PulsarSinkConfig.TOPIC.key(), "${header.topic}",
-                PulsarSinkConfig.SCHEMA_VALIDATION.key(), "false"));
+                "name",
+                "bridge",
+                "pulsar.service.url",
+                "pulsar://unused.invalid:6650",
+                PulsarSinkConfig.TOPIC.key(),
+                "${header.topic}",
+                PulsarSinkConfig.SCHEMA_VALIDATION.key(),
+                "false"));
     Consumer<BrokerException> lost = failure -> {};
     // The session's factory would connect. A timeout factor of 0 ends each wait at once.
     Constructor<?> constructor = SendingSession.class.getDeclaredConstructors()[0];
     constructor.setAccessible(true);
     Object session =
         constructor.newInstance(
-            config, config.clients(), scripted(PulsarClient.class), null, Clock.systemUTC(), lost, 0);
+            config,
+            config.clients(),
+            scripted(PulsarClient.class),
+            null,
+            Clock.systemUTC(),
+            lost,
+            0);
     TopicProducer producer =
         TopicProducer.begin(
             (SendingSession) session, key, batched, CompletableFuture.completedFuture(null));

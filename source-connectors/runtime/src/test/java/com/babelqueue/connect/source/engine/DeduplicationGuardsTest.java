@@ -52,6 +52,20 @@ class DeduplicationGuardsTest {
   }
 
   @Test
+  void aGroupKeepsItsMessagesWhileItsReplayWaitsASecondTime() throws Exception {
+    List<NativeHeader> replay = List.of(new NativeHeader("bq-replay-bypass", "1"));
+    broker.send(identified("A", 1));
+    broker.sendOdd(identified("A", 2), reading -> reading.headers(replay));
+    broker.sendOdd(identified("A", 3), reading -> reading.headers(replay).orderedGroup("g"));
+    broker.sendOdd(identified("B", 4), reading -> reading.orderedGroup("g"));
+
+    walk.acknowledge(walk.poll());
+    walk.acknowledge(walk.poll());
+
+    assertThat(bodies(walk.poll())).containsExactly(identified("A", 3), identified("B", 4));
+  }
+
+  @Test
   void aGroupThatWaitedOnALostConnectionIsWrittenOnce() throws Exception {
     List<SourceRecord> first = pollWithAWaitingGroup();
     broker.loseSession();

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * A copy arrives while the stored offset lists its original. If the original left the queue and
- * the worker crashed, the next task would skip the copy, so the original's acknowledgement waits.
+ * A copy arrives while the stored offset lists its original. If the original left the queue and the
+ * worker crashed, the next task would skip the copy, so the original's acknowledgement waits.
  */
 class LateCopyTest extends SkipRulesFixture {
   private static final QueueMessage A = withId("a");

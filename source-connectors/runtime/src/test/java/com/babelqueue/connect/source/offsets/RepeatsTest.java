@@ -109,7 +109,8 @@ class RepeatsTest extends SkipRulesFixture {
   @ParameterizedTest
   @CsvSource({"7, false", "8, true"})
   void inABacklogMessagesWithoutIdsCountAsUniqueFromTheEighthOn(int received, boolean skipped) {
-    List<Received> sample = Stream.of(many(received, QueueMessage::withoutId)).map(this::poll).toList();
+    List<Received> sample =
+        Stream.of(many(received, QueueMessage::withoutId)).map(this::poll).toList();
     assertThat(task.needsSample()).as("waits for more").isEqualTo(!skipped);
     task.sampleTaken(false);
     assertThat(task.needsSample()).as("waits again").isFalse();

@@ -294,6 +294,27 @@ class SkipAfterCrashTest extends SkipRulesFixture {
   }
 
   @Test
+  void ignoresAnOffsetThatIsOverTwoWeeksOld() {
+    write(withId("a"));
+    pass(Duration.ofDays(15));
+    crash();
+
+    assertWrites(withId("a").flagged());
+  }
+
+  /** A busy queue's offsets also list settled messages, in case the broker crashes too. */
+  @Test
+  void aCorrectionRemovesTheSettledMessagesOfABusyQueue() {
+    settle(many(600, QueueMessage::withId));
+    settle(withId("last"));
+
+    correctOffset();
+    crash();
+
+    assertWrites(withId("m599").flagged());
+  }
+
+  @Test
   void waitsTwoWeeksForARedeliveryWithATimestamp() {
     write(withTimestamp("a"));
     crash();
@@ -316,6 +337,9 @@ class SkipAfterCrashTest extends SkipRulesFixture {
     assertThat(waitsForNext(delivery(2, "a"))).as("second delivery").isFalse();
     assertThat(waitsForNext(delivery(3, "b"))).as("last of the offset").isFalse();
     assertThat(waitsForNext(delivery(3, "other"))).as("not listed").isFalse();
+    assertThat(waitsForNext(withId("a").and("#3", reading -> reading.deliveryCount(3))))
+        .as("unflagged")
+        .isFalse();
   }
 
   @Test

@@ -231,7 +231,9 @@ class SkipAfterReconnectTest extends SkipRulesFixture {
     assertWrites(withId("old").flagged());
   }
 
-  /** A half-open connection is noticed late, and the broker may have crashed when it went silent. */
+  /**
+   * A half-open connection is noticed late, and the broker may have crashed when it went silent.
+   */
   @Test
   void skipsTheLastSettledMessagesHoweverLateAFailureIsNoticed() {
     settle(withId("a"));
@@ -240,6 +242,19 @@ class SkipAfterReconnectTest extends SkipRulesFixture {
     loseConnection();
 
     assertSkips(withId("a").flagged());
+  }
+
+  @Test
+  void onABusyQueueDoubtsTheAcknowledgementsOfTheLastTenSeconds() {
+    settle(withId("old"));
+    pass(Duration.ofSeconds(8));
+    settle(withId("recent"));
+    pass(Duration.ofSeconds(8));
+    settle(many(5_000, QueueMessage::withId));
+    loseConnection();
+
+    assertSkips(withId("recent").flagged());
+    assertWrites(withId("old").flagged());
   }
 
   @Test

@@ -135,6 +135,17 @@ class SkipByBrokerIdTest extends SkipRulesFixture {
     assertWrites(numbered("m0"));
   }
 
+  /** A message whose lock expired may be delivered again while its acknowledgement is in flight. */
+  @Test
+  void remembersAHundredMoreThanTheLimitWhereABrokerForgetsNothing() {
+    configure("scripted.keeps.acknowledgements", "true");
+    configure("max.in.flight.messages", "10");
+    settle(many(111, QueueMessage::numbered));
+
+    assertSkips(numbered("m1"));
+    assertWrites(numbered("m0"));
+  }
+
   @Test
   void skipsSettledMessagesAfterACrashOfBrokerAndWorker() {
     settle(numbered("1"));
@@ -146,14 +157,19 @@ class SkipByBrokerIdTest extends SkipRulesFixture {
     assertSkips(numbered("1"));
   }
 
-  /** Release 1.0.0 stored an Artemis message's id and timestamp as if the broker had chosen them. */
+  /**
+   * Release 1.0.0 stored an Artemis message's id and timestamp as if the broker had chosen them.
+   */
   @Test
   void skipsOneFlaggedRedeliveryThatTheFirstReleaseListedByItsSendersId() {
     write(withoutId("a").and("as 1.0.0 knew it", reading -> reading.identity("a@1")));
     crash();
 
-    assertWrites(withTimestamp("a"));
-    assertSkips(withTimestamp("a").flagged());
+    assertWrites(withTimestamp("a"), withTimestamp("other").flagged());
+    Received again = receive(withTimestamp("a").flagged());
+    assertThat(again.skipped).isTrue();
+    assertWrites(withTimestamp("a").flagged());
+    confirm(again);
     assertWrites(withTimestamp("a").flagged());
   }
 

@@ -44,10 +44,14 @@ abstract class SkipRulesFixture {
   // Each test has a connector of its own, since the JVM remembers clean stops by that name.
   private final Map<String, String> settings =
       TestSourceConfig.settings(
-          "name", UUID.randomUUID().toString(),
-          "scripted.queues", QUEUE,
-          "transaction.boundary", "connector",
-          "identical.messages", "may-lose");
+          "name",
+          UUID.randomUUID().toString(),
+          "scripted.queues",
+          QUEUE,
+          "transaction.boundary",
+          "connector",
+          "identical.messages",
+          "may-lose");
 
   ExactlyOnceTracking task = start();
 

@@ -46,7 +46,8 @@ class TopicLedgerTest {
   void connect() throws BrokerException {
     ConfigDef definition = new ConfigDef();
     KafkaSettings.addTo(new ConfigSection(definition, "Kafka"), "", "of the test");
-    Map<String, String> address = Map.of(KafkaSettings.BOOTSTRAP_SERVERS, SharedKafka.get().bootstrapServers());
+    Map<String, String> address =
+        Map.of(KafkaSettings.BOOTSTRAP_SERVERS, SharedKafka.get().bootstrapServers());
     KafkaSettings settings = new KafkaSettings(new AbstractConfig(definition, address, false));
     admin = KafkaAdmin.open(settings, "test", LIMIT);
     writer = KafkaWriter.open(settings, "test");
