@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +75,38 @@ class TopicLedgerTest {
     Await.until("the other redrive has the lock", LIMIT, () -> concurrent.tryLock(0));
     assertThat(redriven(concurrent)).containsExactly(1L, 2L, 5L);
     assertThat(redriven(read())).containsExactly(1L, 2L, 5L);
+  }
+
+  /** Retention would delete entries, and their dead letters would be redriven again. */
+  @Test
+  void createsACompactedTopic() throws Exception {
+    read().prepare();
+
+    String name = TopicLedger.topicOf(topic);
+    assertThat(admin.topicSettings(List.of(name)).get(name))
+        .containsEntry("cleanup.policy", "compact");
+  }
+
+  @Test
+  void readsALedgerThatTakesSeveralPolls() throws Exception {
+    TopicLedger ledger = read();
+    ledger.prepare();
+    for (int i = 0; i < 2_500; i++) {
+      byte[] key = {(byte) i};
+      writer.write(new ProducerRecord<>(TopicLedger.topicOf(topic), 0, key, key), failure -> {});
+    }
+
+    assertThat(ledger.tryLock(0)).isTrue();
+    ledger.recordAndUnlock(0, List.of(7L));
+
+    assertThat(redriven(read())).containsExactly(7L);
+  }
+
+  /** Without topic ids, such topics would skip each other's offsets unless they use their names. */
+  @Test
+  void onlyTopicsWithShortenedNamesMayShareALedger() {
+    assertThat(TopicLedger.mayBeShared("x".repeat(239))).isTrue();
+    assertThat(TopicLedger.mayBeShared("x".repeat(238))).isFalse();
   }
 
   @Test
