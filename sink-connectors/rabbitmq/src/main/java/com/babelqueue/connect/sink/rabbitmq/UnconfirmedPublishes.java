@@ -203,6 +203,10 @@ final class UnconfirmedPublishes {
       }
       if (route.mayBeDropped()) {
         send.unrouted();
+      } else if (route.exchange().isEmpty()
+          && route.routingKey().startsWith(RabbitMqSinkConfig.SERVER_NAMED)) {
+        // A server-named queue never returns, so waiting would only hold up the partition.
+        send.rejected("no_route", returned + ": " + route.describe());
       } else {
         String remedy =
             route.exchange().isEmpty()

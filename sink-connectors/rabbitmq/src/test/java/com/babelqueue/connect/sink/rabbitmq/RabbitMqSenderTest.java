@@ -343,7 +343,8 @@ class RabbitMqSenderTest extends SenderFixture {
 
     send(reply, late);
 
-    assertThat(kinds(List.of(reply, late))).containsExactly(Kind.SENT, Kind.UNROUTABLE);
+    assertThat(kinds(List.of(reply, late))).containsExactly(Kind.SENT, Kind.REJECTED);
+    assertThat(outcome(late).reason()).isEqualTo("no_route");
     assertThat(channel.basicGet(replies, true).getBody())
         .asString(UTF_8)
         .isEqualTo(Envelopes.of(1));
