@@ -41,6 +41,11 @@ final class SqsSettlement implements AutoCloseable {
   /** The longest pause before a throttled call is repeated. */
   private static final long THROTTLED_MILLIS = 250;
 
+  /**
+   * The most attempts for an entry with an {@link #INTERNAL} fault, since each call costs money.
+   */
+  private static final int INTERNAL_ATTEMPTS = 3;
+
   /** The codes with which SQS reports a fault of its own for one entry. */
   private static final Set<String> INTERNAL =
       Set.of("InternalError", "InternalFailure", "ServiceUnavailable");
@@ -172,10 +177,11 @@ final class SqsSettlement implements AutoCloseable {
     long end = System.nanoTime() + timeout.toNanos();
     List<Unsettled> unsettled = new ArrayList<>();
     List<Delivery> next = batch;
-    while (true) {
+    for (int attempts = 1; ; attempts++) {
       List<Delivery> again = new ArrayList<>();
       for (Unsettled entry : attempt(next, verb, call)) {
-        if ((SqsFailures.isThrottling(entry.reason()) || INTERNAL.contains(entry.reason()))
+        if ((SqsFailures.isThrottling(entry.reason())
+                || (attempts < INTERNAL_ATTEMPTS && INTERNAL.contains(entry.reason())))
             && System.nanoTime() - end < 0) {
           again.add(entry.delivery());
         } else {

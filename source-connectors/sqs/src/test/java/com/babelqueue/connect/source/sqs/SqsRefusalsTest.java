@@ -118,22 +118,29 @@ class SqsRefusalsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "InternalError, 0",
-    "InternalFailure, 0",
-    "ServiceUnavailable, 0",
-    "ReceiptHandleIsInvalid, 1"
+    "InternalError, 1, 0",
+    "InternalError, 2, 0",
+    "InternalError, 3, 1",
+    "InternalFailure, 1, 0",
+    "ServiceUnavailable, 1, 0",
+    "ReceiptHandleIsInvalid, 1, 1"
   })
-  void repeatsTheEntryOfADeleteThatFailedInsideSqs(String code, int left) throws Exception {
-    broker.createQueue(code, 600);
-    broker.send(code, OpenReceiver.bodies(3));
+  void repeatsTheEntryOfADeleteThatFailedInsideSqs(String code, int failures, int left)
+      throws Exception {
+    String queue = code + failures;
+    broker.createQueue(queue, 600);
+    broker.send(queue, OpenReceiver.bodies(3));
     try (OpenReceiver receiver =
         OpenReceiver.of(
-            broker, code, "sqs.endpoint", gateway.endpoint(), "sqs.request.timeout.ms", "60000")) {
+            broker, queue, "sqs.endpoint", gateway.endpoint(), "sqs.request.timeout.ms", "60000")) {
       List<Delivery> received = receiver.receiveAll(3);
-      gateway.refuseEntry(Receipt.of(received.get(1)).handle(), false, code);
+      // Each refusal needs a text of its own.
+      for (int i = 0; i < failures; i++) {
+        gateway.refuseEntry(Receipt.of(received.get(1)).handle().substring(i), false, code);
+      }
 
       assertThat(receiver.get().accept(received)).hasSize(left);
-      assertThat(broker.unsettled(code)).isEqualTo(left);
+      assertThat(broker.unsettled(queue)).isEqualTo(left);
     }
   }
 
