@@ -9,12 +9,19 @@ import com.rabbitmq.client.Channel;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.BeforeAll;
 
 /** The promises of every source, with a real RabbitMQ. */
 class RabbitMqSourceContractIT extends SourceContract {
   @Override
   protected TestBroker startBroker() throws Exception {
     return SharedRabbitMq.get();
+  }
+
+  /** A wildcard would find the queue that an earlier class has left on the shared server. */
+  @BeforeAll
+  static void deleteLeftOverMatch() throws Exception {
+    SharedRabbitMq.get().breakQueue("orders-2");
   }
 
   @Override
