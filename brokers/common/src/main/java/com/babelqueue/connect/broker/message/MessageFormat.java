@@ -72,7 +72,7 @@ public enum MessageFormat {
 
   private @Nullable String faultOf(String variable) {
     if (variable.startsWith(MessageProperty.VARIABLE)
-        && MessageProperty.withKey(variable.substring(MessageProperty.VARIABLE.length())) == null) {
+        && MessageProperty.withVariable(variable) == null) {
       return " is not a message property; use one of " + MessageProperty.keys();
     }
     if (variable.startsWith(BodyPath.VARIABLE) && BodyPath.of(variable).steps().contains("")) {

@@ -87,6 +87,11 @@ public enum MessageProperty {
     return BY_KEY.get(key);
   }
 
+  /** Returns the property that a template's {@link #VARIABLE} names; null if there is none. */
+  public static @Nullable MessageProperty withVariable(String variable) {
+    return withKey(variable.substring(VARIABLE.length()));
+  }
+
   /** Returns the property with this {@link #header}; null if there is none. */
   public static @Nullable MessageProperty withHeader(String name) {
     return name.startsWith(HEADER_PREFIX) ? BY_HEADER.get(name) : null;

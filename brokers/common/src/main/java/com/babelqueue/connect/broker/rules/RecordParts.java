@@ -59,8 +59,7 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
   }
 
   private static Optional<MessageProperty> propertyOf(String variable) {
-    return Optional.ofNullable(
-        MessageProperty.withKey(variable.substring(MessageProperty.VARIABLE.length())));
+    return Optional.ofNullable(MessageProperty.withVariable(variable));
   }
 
   Optional<Finding> whyNoHeader(String name) {

@@ -44,8 +44,7 @@ record RecordVariables(
       return BodyPath.of(variable).textIn(body);
     }
     if (variable.startsWith(MessageProperty.VARIABLE)) {
-      MessageProperty property =
-          MessageProperty.withKey(variable.substring(MessageProperty.VARIABLE.length()));
+      MessageProperty property = MessageProperty.withVariable(variable);
       return property == null ? null : property(property);
     }
     return header(variable.substring(TemplateVariables.HEADER.length()));

@@ -220,17 +220,18 @@ final class ChannelSession implements PushReceiver.Session {
       return false;
     }
     try {
-      return channels.mayCount(queues.get(0))
-          && counts(queues.get(0))
-              .map(counts -> counts.messages() == 0 && counts.consumers() > 0)
-              .orElse(false);
+      return counts(queues.get(0))
+          .map(counts -> counts.messages() == 0 && counts.consumers() > 0)
+          .orElse(false);
     } catch (IOException | ShutdownSignalException e) {
       throw failures.receiving("cannot count the messages of queue " + queues.get(0), e);
     }
   }
 
   private Optional<QueueCounts> counts(String queue) throws IOException {
-    return QueueCounts.of(channels.of(queue), queue, System::nanoTime);
+    return channels.mayCount(queue)
+        ? QueueCounts.of(channels.of(queue), queue, System::nanoTime)
+        : Optional.empty();
   }
 
   /**
@@ -247,8 +248,7 @@ final class ChannelSession implements PushReceiver.Session {
         while (System.nanoTime() - end < 0
             && queues.contains(queue)
             && !consumers.mustOverlap(queue)
-            && (!channels.mayCount(queue)
-                || counts(queue).map(counts -> counts.consumers() > 0).orElse(true))) {
+            && counts(queue).map(counts -> counts.consumers() > 0).orElse(true)) {
           buffer.await(REQUEUE_CHECK);
         }
       } catch (IOException | ShutdownSignalException e) {

@@ -81,8 +81,7 @@ final class TopicChoice {
       return BodyPath.of(variable).textIn(message.delivery().body());
     }
     if (variable.startsWith(MessageProperty.VARIABLE)) {
-      MessageProperty property =
-          MessageProperty.withKey(variable.substring(MessageProperty.VARIABLE.length()));
+      MessageProperty property = MessageProperty.withVariable(variable);
       return property == null ? null : message.property(property);
     }
     return message.header(variable.substring(SourceConfig.VARIABLE_HEADER.length()));
