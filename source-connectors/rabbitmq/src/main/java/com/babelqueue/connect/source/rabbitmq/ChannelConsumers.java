@@ -151,6 +151,14 @@ final class ChannelConsumers {
     return inspected.of(queue).mayAutoDelete() && channels.haveSpareConsumer();
   }
 
+  /**
+   * Whether a consumer without credit must cover this consumer's replacement; see {@link #cancel}.
+   */
+  private boolean needsBridge(Running old) {
+    return mustOverlap(old.queue())
+        && QueueProperties.isVersion3(old.consumer.getChannel().getConnection());
+  }
+
   /** Whether the queue has a consumer whose window is not filled by unsettled messages. */
   boolean hasCredit(String queue) {
     Running consumer = running.get(queue);
@@ -173,6 +181,7 @@ final class ChannelConsumers {
   void adjust(boolean mayStart) throws BrokerException, InterruptedException {
     reportStarved();
     List<Grant<String>> together = new ArrayList<>();
+    Map<Integer, List<Running>> bridged = new HashMap<>();
     for (Grant<String> grant : credit.due(orphans, System.nanoTime())) {
       Running old = running.get(grant.queue());
       Running active = old == null || old.placeholder ? null : old;
@@ -188,9 +197,15 @@ final class ChannelConsumers {
         start(List.of(grant));
       } else if (old.placeholder && (grant.window() == 1 || old.consumer.isParked())) {
         granted(old);
+      } else if (needsBridge(old) && !credit.takesTurns()) {
+        // A bridge takes four round trips, so the channels build theirs in parallel.
+        bridged.computeIfAbsent(grant.window(), window -> new ArrayList<>()).add(old);
       } else {
         replace(List.of(old), grant.window());
       }
+    }
+    for (Map.Entry<Integer, List<Running>> equal : bridged.entrySet()) {
+      replace(equal.getValue(), equal.getKey());
     }
     if (!together.isEmpty() && !buffer.hasRefused()) {
       start(together);
@@ -452,10 +467,7 @@ final class ChannelConsumers {
     Channel channel = active.consumer.getChannel();
     Running next = active.next;
     try {
-      Channel bridge =
-          next != null && QueueProperties.isVersion3(channel.getConnection())
-              ? channel.getConnection().createChannel()
-              : null;
+      Channel bridge = needsBridge(active) ? channel.getConnection().createChannel() : null;
       if (next != null && bridge != null) {
         bridge.basicConsume(active.queue(), false, NO_CREDIT, new DefaultConsumer(bridge));
         active.consumer.end();
