@@ -170,16 +170,16 @@ final class PulsarSession implements PushReceiver.Session {
         .forEach(grant -> credit.granted(grant.queue(), grant.window(), now));
     topics.keySet().stream()
         .skip(subscriptions.size())
-        .map(this::begin)
+        .map(topic -> begin(topic, null))
         .forEach(subscriptions::add);
   }
 
-  private TopicSubscription begin(String topic) {
+  private TopicSubscription begin(String topic, @Nullable String consumerName) {
     // Start a pattern with a prefetch window of one: each matching topic gets that window, and the
     // number of topics is not known yet.
     int window = config.pattern() == null ? credit.window(topic) : 1;
     ClientQueue queue = new ClientQueue(window, topics.getOrDefault(topic, 0));
-    return TopicSubscription.begin(client, config, wakeup, topic, queue, overflow);
+    return TopicSubscription.begin(client, config, wakeup, topic, queue, overflow, consumerName);
   }
 
   /**
@@ -215,7 +215,8 @@ final class PulsarSession implements PushReceiver.Session {
     old.leave();
     old.awaitLeft(clients);
     pins.free(clients, client);
-    subscriptions.set(subscriptions.indexOf(old), begin(old.name()));
+    subscriptions.set(
+        subscriptions.indexOf(old), begin(old.name(), old.consumer().getConsumerName()));
   }
 
   /** Begins a pause in which the consumers stay open. */

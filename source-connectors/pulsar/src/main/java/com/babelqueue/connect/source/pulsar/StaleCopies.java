@@ -46,6 +46,6 @@ final class StaleCopies {
    */
   boolean drops(Position position) {
     TopicSubscription subscription = acknowledgedOn.get(position.batch());
-    return subscription != null && subscription.hasFirstConnection();
+    return subscription != null && subscription.isOpenSince(0);
   }
 }

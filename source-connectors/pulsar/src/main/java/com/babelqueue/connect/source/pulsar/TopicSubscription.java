@@ -100,6 +100,8 @@ final class TopicSubscription {
    *
    * @param wakeup signalled when subscribing ends and when a requested message arrives
    * @param topic a topic, or the pattern if the settings have one
+   * @param consumerName that of the consumer to replace, since a Failover subscription chooses its
+   *     active consumer by name; null for a new one
    */
   static TopicSubscription begin(
       PulsarClient client,
@@ -107,7 +109,8 @@ final class TopicSubscription {
       WakeupSignal wakeup,
       String topic,
       ClientQueue queue,
-      OverflowInterceptor overflow) {
+      OverflowInterceptor overflow,
+      @Nullable String consumerName) {
     ConsumerBuilder<byte[]> builder =
         client
             .newConsumer()
@@ -129,6 +132,9 @@ final class TopicSubscription {
             .isAckReceiptEnabled(true)
             .negativeAckRedeliveryDelay(REDELIVERY_DELAY_MS, TimeUnit.MILLISECONDS);
     config.keys().decrypt(builder);
+    if (consumerName != null) {
+      builder.consumerName(consumerName);
+    }
     if (config.pattern() == null) {
       builder.topic(topic);
     } else {
@@ -344,13 +350,11 @@ final class TopicSubscription {
     return CompletableFuture.failedFuture(new PulsarClientException.NotConnectedException());
   }
 
-  /** Whether the consumer has never been closed or disconnected. Call only after {@link #await}. */
-  boolean hasFirstConnection() {
-    return isOpenSince(0);
-  }
-
-  /** Whether the consumer is open, and its last disconnect was at this time in ms. */
-  private boolean isOpenSince(long disconnect) {
+  /**
+   * Whether the consumer is open, and its last disconnect was at this time in ms; 0 for never. Call
+   * only after {@link #await}.
+   */
+  boolean isOpenSince(long disconnect) {
     return !left && consumer().getLastDisconnectedTimestamp() == disconnect;
   }
 

@@ -295,6 +295,25 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
     assertThat(consumerNames(first)).isEqualTo(before);
   }
 
+  /** The broker chooses the active consumer by name, so another name could favour a standby. */
+  @Test
+  void theConsumerThatReplacesAnOutdatedOneKeepsItsName() throws Exception {
+    open(Map.of("pulsar.subscription.type", "Failover"));
+    assertThat(receiveOnce(1)).isEmpty();
+    List<String> before = consumerNames(topic);
+    receiver.suspend();
+    broker.send(topic, numbers(1, 5));
+    Await.until(
+        "one is prefetched",
+        LIMIT,
+        () -> broker.admin().subscription(topic).path("msgOutCounter").asLong() > 0);
+    broker.admin().resetCursor(topic);
+    Await.until("the client is back", LIMIT, () -> !consumerNames(topic).isEmpty());
+
+    assertThat(receiveUpToNew("6")).isEqualTo(numbers(1, 6));
+    assertThat(consumerNames(topic)).isEqualTo(before);
+  }
+
   @Test
   void aResetAfterAClearedBacklogReplaysTheClearedMessages() throws Exception {
     open(Map.of("pulsar.subscription.type", "Failover"));

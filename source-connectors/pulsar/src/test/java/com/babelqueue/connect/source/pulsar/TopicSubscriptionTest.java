@@ -61,7 +61,8 @@ class TopicSubscriptionTest {
         wakeup,
         "orders",
         new ClientQueue(10, 0),
-        new OverflowInterceptor(new ByteBudget(1), new ChunkPins(config())));
+        new OverflowInterceptor(new ByteBudget(1), new ChunkPins(config())),
+        null);
   }
 
   private static Consumer<byte[]> consumer(CompletableFuture<Message<byte[]>> receiving) {

@@ -49,8 +49,12 @@ public final class ClientInternals {
 
   /** The consumers of a connection, by their ids. */
   ConcurrentLongHashMap<?> consumersOf(ClientCnx connection) {
+    return (ConcurrentLongHashMap<?>) read(consumers, connection);
+  }
+
+  private static Object read(Field field, Object owner) {
     try {
-      return (ConcurrentLongHashMap<?>) consumers.get(connection);
+      return Objects.requireNonNull(field.get(owner));
     } catch (ReflectiveOperationException e) {
       throw unsupported(e);
     }
@@ -70,14 +74,7 @@ public final class ClientInternals {
    */
   CompletableFuture<MessageId> acknowledgedUpTo(ConsumerImpl<?> consumer) {
     CompletableFuture<?> request = consumer.internalGetLastMessageIdAsync();
-    return request.thenApply(
-        response -> {
-          try {
-            return Objects.requireNonNull((MessageId) markDeletePosition.get(response));
-          } catch (ReflectiveOperationException e) {
-            throw unsupported(e);
-          }
-        });
+    return request.thenApply(response -> (MessageId) read(markDeletePosition, response));
   }
 
   private static IllegalStateException unsupported(ReflectiveOperationException cause) {
