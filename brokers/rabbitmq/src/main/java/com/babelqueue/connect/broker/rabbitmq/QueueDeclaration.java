@@ -86,17 +86,17 @@ public final class QueueDeclaration {
         .forEach((name, value) -> arguments.put(name, argument(String.valueOf(value).strip())));
   }
 
-  private QueueDeclaration(QueueDeclaration other, Mode mode) {
+  private QueueDeclaration(QueueDeclaration other, Mode mode, List<String> bindings) {
     this.mode = mode;
     this.type = other.type;
     this.durable = other.durable;
-    this.bindings = other.bindings;
+    this.bindings = bindings;
     this.arguments = other.arguments;
   }
 
   /** Returns a declaration that never creates the queue, but still adds the bindings. */
   public QueueDeclaration ofExisting() {
-    return declares() ? new QueueDeclaration(this, Mode.PASSIVE) : this;
+    return declares() ? new QueueDeclaration(this, Mode.PASSIVE, bindings) : this;
   }
 
   /** Adds the declaration's keys to a definition. */
@@ -182,7 +182,18 @@ public final class QueueDeclaration {
   public boolean apply(
       Channel channel, String queue, String queueSetting, RabbitMqFailures failures)
       throws BrokerException {
-    boolean allowed = declare(channel, queue, queueSetting, failures);
+    try {
+      switch (mode) {
+        case NONE -> {}
+        case PASSIVE -> channel.queueDeclarePassive(queue);
+        case ACTIVE -> channel.queueDeclare(queue, durable, false, false, arguments());
+      }
+    } catch (IOException | ShutdownSignalException e) {
+      if (mode == Mode.PASSIVE && bindings.isEmpty() && RabbitMqFailures.lacksPermission(e)) {
+        return false;
+      }
+      throw failures.queue(queue, queueSetting, e);
+    }
     for (String binding : bindings) {
       try {
         channel.queueBind(queue, exchange(binding), routingKey(binding));
@@ -190,7 +201,7 @@ public final class QueueDeclaration {
         throw failures.exchange(exchange(binding), BINDINGS.key(), e);
       }
     }
-    return allowed;
+    return true;
   }
 
   /** The same on a new channel, which a refusal or a forbidden check may close. */
@@ -204,24 +215,6 @@ public final class QueueDeclaration {
       return allowed;
     } catch (IOException | ShutdownSignalException e) {
       throw failures.inUse("cannot check queue " + queue, e);
-    }
-  }
-
-  private boolean declare(
-      Channel channel, String queue, String queueSetting, RabbitMqFailures failures)
-      throws BrokerException {
-    try {
-      switch (mode) {
-        case NONE -> {}
-        case PASSIVE -> channel.queueDeclarePassive(queue);
-        case ACTIVE -> channel.queueDeclare(queue, durable, false, false, arguments());
-      }
-      return true;
-    } catch (IOException | ShutdownSignalException e) {
-      if (mode == Mode.PASSIVE && RabbitMqFailures.lacksPermission(e)) {
-        return false;
-      }
-      throw failures.queue(queue, queueSetting, e);
     }
   }
 
@@ -245,15 +238,8 @@ public final class QueueDeclaration {
   public void probe(
       Connection connection, String queue, String queueSetting, RabbitMqFailures failures)
       throws BrokerException {
-    if (mode == Mode.ACTIVE && !exists(connection, queue, failures)) {
-      return;
-    }
-    try {
-      Channel channel = failures.channelOf(connection);
-      declare(channel, queue, queueSetting, failures);
-      channel.abort();
-    } catch (IOException | ShutdownSignalException e) {
-      throw failures.inUse("cannot check queue " + queue, e);
+    if (mode != Mode.ACTIVE || exists(connection, queue, failures)) {
+      new QueueDeclaration(this, mode, List.of()).apply(connection, queue, queueSetting, failures);
     }
   }
 

@@ -95,10 +95,12 @@ final class Topology {
   private void checkExchanges() throws BrokerException {
     String fixed = fixedDestination();
     if (fixed != null && config.toExchange()) {
-      checkExchange(fixed, RabbitMqSinkConfig.EXCHANGE.key());
+      QueueDeclaration.checkExchange(
+          connection, fixed, RabbitMqSinkConfig.EXCHANGE.key(), failures);
     }
     if (config.delayMode() == DelayMode.EXCHANGE) {
-      checkExchange(config.delayExchange(), RabbitMqSinkConfig.DELAY_EXCHANGE.key());
+      QueueDeclaration.checkExchange(
+          connection, config.delayExchange(), RabbitMqSinkConfig.DELAY_EXCHANGE.key(), failures);
       // The status command skips checking the exchange's type, since the broker logs that check as
       // an error.
       if (config.declaration().asks() && !ConnectionKeys.isStatusCheck(config)) {
@@ -147,7 +149,8 @@ final class Topology {
       return;
     }
     try {
-      checkExchange(exchange, RabbitMqSinkConfig.EXCHANGE.key());
+      QueueDeclaration.checkExchange(
+          connection, exchange, RabbitMqSinkConfig.EXCHANGE.key(), failures);
     } catch (BrokerException e) {
       known.remove("exchange " + exchange);
       throw blameDestination(e, RabbitMqSinkConfig.EXCHANGE.key(), NO_EXCHANGE);
@@ -286,10 +289,6 @@ final class Topology {
   /** Checks or declares a queue; returns false if the user may not check it. */
   private boolean applyDeclaration(String queue) throws BrokerException {
     return config.declaration().apply(connection, queue, RabbitMqSinkConfig.QUEUE.key(), failures);
-  }
-
-  private void checkExchange(String exchange, String setting) throws BrokerException {
-    QueueDeclaration.checkExchange(connection, exchange, setting, failures);
   }
 
   /**

@@ -59,6 +59,12 @@ final class ChannelSession implements PushReceiver.Session {
   private boolean drained;
 
   /**
+   * Whether the user may count the queues' messages, for which RabbitMQ 4.2.6 and 4.3.0 demand the
+   * configure permission. A refusal would close a consumer's channel.
+   */
+  private boolean mayCount = true;
+
+  /**
    * Whether this session's consumers must last until the next session has consumers; see {@link
    * #handOver}.
    */
@@ -121,14 +127,16 @@ final class ChannelSession implements PushReceiver.Session {
 
   /** Checks that the queues exist, or declares them. */
   void declareQueues(RabbitMqSourceConfig config) throws BrokerException {
-    ParallelCalls.ask(
-        queues,
-        QueueChannels.leftForInspection(connection),
-        "rabbitmq-open",
-        queue ->
-            config
-                .declarationOf(queue)
-                .apply(connection, queue, RabbitMqSourceConfig.QUEUES.key(), failures));
+    List<Boolean> allowed =
+        ParallelCalls.ask(
+            queues,
+            QueueChannels.leftForInspection(connection),
+            "rabbitmq-open",
+            queue ->
+                config
+                    .declarationOf(queue)
+                    .apply(connection, queue, RabbitMqSourceConfig.QUEUES.key(), failures));
+    mayCount = !allowed.contains(false);
   }
 
   Connection connection() {
@@ -229,7 +237,7 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   private Optional<QueueCounts> counts(String queue) throws IOException {
-    return channels.mayCount(queue)
+    return mayCount
         ? QueueCounts.of(channels.of(queue), queue, System::nanoTime)
         : Optional.empty();
   }
@@ -271,6 +279,9 @@ final class ChannelSession implements PushReceiver.Session {
       // Let the messages in transit arrive, since the largest requeued message determines the next
       // prefetch.
       buffer.awaitQuiet(Long.MAX_VALUE, QUIET_PERIOD, wait);
+      return;
+    }
+    if (!mayCount) {
       return;
     }
     buffer.forEach(redeliveries::note);

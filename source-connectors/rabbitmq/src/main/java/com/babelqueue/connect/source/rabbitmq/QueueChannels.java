@@ -38,9 +38,6 @@ final class QueueChannels {
   private final Map<Channel, DeliveryTags> tags = new HashMap<>();
   private final boolean spareConsumer;
 
-  /** The results of {@link #mayCount}. Owned by the engine's thread. */
-  private final Map<String, Boolean> countable = new HashMap<>();
-
   /**
    * Opens the channels. If that fails, the caller closes the connection.
    *
@@ -114,23 +111,6 @@ final class QueueChannels {
 
   DeliveryTags tagsOn(Channel channel) {
     return Objects.requireNonNull(tags.get(channel));
-  }
-
-  /**
-   * Whether the user may count a queue's messages, for which RabbitMQ 4.2.6 and 4.3.0 demand the
-   * configure permission. This asks once, on a new channel, since a refusal closes the channel.
-   */
-  boolean mayCount(String queue) {
-    return countable.computeIfAbsent(queue, this::tryCounting);
-  }
-
-  private boolean tryCounting(String queue) {
-    try (Channel channel = of(queue).getConnection().createChannel()) {
-      return channel == null || channel.messageCount(queue) >= 0;
-    } catch (IOException | TimeoutException | ShutdownSignalException e) {
-      // The caller's own request reports any other failure.
-      return !RabbitMqFailures.lacksPermission(e);
-    }
   }
 
   /** Whether each channel may have one more consumer than it has queues. */

@@ -71,7 +71,7 @@ final class WaitingRedeliveries {
       String queue = waiting.remove();
       Channel channel = channels.of(queue);
       boolean more = true;
-      while (more && System.nanoTime() - end < 0 && channels.mayCount(queue)) {
+      while (more && System.nanoTime() - end < 0) {
         Optional<QueueCounts> counts = QueueCounts.of(channel, queue, System::nanoTime);
         if (counts.isEmpty()) {
           // Retry this queue last, so that it does not use up the other queues' time.
