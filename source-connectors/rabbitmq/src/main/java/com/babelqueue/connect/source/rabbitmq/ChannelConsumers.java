@@ -66,6 +66,9 @@ final class ChannelConsumers {
   private static final Map<String, Object> NO_CREDIT =
       Map.of("x-credit", Map.of("credit", 0L, "drain", false));
 
+  /** The tag of the consumer that only joins and leaves; see {@link #cancel}. */
+  private static final String PASSING_TAG = "babelqueue-passing";
+
   private final QueueChannels channels;
   private final long epoch;
   private final PrefetchBuffer<Delivery> buffer;
@@ -151,14 +154,6 @@ final class ChannelConsumers {
     return inspected.of(queue).mayAutoDelete() && channels.haveSpareConsumer();
   }
 
-  /**
-   * Whether a consumer without credit must cover this consumer's replacement; see {@link #cancel}.
-   */
-  private boolean needsBridge(Running old) {
-    return mustOverlap(old.queue())
-        && QueueProperties.isVersion3(old.consumer.getChannel().getConnection());
-  }
-
   /** Whether the queue has a consumer whose window is not filled by unsettled messages. */
   boolean hasCredit(String queue) {
     Running consumer = running.get(queue);
@@ -181,7 +176,6 @@ final class ChannelConsumers {
   void adjust(boolean mayStart) throws BrokerException, InterruptedException {
     reportStarved();
     List<Grant<String>> together = new ArrayList<>();
-    Map<Integer, List<Running>> bridged = new HashMap<>();
     for (Grant<String> grant : credit.due(orphans, System.nanoTime())) {
       Running old = running.get(grant.queue());
       Running active = old == null || old.placeholder ? null : old;
@@ -197,15 +191,9 @@ final class ChannelConsumers {
         start(List.of(grant));
       } else if (old.placeholder && (grant.window() == 1 || old.consumer.isParked())) {
         granted(old);
-      } else if (needsBridge(old) && !credit.takesTurns()) {
-        // A bridge takes four round trips, so the channels build theirs in parallel.
-        bridged.computeIfAbsent(grant.window(), window -> new ArrayList<>()).add(old);
       } else {
         replace(List.of(old), grant.window());
       }
-    }
-    for (Map.Entry<Integer, List<Running>> equal : bridged.entrySet()) {
-      replace(equal.getValue(), equal.getKey());
     }
     if (!together.isEmpty() && !buffer.hasRefused()) {
       start(together);
@@ -460,25 +448,42 @@ final class ChannelConsumers {
    * Threading is as for {@link #begin}.
    *
    * <p>The successor normally starts first. But if the queue has a single active consumer, RabbitMQ
-   * 3 would then give the successor only new messages, and not the backlog. So there, a consumer
-   * without credit covers the gap, and closing its channel makes the queue deliver.
+   * 3 gives the successor only new messages, until a consumer joins or a channel closes. So there,
+   * a consumer without credit bridges the gap on a channel of its own, whose closing starts the
+   * deliveries in order.
+   *
+   * <p>A task with several channels builds no bridges. One after the other they would take seconds,
+   * and in parallel they could exceed a channel quota, which closes the connection. That consumer
+   * then only joins and leaves, and a message that is published just before can overtake others.
    */
   private void cancel(Running active) throws BrokerException {
     Channel channel = active.consumer.getChannel();
     Running next = active.next;
+    boolean stalls = next != null && QueueProperties.isVersion3(channel.getConnection());
     try {
-      Channel bridge = needsBridge(active) ? channel.getConnection().createChannel() : null;
+      Channel bridge =
+          stalls && channels.all().size() == 1 ? channel.getConnection().createChannel() : null;
       if (next != null && bridge != null) {
         bridge.basicConsume(active.queue(), false, NO_CREDIT, new DefaultConsumer(bridge));
         active.consumer.end();
         begin(next);
         awaitBroker(List.of(channel));
         bridge.abort();
-      } else {
-        if (next != null) {
-          begin(next);
-        }
-        active.consumer.end();
+        return;
+      }
+      if (next != null) {
+        begin(next);
+      }
+      active.consumer.end();
+      if (stalls) {
+        channel.asyncRpc(
+            new AMQP.Basic.Consume.Builder()
+                .queue(active.queue())
+                .consumerTag(PASSING_TAG)
+                .arguments(NO_CREDIT)
+                .nowait()
+                .build());
+        channel.asyncRpc(new AMQP.Basic.Cancel.Builder().consumerTag(PASSING_TAG).nowait().build());
       }
     } catch (IOException | ShutdownSignalException e) {
       throw failures.receiving("cannot stop consuming queue " + active.queue(), e);

@@ -193,6 +193,15 @@ public class RabbitMqTestBroker implements TestBroker {
             .formatted(name, password, quoted(configure), quoted(write), quoted(read)));
   }
 
+  /** Has the server close a connection that opens more than so many of this user's channels. */
+  public void limitChannels(String user, int channels) {
+    evaluate(
+        """
+        ok = rabbit_auth_backend_internal:set_user_limits(<<"%s">>,
+          #{<<"max-channels">> => %d}, <<"test">>)"""
+            .formatted(user, channels));
+  }
+
   private static String quoted(String expression) {
     return expression.replace("\\", "\\\\");
   }
