@@ -132,6 +132,20 @@ class ApplyWaitTest {
     assertThat(polls).hasValue(2);
   }
 
+  /**
+   * 1.7.0's plugins report the dead letters alone, however many messages the filter has dropped.
+   */
+  @Test
+  void deadLettersBesideAFilterOnlyWarnInAnUpdate() throws IOException {
+    script("DEAD_LETTERED:3", "updated");
+    Files.writeString(
+        folder.resolve("in.json"),
+        CONFIG.formatted("in").replace("}", ",\"predicates\":\"paid\"}"));
+
+    assertThat(apply("1s").exits(0).out())
+        .contains("in: updated, running", "has delivered no message");
+  }
+
   @Test
   void aRefusedUpdateFailsAndStaysDeployed() throws IOException {
     script("REFUSED", "updated");

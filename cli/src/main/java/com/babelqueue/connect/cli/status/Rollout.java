@@ -80,7 +80,10 @@ final class Rollout {
     pendingPolls = pending ? pendingPolls + 1 : 0;
     Flow seen = status.flow(connector);
     boolean onlyDeadLetters =
-        deployed && !seen.isStalled() && hasOnlyDeadLetters(stage, tasks.progress(), allReported);
+        deployed
+            && !seen.isStalled()
+            && hasOnlyDeadLetters(
+                stage, tasks.progress(), allReported && connector.setting("predicates").isEmpty());
     boolean fails = stage == Stage.REFUSED || onlyDeadLetters || pendingPolls >= PENDING_POLLS;
     if (!seen.isStalled() && (fails || progress.undelivered() > 0)) {
       String cause = Remedy.after("task " + progress.text());
@@ -132,20 +135,22 @@ final class Rollout {
 
   /**
    * Whether the dead letters point to wrong settings. One is enough for a new connector that has no
-   * other outcome; otherwise they must be more than strays, and no task may be unaccounted for.
+   * other outcome; otherwise they must be more than strays.
+   *
+   * @param countIsExact false if a task is unaccounted for, or the connector has a filter. The
+   *     count includes what a filter rejects, and 1.7.0's plugins do not say what it drops
    */
-  private boolean hasOnlyDeadLetters(Stage stage, List<TaskProgress> tasks, boolean allReported) {
+  private boolean hasOnlyDeadLetters(Stage stage, List<TaskProgress> tasks, boolean countIsExact) {
     List<TaskProgress> unfiltered =
         tasks.stream().filter(task -> task.stage() != Stage.FILTERED).toList();
-    if (change.equals("created")
-        && !passed
-        && stage == Stage.DEAD_LETTERED
-        && unfiltered.equals(tasks)) {
-      return true;
-    }
-    return (stage == Stage.DEAD_LETTERED || stage == Stage.STRAYS)
-        && allReported
-        && unfiltered.stream().mapToLong(TaskProgress::undelivered).sum() > TaskProgress.MAX_STRAYS;
+    return (change.equals("created")
+            && !passed
+            && stage == Stage.DEAD_LETTERED
+            && unfiltered.equals(tasks))
+        || ((stage == Stage.DEAD_LETTERED || stage == Stage.STRAYS)
+            && countIsExact
+            && unfiltered.stream().mapToLong(TaskProgress::undelivered).sum()
+                > TaskProgress.MAX_STRAYS);
   }
 
   private static String ofDeadLetters(ConnectorState connector) {

@@ -34,8 +34,8 @@ public record TaskProgress(Stage stage, String text) {
     /** Messages were dead-lettered or skipped after an error, and none was delivered. */
     DEAD_LETTERED,
     /**
-     * Transforms have dead-lettered up to {@link #MAX_STRAYS} messages, and none was delivered. The
-     * command line of 1.7.0 ignores this stage.
+     * Up to {@link #MAX_STRAYS} messages were dead-lettered, some by a transform, and none was
+     * delivered. The command line of 1.7.0 ignores this stage.
      */
     STRAYS,
     /** The transforms have dropped messages, and there are no more dead letters than that. */

@@ -258,7 +258,7 @@ public class TaskState implements TaskStateMXBean {
     if (undelivered == 0) {
       return new TaskProgress(filter.droppedAll ? Stage.FILTERED : Stage.NO_MESSAGE, "");
     }
-    Stage stage = few && undelivered <= routed.sum() ? Stage.STRAYS : Stage.DEAD_LETTERED;
+    Stage stage = few && routed.sum() > 0 ? Stage.STRAYS : Stage.DEAD_LETTERED;
     return new TaskProgress(
         filter.dropped >= undelivered ? Stage.FILTERED : stage,
         TaskProgress.UNDELIVERED + undelivered + "; " + causeOfUndelivered());
