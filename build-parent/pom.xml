@@ -134,7 +134,7 @@
         <mutation.offsets>com.babelqueue.connect.source.offsets.*,*.RedeliveryCheck</mutation.offsets>
         <mutation.deduplication>*.Deduplication,*.DuplicateDetection,*.Deduplicator,*.IdempotencyKeys,*.MemoryStore,*.RedisStore</mutation.deduplication>
         <mutation.sinks>*.ConfirmedOffsets,*.OffsetAudit,*.OncePush,*.TopicProducer,*.BatchBounds</mutation.sinks>
-        <mutation.redrive>*.LedgerState,*.TopicLedger,*.PartitionRedrive,*.PartitionRedrive$*</mutation.redrive>
+        <mutation.redrive>*.LedgerState,*.TopicLedger,*.RedriveLedgers,*.PartitionRedrive,*.PartitionRedrive$*</mutation.redrive>
         <targetClasses>${mutation.settling},${mutation.offsets},${mutation.deduplication},${mutation.sinks},${mutation.redrive}</targetClasses>
         <targetTests>com.babelqueue.connect.source.engine.*Test,com.babelqueue.connect.source.offsets.*Test,*.StoredPositionTest,*.BridgeSourceConnectorTest,com.babelqueue.connect.sink.*Test,com.babelqueue.connect.broker.idempotency.*Test,*.RedisStoreTest,*.RedisGoldenTest</targetTests>
         <!-- The ms after which a mutant counts as an endless loop. Modules whose tests start Kafka raise it. -->

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.pulsar.EncodedSchema;
+import com.babelqueue.connect.broker.pulsar.SchemaHeader;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.sink.Send;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.Duration;
@@ -25,14 +28,20 @@ import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
+import org.apache.pulsar.client.api.PulsarClientException.AuthorizationException;
 import org.apache.pulsar.client.api.PulsarClientException.InvalidMessageException;
 import org.apache.pulsar.client.api.PulsarClientException.ProducerBlockedQuotaExceededException;
+import org.apache.pulsar.client.api.PulsarClientException.ProducerBusyException;
 import org.apache.pulsar.client.api.PulsarClientException.TopicTerminatedException;
+import org.apache.pulsar.client.api.Schema;
+import org.apache.pulsar.client.api.SchemaSerializationException;
+import org.apache.pulsar.common.schema.SchemaInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Which records an exactly-once sink skips, with a scripted client. Pulsar and the next task drop
@@ -53,6 +62,13 @@ class TopicProducerTest {
   private Supplier<CompletableFuture<MessageId>> response =
       () -> CompletableFuture.completedFuture(MessageId.earliest);
 
+  /** How the cluster responds to a new producer. */
+  private CompletableFuture<Object> creation =
+      CompletableFuture.completedFuture(scripted(Producer.class));
+
+  private String destination = "${header.topic}";
+  private final List<BrokerException> losses = new ArrayList<>();
+
   @Test
   void skipsRecordsUpToTheOffsetThatPulsarHasStored() throws Exception {
     List<Kind> outcomes = send(open(NAMED, true), record(3), record(4), record(5));
@@ -69,9 +85,16 @@ class TopicProducerTest {
     assertThat(sequenceIds).isEmpty();
   }
 
-  @Test
-  void sendsNothingPastARecordThatIsYetToBeDeadLettered() throws Exception {
-    SendProbe malformed = record(6, new NativeHeader("broken", "\ud800"));
+  static List<NativeHeader> malformedHeaders() {
+    return List.of(
+        new NativeHeader("broken", "\ud800"),
+        new NativeHeader(SchemaHeader.HEADER.name(), "no schema"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("malformedHeaders")
+  void sendsNothingPastARecordThatIsYetToBeDeadLettered(NativeHeader header) throws Exception {
+    SendProbe malformed = record(6, header);
 
     List<Kind> outcomes = send(open(NAMED, true), record(5), malformed, record(7));
 
@@ -83,6 +106,8 @@ class TopicProducerTest {
     return List.of(
         Arguments.of(new ProducerBlockedQuotaExceededException("full"), Kind.REFUSED),
         Arguments.of(new TopicTerminatedException("terminated"), Kind.REJECTED),
+        Arguments.of(new AuthorizationException("forbidden"), Kind.UNROUTABLE),
+        Arguments.of(new SchemaSerializationException("does not fit"), Kind.REJECTED),
         Arguments.of(new InvalidMessageException("one of the batch is too large"), Kind.RETRY));
   }
 
@@ -104,6 +129,85 @@ class TopicProducerTest {
 
     assertThat(unknown.isDone()).isFalse();
     assertThat(sequenceIds).containsExactly(5L);
+  }
+
+  @Test
+  void blamesAMessageForItsSizeOnlyIfItWasSentAlone() throws Exception {
+    response = () -> CompletableFuture.failedFuture(new InvalidMessageException("too large"));
+    TopicProducer batching = open(NAMED, true);
+
+    assertThat(send(batching, record(5))).containsExactly(Kind.RETRY);
+    assertThat(batching.mayBatch()).isFalse();
+    assertThat(send(open(NAMED, false), record(5))).containsExactly(Kind.REJECTED);
+    assertThat(send(open(NAMED, true), record(5, "x".repeat(PulsarSinkConfig.BATCH_BYTES))))
+        .containsExactly(Kind.REJECTED);
+  }
+
+  @Test
+  void retriesAMessageThatWasInFlightWhenItsProducerWasRetired() throws Exception {
+    CompletableFuture<MessageId> inFlight = new CompletableFuture<>();
+    response = () -> inFlight;
+    TopicProducer producer = open(NAMED, true);
+    SendProbe record = record(5);
+    producer.send(List.of(record));
+
+    assertThat(producer.retire()).isCompleted();
+    inFlight.completeExceptionally(new TopicTerminatedException("terminated"));
+
+    assertThat(kind(record)).isEqualTo(Kind.RETRY);
+    assertThat(send(producer, record(6))).containsExactly(Kind.RETRY);
+    assertThat(sequenceIds).containsExactly(5L);
+  }
+
+  /** The settings are at fault then, and every record would become a dead letter. */
+  @Test
+  void blamesNoRecordIfTheSinksOnlyTopicIsGone() throws Exception {
+    destination = TOPIC;
+    response = () -> CompletableFuture.failedFuture(new TopicTerminatedException("terminated"));
+    SendProbe record = record(5);
+
+    open(NAMED, true).send(List.of(record));
+    assertThat(record.isDone()).isFalse();
+    assertThat(losses).hasSize(1);
+
+    creation = CompletableFuture.failedFuture(new TopicTerminatedException("terminated"));
+    assertThatThrownBy(() -> begin(NAMED, true).awaitReady(Duration.ZERO))
+        .isInstanceOf(BrokerException.class);
+  }
+
+  @Test
+  void blamesNoRecordIfAProducerCannotBeCreatedInAnOutage() throws Exception {
+    creation = CompletableFuture.failedFuture(new PulsarClientException("no response"));
+    TopicProducer producer = begin(NAMED, true);
+
+    assertThatThrownBy(() -> producer.awaitReady(Duration.ZERO))
+        .isInstanceOf(BrokerException.class);
+    assertThat(producer.isUnusable()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {TOPIC, "${header.topic}"})
+  void retriesWhileThePreviousTaskStillHasTheProducersName(String topic) throws Exception {
+    destination = topic;
+    creation = CompletableFuture.failedFuture(new ProducerBusyException("in use"));
+    TopicProducer producer = begin(NAMED, true);
+    SendProbe record = record(5);
+
+    producer.refuse(record, producer.awaitReady(Duration.ZERO).orElseThrow());
+
+    assertThat(kind(record)).isEqualTo(Kind.RETRY);
+  }
+
+  /** The client begins a new batch for each schema. */
+  @Test
+  void sendsNoOtherSchemaBeforeThePreviousBatchIsConfirmed() throws Exception {
+    response = CompletableFuture::new;
+    TopicProducer producer = open(NAMED, true);
+    SendProbe text = record(7, registered(producer, Schema.STRING.getSchemaInfo()));
+
+    assertThatThrownBy(() -> producer.send(List.of(record(5), record(6), text)))
+        .hasMessageContaining("no confirmation");
+    assertThat(sequenceIds).containsExactly(5L, 6L);
   }
 
   /** The client does not batch a delayed message. */
@@ -165,7 +269,30 @@ class TopicProducerTest {
         .at("orders", offset);
   }
 
+  /** Caches a schema as registered, which would need a connection, and returns its header. */
+  @SuppressWarnings("unchecked")
+  private static NativeHeader registered(TopicProducer producer, SchemaInfo schema)
+      throws Exception {
+    Object schemas = fieldOf(producer, "schemas");
+    String header = SchemaHeader.write(schema);
+    ((Map<String, TopicSchemas.Choice>) fieldOf(schemas, "known"))
+        .put(header, new TopicSchemas.Choice(new EncodedSchema(schema), BodyCheck.NONE, null));
+    return new NativeHeader(SchemaHeader.HEADER.name(), header);
+  }
+
+  private static Object fieldOf(Object owner, String name) throws Exception {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
+  }
+
   private TopicProducer open(ProducerKey key, boolean batched) throws Exception {
+    TopicProducer producer = begin(key, batched);
+    assertThat(producer.awaitReady(Duration.ZERO)).isEmpty();
+    return producer;
+  }
+
+  private TopicProducer begin(ProducerKey key, boolean batched) throws Exception {
     PulsarSinkConfig config =
         new PulsarSinkConfig(
             Map.of(
@@ -174,10 +301,10 @@ class TopicProducerTest {
                 "pulsar.service.url",
                 "pulsar://unused.invalid:6650",
                 PulsarSinkConfig.TOPIC.key(),
-                "${header.topic}",
+                destination,
                 PulsarSinkConfig.SCHEMA_VALIDATION.key(),
                 "false"));
-    Consumer<BrokerException> lost = failure -> {};
+    Consumer<BrokerException> lost = losses::add;
     // The session's factory would connect. A timeout factor of 0 ends each wait at once.
     Constructor<?> constructor = SendingSession.class.getDeclaredConstructors()[0];
     constructor.setAccessible(true);
@@ -190,11 +317,8 @@ class TopicProducerTest {
             Clock.systemUTC(),
             lost,
             0);
-    TopicProducer producer =
-        TopicProducer.begin(
-            (SendingSession) session, key, batched, CompletableFuture.completedFuture(null));
-    producer.open(Duration.ZERO);
-    return producer;
+    return TopicProducer.begin(
+        (SendingSession) session, key, batched, CompletableFuture.completedFuture(null));
   }
 
   /** Returns the client, or one of the producers and builders that it hands out. */
@@ -205,8 +329,8 @@ class TopicProducerTest {
         (proxy, method, arguments) ->
             switch (method.getName()) {
               case "getPartitionsForTopic" -> CompletableFuture.completedFuture(List.of(TOPIC));
-              case "createAsync" -> CompletableFuture.completedFuture(scripted(Producer.class));
-              case "flushAsync" -> CompletableFuture.completedFuture(null);
+              case "createAsync" -> creation;
+              case "flushAsync", "closeAsync" -> CompletableFuture.completedFuture(null);
               case "getLastSequenceId" -> STORED;
               case "sequenceId" -> {
                 sequenceIds.add((Long) arguments[0]);

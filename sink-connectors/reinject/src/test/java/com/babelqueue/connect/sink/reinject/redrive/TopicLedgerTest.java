@@ -1,5 +1,7 @@
 package com.babelqueue.connect.sink.reinject.redrive;
 
+import static com.babelqueue.connect.harness.SharedKafka.Grant.onTopic;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +25,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.AfterEach;
@@ -45,11 +48,13 @@ class TopicLedgerTest {
 
   @BeforeEach
   void connect() throws BrokerException {
+    connect(Map.of(KafkaSettings.BOOTSTRAP_SERVERS, SharedKafka.get().bootstrapServers()));
+  }
+
+  private void connect(Map<String, String> client) throws BrokerException {
     ConfigDef definition = new ConfigDef();
     KafkaSettings.addTo(new ConfigSection(definition, "Kafka"), "", "of the test");
-    Map<String, String> address =
-        Map.of(KafkaSettings.BOOTSTRAP_SERVERS, SharedKafka.get().bootstrapServers());
-    KafkaSettings settings = new KafkaSettings(new AbstractConfig(definition, address, false));
+    KafkaSettings settings = new KafkaSettings(new AbstractConfig(definition, client, false));
     admin = KafkaAdmin.open(settings, "test", LIMIT);
     writer = KafkaWriter.open(settings, "test");
   }
@@ -100,6 +105,94 @@ class TopicLedgerTest {
     ledger.recordAndUnlock(0, List.of(7L));
 
     assertThat(redriven(read())).containsExactly(7L);
+  }
+
+  /** Kafka refuses a name that differs from another only in dots and underscores. */
+  @Test
+  void redrivesShareTheFallbackTopicIfKafkaRefusesTheUsualName() throws Exception {
+    SharedKafka.ensureTopic(TopicLedger.topicOf(topic).replace('.', '_'));
+
+    record(read(), 4);
+
+    assertThat(redriven(read())).containsExactly(4L);
+    assertThat(admin.topics()).contains(TopicLedger.fallbackTopicOf(topic));
+  }
+
+  @Test
+  void theLedgerWithTheUsualNameComesFirst() throws Exception {
+    record(read(), 4);
+    SharedKafka.ensureTopic(TopicLedger.fallbackTopicOf(topic));
+
+    assertThat(redriven(read())).containsExactly(4L);
+  }
+
+  /** Such a ledger dates from a time when the cluster refused the usual name. */
+  @Test
+  void anExistingFallbackTopicStaysTheLedger() throws Exception {
+    SharedKafka.ensureTopic(TopicLedger.fallbackTopicOf(topic));
+
+    record(read(), 4);
+
+    assertThat(admin.topics()).doesNotContain(TopicLedger.topicOf(topic));
+    assertThat(redriven(read())).containsExactly(4L);
+  }
+
+  @Test
+  void needsNoPermissionForTheFallbackTopic() throws Exception {
+    connectAsUserWith(onTopic(TopicLedger.topicOf(topic), AclOperation.ALL));
+
+    record(read(), 4);
+
+    assertThat(redriven(read())).containsExactly(4L);
+  }
+
+  /** Other redrives would not see its entries in the fallback topic. */
+  @Test
+  void aUserWhoMayNotCreateTheLedgerStartsNoSecondOne() throws Exception {
+    connectAsUserWith(
+        onTopic(TopicLedger.topicOf(topic), AclOperation.DESCRIBE),
+        onTopic(TopicLedger.fallbackTopicOf(topic), AclOperation.ALL));
+    TopicLedger ledger = read();
+
+    assertThatThrownBy(ledger::prepare)
+        .isInstanceOfSatisfying(
+            BrokerException.class, e -> assertThat(TopicLedger.isForbidden(e)).isTrue());
+    assertThat(SharedKafka.get().topics()).doesNotContain(TopicLedger.fallbackTopicOf(topic));
+  }
+
+  @Test
+  void aLedgerThatMayNotBeReadDoesNotCountAsEmpty() throws Exception {
+    record(read(), 4);
+    connectAsUserWith(onTopic(topic, AclOperation.ALL));
+
+    assertThatThrownBy(this::read)
+        .isInstanceOfSatisfying(
+            BrokerException.class, e -> assertThat(TopicLedger.isForbidden(e)).isTrue());
+  }
+
+  /** A timeout closes the consumer in the same way. */
+  @Test
+  void aNewConsumerReadsWhatWasRecordedMeanwhile() throws Exception {
+    TopicLedger ledger = read();
+    record(ledger, 1);
+    ledger.close();
+    record(read(), 2);
+
+    Await.until("it has the lock again", LIMIT, () -> ledger.tryLock(0));
+
+    assertThat(redriven(ledger)).containsExactly(1L, 2L);
+  }
+
+  /** The entry could list dead letters that were redriven. */
+  @Test
+  void noAttemptGetsPastAnEntryOfAnUnknownVersion() throws Exception {
+    TopicLedger ledger = read();
+    ledger.prepare();
+    byte[] newer = "{\"version\":2,\"topic_id\":\"id\"}".getBytes(UTF_8);
+    writer.write(new ProducerRecord<>(TopicLedger.topicOf(topic), 0, newer, newer), failure -> {});
+
+    assertThatThrownBy(() -> ledger.tryLock(0)).hasMessageContaining("unknown version 2");
+    assertThatThrownBy(() -> ledger.tryLock(0)).hasMessageContaining("unknown version 2");
   }
 
   /** Without topic ids, such topics would skip each other's offsets unless they use their names. */
@@ -158,6 +251,16 @@ class TopicLedgerTest {
       assertThat(ledger.takeOver(group, true)).isFalse();
     }
     assertThat(redriven(ledger)).isEmpty();
+  }
+
+  private void connectAsUserWith(SharedKafka.Grant... grants) throws Exception {
+    disconnect();
+    connect(SharedKafka.userWith(grants));
+  }
+
+  private static void record(TopicLedger ledger, long offset) throws Exception {
+    assertThat(ledger.tryLock(0)).isTrue();
+    ledger.recordAndUnlock(0, List.of(offset));
   }
 
   private TopicLedger read() throws Exception {

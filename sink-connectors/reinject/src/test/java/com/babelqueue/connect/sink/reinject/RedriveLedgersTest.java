@@ -1,0 +1,173 @@
+package com.babelqueue.connect.sink.reinject;
+
+import static com.babelqueue.connect.harness.SharedKafka.Grant.onTopic;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.KafkaWriter;
+import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.harness.SharedKafka;
+import com.babelqueue.connect.harness.TopicWriter;
+import com.babelqueue.connect.sink.reinject.redrive.Ledger;
+import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
+import java.time.Clock;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Where a redrive connector ends, and which ledger it uses, on Kafka without a worker. */
+class RedriveLedgersTest {
+  private final String topic = "dlq-" + UUID.randomUUID();
+  private final String group = "connect-" + topic;
+  private final TopicPartition first = new TopicPartition(topic, 0);
+  private final Map<String, String> settings =
+      ReinjectCluster.settings(SharedKafka.get(), topic, "name", topic, "mode", "redrive");
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+  @BeforeEach
+  void writeThreeDeadLetters() {
+    SharedKafka.ensureTopic(topic);
+    writeDeadLetters(3);
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable client : opened) {
+      client.close();
+    }
+  }
+
+  /** A later dead letter may be one that this redrive has returned, and that failed again. */
+  @Test
+  void theEndDoesNotMoveInARebalance() throws Exception {
+    RedriveLedgers task = task();
+    assertThat(task.of(first).checkpoint()).isEqualTo(checkpoint(1, 3, 0));
+
+    writeDeadLetters(1);
+
+    assertThat(task.of(first).checkpoint()).isEqualTo(checkpoint(1, 3, 0));
+  }
+
+  @Test
+  void theNextTaskContinuesWithTheStoredEndAndCount() throws Exception {
+    commit(topic, checkpoint(1, 2, 1));
+
+    RedriveLedgers.Start start = task().of(first);
+
+    assertThat(start.checkpoint()).isEqualTo(checkpoint(1, 2, 1));
+    assertThat(start.newer()).isOne();
+  }
+
+  @Test
+  void aCheckpointOfAnotherTopicOrOfOtherSettingsHidesNoDeadLetter() throws Exception {
+    commit(topic, checkpoint(1, 1, 1));
+    settings.put("redrive.reasons", "failed");
+    commit("other-" + topic, checkpoint(1, 1, 1));
+
+    assertThat(task().of(first).checkpoint()).isEqualTo(checkpoint(1, 3, 0));
+  }
+
+  @Test
+  void leavesAPartitionThatWasAddedAfterTheRedriveBegan() throws Exception {
+    commit(topic, checkpoint(0, 3, 0));
+
+    assertThat(task().of(first).checkpoint().end()).isZero();
+  }
+
+  @Test
+  void tellsOtherRedrivesWhatTheConnectorRedroveWithoutALedger() throws Exception {
+    SharedKafka.commit(group, topic, 2, "1.0.0");
+    task().of(first);
+
+    settings.put("name", "other-" + topic);
+    Ledger ledger = task().of(first).ledger();
+
+    assertThat(ledger.contains(0, 1)).isTrue();
+    assertThat(ledger.contains(0, 2)).isFalse();
+  }
+
+  @Test
+  void aDryRunCreatesNoLedger() throws Exception {
+    SharedKafka.commit(group, topic, 2, "1.0.0");
+    settings.put("redrive.dry.run", "true");
+
+    assertThat(task().of(first).ledger().contains(0, 1)).isTrue();
+    assertThat(SharedKafka.get().topics()).doesNotContain(TopicLedger.topicOf(topic));
+  }
+
+  @Test
+  void runsWithoutALedgerThatItMayNotWrite() throws Exception {
+    settings.putAll(
+        SharedKafka.userWith(
+            onTopic(topic, AclOperation.ALL),
+            onTopic(TopicLedger.topicOf(topic), AclOperation.DESCRIBE)));
+
+    assertThat(task().of(first).ledger()).isSameAs(Ledger.NONE);
+  }
+
+  @Test
+  void keepsTheLedgerIfOnlyTheGroupIsDenied() throws Exception {
+    settings.putAll(
+        SharedKafka.userWith(
+            onTopic(topic, AclOperation.ALL),
+            onTopic(TopicLedger.topicOf(topic), AclOperation.ALL)));
+
+    RedriveLedgers.Start start = task().of(first);
+
+    assertThat(start.ledger()).isInstanceOf(TopicLedger.class);
+    assertThat(start.checkpoint()).isEqualTo(checkpoint(1, 3, 0));
+  }
+
+  /** Without its ledger, the redrive would return dead letters a second time. */
+  @Test
+  void onlyADenialDropsTheLedger() {
+    BrokerException outage = BrokerException.outage("no leader", null);
+    RedriveLedgers task =
+        task(
+            (record, result) -> {
+              throw outage;
+            });
+
+    assertThatThrownBy(() -> task.of(first)).isSameAs(outage);
+  }
+
+  private RedriveLedgers task() throws BrokerException {
+    KafkaWriter writer =
+        KafkaWriter.open(new ReinjectConfig(settings).kafka(), "test-" + opened.size());
+    opened.push(writer);
+    return task(writer::write);
+  }
+
+  private RedriveLedgers task(RecordWriter writer) {
+    RedriveLedgers task =
+        new RedriveLedgers(
+            new ReinjectConfig(settings), "test-" + opened.size(), writer, Clock.systemUTC());
+    opened.push(task);
+    return task;
+  }
+
+  private RedriveCheckpoint checkpoint(int partitions, long end, long redriven) {
+    return new RedriveCheckpoint(
+        new ReinjectConfig(settings).selectionDigest(), partitions, end, redriven);
+  }
+
+  private void commit(String ofTopic, RedriveCheckpoint checkpoint) throws Exception {
+    SharedKafka.commit(group, ofTopic, 1, TopicLedger.OFFSET_METADATA + checkpoint.suffix());
+  }
+
+  private void writeDeadLetters(int count) {
+    try (TopicWriter writer = SharedKafka.get().writer()) {
+      for (int i = 0; i < count; i++) {
+        writer.write(topic, null, new byte[1], List.of());
+      }
+    }
+  }
+}
