@@ -30,6 +30,7 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.PulsarClientException.AuthorizationException;
 import org.apache.pulsar.client.api.PulsarClientException.InvalidMessageException;
+import org.apache.pulsar.client.api.PulsarClientException.NotAllowedException;
 import org.apache.pulsar.client.api.PulsarClientException.ProducerBlockedQuotaExceededException;
 import org.apache.pulsar.client.api.PulsarClientException.ProducerBusyException;
 import org.apache.pulsar.client.api.PulsarClientException.TopicTerminatedException;
@@ -141,6 +142,15 @@ class TopicProducerTest {
     assertThat(send(open(NAMED, false), record(5))).containsExactly(Kind.REJECTED);
     assertThat(send(open(NAMED, true), record(5, "x".repeat(PulsarSinkConfig.BATCH_BYTES))))
         .containsExactly(Kind.REJECTED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Exceeds max allowed delivery delay", "Encryption is required"})
+  void sendsNothingPastAMessageThatAPolicyForbids(String refusal) throws Exception {
+    response = () -> CompletableFuture.failedFuture(new NotAllowedException(refusal));
+
+    assertThat(send(open(NAMED, false), record(5), record(6)))
+        .containsExactly(Kind.REJECTED, Kind.RETRY);
   }
 
   @Test

@@ -6,12 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.harness.SharedKafka;
+import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
+import java.net.URI;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -23,6 +28,15 @@ class OffsetAuditTest {
   private static RedisTestBroker broker;
 
   private final String connector = "bridge-" + UUID.randomUUID();
+  private final Map<String, String> settings =
+      new HashMap<>(
+          Map.of(
+              "name",
+              connector,
+              "delivery.guarantee",
+              "exactly-once",
+              "kafka.bootstrap.servers",
+              SharedKafka.get().bootstrapServers()));
 
   @BeforeAll
   static void start() {
@@ -71,15 +85,55 @@ class OffsetAuditTest {
 
   @Test
   void theNextOwnerFindsALossByTheCommittedCheckpoint() throws Exception {
-    try (OpenSender first = owner()) {
-      send(first, "a", 0, 1, 2);
-      String checkpoint = first.losses().checkpoint(ORDERS);
-      SharedKafka.commit("connect-" + connector, ORDERS.topic(), 3, checkpoint);
-    }
-    rollBack("a", 1);
+    loseTheLastRecordOfAnEarlierOwner();
 
     try (OpenSender next = owner()) {
       assertThat(next.losses().findLost()).isEqualTo(Map.of(ORDERS, 2L));
+    }
+  }
+
+  /** A commit would overwrite the checkpoint, and so hide the loss. */
+  @Test
+  void commitsNothingUntilKafkaHasReturnedThePreviousCheckpoint() throws Exception {
+    loseTheLastRecordOfAnEarlierOwner();
+    URI kafka = URI.create("kafka://" + SharedKafka.get().bootstrapServers());
+    try (TcpProxy link = TcpProxy.to(kafka.getHost(), kafka.getPort())) {
+      link.refuse();
+      settings.put("kafka.bootstrap.servers", "127.0.0.1:" + link.port());
+      try (OpenSender next = owner()) {
+        assertThat(next.losses().checkpoint(ORDERS)).isNull();
+        assertThatThrownBy(next.losses()::findLost).isInstanceOf(BrokerException.class);
+
+        link.accept();
+
+        assertThat(next.losses().findLost()).isEqualTo(Map.of(ORDERS, 2L));
+      }
+    }
+  }
+
+  @Test
+  void findsItsOwnLossesIfItMayNotReadTheCheckpoint() throws Exception {
+    settings.putAll(
+        SharedKafka.userWith(SharedKafka.Grant.onTopic(ORDERS.topic(), AclOperation.DESCRIBE)));
+    try (OpenSender task = owner()) {
+      send(task, "a", 0, 1);
+      rollBack("a", 0);
+      task.reopen();
+
+      assertThat(task.losses().findLost()).isEqualTo(Map.of(ORDERS, 1L));
+    }
+  }
+
+  @Test
+  void oneQueuesUnreadableOffsetsHideNoLossOfAnother() throws Exception {
+    try (OpenSender task = owner()) {
+      send(task, "a", 0);
+      send(task, "b", 1, 2);
+      broker.client().set(offsetsOf("a"), "no hash");
+      rollBack("b", 1);
+      task.reopen();
+
+      assertThat(task.losses().findLost()).isEqualTo(Map.of(ORDERS, 2L));
     }
   }
 
@@ -95,17 +149,21 @@ class OffsetAuditTest {
     }
   }
 
+  private void loseTheLastRecordOfAnEarlierOwner() throws Exception {
+    try (OpenSender first = owner()) {
+      send(first, "a", 0, 1, 2);
+      String checkpoint = first.losses().checkpoint(ORDERS);
+      SharedKafka.commit("connect-" + connector, ORDERS.topic(), 3, checkpoint);
+    }
+    rollBack("a", 1);
+  }
+
   private OpenSender owner() throws BrokerException {
-    OpenSender task =
-        OpenSender.of(
-            broker,
-            OpenSender.ANY_LIST,
-            "name",
-            connector,
-            "delivery.guarantee",
-            "exactly-once",
-            "kafka.bootstrap.servers",
-            SharedKafka.get().bootstrapServers());
+    String[] pairs =
+        settings.entrySet().stream()
+            .flatMap(setting -> Stream.of(setting.getKey(), setting.getValue()))
+            .toArray(String[]::new);
+    OpenSender task = OpenSender.of(broker, OpenSender.ANY_LIST, pairs);
     task.losses().assigned(List.of(ORDERS));
     return task;
   }
