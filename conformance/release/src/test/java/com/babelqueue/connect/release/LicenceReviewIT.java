@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,7 +66,7 @@ class LicenceReviewIT {
     String notice = texts(jar, "META-INF/NOTICE").get(0);
 
     assertThat(notice)
-        .startsWith("BabelQueue Kafka Connect ")
+        .startsWith(projectName() + " ")
         .contains(texts(jar, LICENCES + ".+/NOTICE.*"));
     assertThat(texts(jar, "(META-INF/)?NOTICE.*")).hasSize(1);
   }
@@ -199,5 +200,10 @@ class LicenceReviewIT {
       }
     }
     return texts;
+  }
+
+  /** Returns the first line of the project's NOTICE, which a fork changes. */
+  static String projectName() throws IOException {
+    return Files.readAllLines(Path.of(System.getProperty("babelqueue.root"), "NOTICE")).get(0);
   }
 }

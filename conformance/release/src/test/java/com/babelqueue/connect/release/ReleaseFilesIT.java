@@ -80,7 +80,9 @@ class ReleaseFilesIT {
     assertThat(component.resolve(manifest.path("logo").asText())).isRegularFile();
     assertThat(component.resolve("lib")).isDirectoryContaining("glob:**-plugin.jar");
     assertThat(component.resolve("doc/LICENSE")).isRegularFile();
-    assertThat(component.resolve("doc/NOTICE")).content().startsWith("BabelQueue Kafka Connect\n");
+    assertThat(component.resolve("doc/NOTICE"))
+        .content()
+        .startsWith(LicenceReviewIT.projectName() + "\n");
     assertThat(component.resolve("doc/licences")).isNotEmptyDirectory();
   }
 

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink.reinject;
 
 import static com.babelqueue.connect.harness.SharedKafka.Grant.onTopic;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -94,6 +95,24 @@ class RedriveLedgersTest {
     assertThat(ledger.contains(0, 2)).isFalse();
   }
 
+  /** The first commit would replace the offsets that the import needs. */
+  @Test
+  void doesNotStartIfThatImportFails() throws Exception {
+    SharedKafka.commit(group, topic, 2, "1.0.0");
+    BrokerException outage = BrokerException.outage("no leader", null);
+    RecordWriter writer = writer();
+    RedriveLedgers task =
+        task(
+            (record, result) -> {
+              if (new String(record.value(), UTF_8).contains(group)) {
+                throw outage;
+              }
+              writer.write(record, result);
+            });
+
+    assertThatThrownBy(() -> task.of(first)).isSameAs(outage);
+  }
+
   @Test
   void aDryRunCreatesNoLedger() throws Exception {
     SharedKafka.commit(group, topic, 2, "1.0.0");
@@ -140,10 +159,14 @@ class RedriveLedgersTest {
   }
 
   private RedriveLedgers task() throws BrokerException {
+    return task(writer());
+  }
+
+  private RecordWriter writer() throws BrokerException {
     KafkaWriter writer =
         KafkaWriter.open(new ReinjectConfig(settings).kafka(), "test-" + opened.size());
     opened.push(writer);
-    return task(writer::write);
+    return writer::write;
   }
 
   private RedriveLedgers task(RecordWriter writer) {

@@ -87,9 +87,7 @@ class TopicLedgerTest {
   void createsACompactedTopic() throws Exception {
     read().prepare();
 
-    String name = TopicLedger.topicOf(topic);
-    assertThat(admin.topicSettings(List.of(name)).get(name))
-        .containsEntry("cleanup.policy", "compact");
+    assertLedgerIsCompacted();
   }
 
   @Test
@@ -239,6 +237,7 @@ class TopicLedgerTest {
 
     assertThat(redriven(read())).containsExactly(0L, 1L, 2L);
     assertThat(ledger.takeOver(group, true)).as("again").isFalse();
+    assertLedgerIsCompacted();
   }
 
   @Test
@@ -251,6 +250,12 @@ class TopicLedgerTest {
       assertThat(ledger.takeOver(group, true)).isFalse();
     }
     assertThat(redriven(ledger)).isEmpty();
+  }
+
+  private void assertLedgerIsCompacted() throws Exception {
+    String name = TopicLedger.topicOf(topic);
+    assertThat(admin.topicSettings(List.of(name)).get(name))
+        .containsEntry("cleanup.policy", "compact");
   }
 
   private void connectAsUserWith(SharedKafka.Grant... grants) throws Exception {
