@@ -330,7 +330,9 @@ class OrdinaryIT {
             "${key}",
             "key.converter",
             "org.apache.kafka.connect.converters.LongConverter");
-    assertThat(site.apply(repaired)).isEmpty();
+    assertThat(site.apply(repaired).lines())
+        .singleElement(STRING)
+        .contains("The sink " + sink.get("name") + " also sends these records");
     assertThat(
             bus.receive(queue, 120, LIMIT).stream()
                 .collect(
