@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.contract.KafkaRights;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.harness.SharedKafka;
 import com.babelqueue.connect.harness.TcpProxy;
@@ -16,7 +17,6 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -114,7 +114,8 @@ class OffsetAuditTest {
   @Test
   void findsItsOwnLossesIfItMayNotReadTheCheckpoint() throws Exception {
     settings.putAll(
-        SharedKafka.userWith(SharedKafka.Grant.onTopic(ORDERS.topic(), AclOperation.DESCRIBE)));
+        KafkaRights.give(
+            SharedKafka.get(), List.of("Describe Topic " + ORDERS.topic()), "kafka.client."));
     try (OpenSender task = owner()) {
       send(task, "a", 0, 1);
       rollBack("a", 0);

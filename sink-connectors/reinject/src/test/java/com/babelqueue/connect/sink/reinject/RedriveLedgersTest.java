@@ -1,6 +1,5 @@
 package com.babelqueue.connect.sink.reinject;
 
-import static com.babelqueue.connect.harness.SharedKafka.Grant.onTopic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.contract.KafkaRights;
 import com.babelqueue.connect.harness.SharedKafka;
 import com.babelqueue.connect.harness.TopicWriter;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -125,9 +124,10 @@ class RedriveLedgersTest {
   @Test
   void runsWithoutALedgerThatItMayNotWrite() throws Exception {
     settings.putAll(
-        SharedKafka.userWith(
-            onTopic(topic, AclOperation.ALL),
-            onTopic(TopicLedger.topicOf(topic), AclOperation.DESCRIBE)));
+        KafkaRights.give(
+            SharedKafka.get(),
+            List.of("All Topic " + topic, "Describe Topic " + TopicLedger.topicOf(topic)),
+            "kafka.client."));
 
     assertThat(task().of(first).ledger()).isSameAs(Ledger.NONE);
   }
@@ -135,9 +135,10 @@ class RedriveLedgersTest {
   @Test
   void keepsTheLedgerIfOnlyTheGroupIsDenied() throws Exception {
     settings.putAll(
-        SharedKafka.userWith(
-            onTopic(topic, AclOperation.ALL),
-            onTopic(TopicLedger.topicOf(topic), AclOperation.ALL)));
+        KafkaRights.give(
+            SharedKafka.get(),
+            List.of("All Topic " + topic, "All Topic " + TopicLedger.topicOf(topic)),
+            "kafka.client."));
 
     RedriveLedgers.Start start = task().of(first);
 

@@ -1,6 +1,5 @@
 package com.babelqueue.connect.sink.reinject.redrive;
 
-import static com.babelqueue.connect.harness.SharedKafka.Grant.onTopic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +10,7 @@ import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.contract.KafkaRights;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.SharedKafka;
 import java.time.Clock;
@@ -25,7 +25,6 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.AfterEach;
@@ -137,7 +136,7 @@ class TopicLedgerTest {
 
   @Test
   void needsNoPermissionForTheFallbackTopic() throws Exception {
-    connectAsUserWith(onTopic(TopicLedger.topicOf(topic), AclOperation.ALL));
+    connectAsUserWith("All Topic " + TopicLedger.topicOf(topic));
 
     record(read(), 4);
 
@@ -148,8 +147,8 @@ class TopicLedgerTest {
   @Test
   void aUserWhoMayNotCreateTheLedgerStartsNoSecondOne() throws Exception {
     connectAsUserWith(
-        onTopic(TopicLedger.topicOf(topic), AclOperation.DESCRIBE),
-        onTopic(TopicLedger.fallbackTopicOf(topic), AclOperation.ALL));
+        "Describe Topic " + TopicLedger.topicOf(topic),
+        "All Topic " + TopicLedger.fallbackTopicOf(topic));
     TopicLedger ledger = read();
 
     assertThatThrownBy(ledger::prepare)
@@ -161,7 +160,7 @@ class TopicLedgerTest {
   @Test
   void aLedgerThatMayNotBeReadDoesNotCountAsEmpty() throws Exception {
     record(read(), 4);
-    connectAsUserWith(onTopic(topic, AclOperation.ALL));
+    connectAsUserWith("All Topic " + topic);
 
     assertThatThrownBy(this::read)
         .isInstanceOfSatisfying(
@@ -258,9 +257,9 @@ class TopicLedgerTest {
         .containsEntry("cleanup.policy", "compact");
   }
 
-  private void connectAsUserWith(SharedKafka.Grant... grants) throws Exception {
+  private void connectAsUserWith(String... rights) throws Exception {
     disconnect();
-    connect(SharedKafka.userWith(grants));
+    connect(KafkaRights.give(SharedKafka.get(), List.of(rights), "kafka.client."));
   }
 
   private static void record(TopicLedger ledger, long offset) throws Exception {
