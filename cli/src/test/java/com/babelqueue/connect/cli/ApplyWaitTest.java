@@ -93,6 +93,7 @@ class ApplyWaitTest {
   @CsvSource({
     "DEAD_LETTERED:1, created",
     "STRAYS:2+STRAYS:1, created",
+    "STRAYS:1+DEAD_LETTERED:2, created",
     "DEAD_LETTERED:8+FILTERED, created",
     "DEAD_LETTERED:3, updated",
     "DEAD_LETTERED:2+DEAD_LETTERED:2+DEAD_LETTERED:2, updated"
@@ -115,6 +116,7 @@ class ApplyWaitTest {
     "STRAYS:2, created",
     "FILTERED:1, created",
     "DEAD_LETTERED:1+FILTERED, created",
+    "DEAD_LETTERED:1+STRAYS:1, created",
     "DEAD_LETTERED:1, updated",
     "DEAD_LETTERED:2, updated",
     "FILTERED:5, updated",
@@ -136,11 +138,11 @@ class ApplyWaitTest {
    * 1.7.0's plugins report the dead letters alone, however many messages the filter has dropped.
    */
   @Test
-  void deadLettersBesideAFilterOnlyWarnInAnUpdate() throws IOException {
+  void deadLettersBesideATransformOnlyWarnInAnUpdateOfAReleasedPlugin() throws IOException {
     script("DEAD_LETTERED:3", "updated");
     Files.writeString(
         folder.resolve("in.json"),
-        CONFIG.formatted("in").replace("}", ",\"predicates\":\"paid\"}"));
+        CONFIG.formatted("in").replace("}", ",\"transforms\":\"paid\"}"));
 
     assertThat(apply("1s").exits(0).out())
         .contains("in: updated, running", "has delivered no message");

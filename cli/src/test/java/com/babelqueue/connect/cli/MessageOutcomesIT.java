@@ -69,6 +69,7 @@ class MessageOutcomesIT {
       validated-source           | 12 bad         | raw check route        | 12 | 12 | missing_urn           | stalled | false
       failed-source              | 12 bad         | raw check skip         | 12 | 12 | record_refused        | stalled | false
       wrong-updated-source       | 8 bad          | raw parse route        | 8  | 8  | schema_violation      | warns   | false
+      rare-filter-updated-source | 8 bad          | filter                 | 8  | 8  | missing_urn           | warns   | false
       delivered-sink             | 12 good        |                        | 0  | 0  |                       | ok      | true
       foreign-letters-sink       | 12 letter      |                        | 0  | 0  |                       | ok      | true
       filtered-sink              | 12 good        | filter                 | 0  | 0  |                       | ok      | true
@@ -82,6 +83,7 @@ class MessageOutcomesIT {
       failed-sink                | 12 bad         | raw check skip letters | 0  | 12 | Connect dead-lettered | stalled | false
       skipped-sink               | 12 bad         | raw check skip         | 0  | 12 | skipped               | stalled | false
       wrong-updated-sink         | 6 bad          | own                    | 6  | 6  | missing_urn           | warns   | false
+      rare-filter-updated-sink   | 6 bad          | filter own             | 6  | 6  | missing_urn           | warns   | false
       """;
 
   /** Settings by a word of the table. SELF stands for the connector's name. */
@@ -264,7 +266,8 @@ class MessageOutcomesIT {
         .matches(row.status.equals("stalled") ? "stalled" : "idle|flowing");
     switch (row.status) {
       case "ok", "strays" -> assertThat(detail).as(row.name).isEmpty();
-      case "warns" -> assertThat(detail).as(row.name).contains("or skipped " + row.alerted + ";");
+      case "warns" ->
+          assertThat(detail).as(row.name).contains("or skipped " + row.alerted + " since");
       default -> assertThat(detail).as(row.name).contains("its last " + row.alerted + " messages");
     }
   }
@@ -275,7 +278,8 @@ class MessageOutcomesIT {
         .isEqualTo(row.name.contains("updated") ? "updated" : "created");
     assertThat(result.path("healthy").asBoolean()).as(result.toString()).isEqualTo(row.passes);
     if (row.status.equals("strays")) {
-      assertThat(result.path("flow_detail").asText()).contains("or skipped " + row.alerted + ";");
+      assertThat(result.path("flow_detail").asText())
+          .contains("or skipped " + row.alerted + " since");
     }
     assertThat(run.exit()).as("exit code").isEqualTo(row.passes ? 0 : 1);
     assertThat(run.err().lines().anyMatch(line -> line.startsWith(row.name + " is still ")))

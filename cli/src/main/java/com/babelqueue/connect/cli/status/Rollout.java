@@ -83,7 +83,10 @@ final class Rollout {
         deployed
             && !seen.isStalled()
             && hasOnlyDeadLetters(
-                stage, tasks.progress(), allReported && connector.setting("predicates").isEmpty());
+                stage,
+                tasks.progress(),
+                allReported
+                    && (progress.allowsForFilters() || connector.setting("transforms").isEmpty()));
     boolean fails = stage == Stage.REFUSED || onlyDeadLetters || pendingPolls >= PENDING_POLLS;
     if (!seen.isStalled() && (fails || progress.undelivered() > 0)) {
       String cause = Remedy.after("task " + progress.text());
@@ -137,8 +140,8 @@ final class Rollout {
    * Whether the dead letters point to wrong settings. One is enough for a new connector that has no
    * other outcome; otherwise they must be more than strays.
    *
-   * @param countIsExact false if a task is unaccounted for, or the connector has a filter. The
-   *     count includes what a filter rejects, and 1.7.0's plugins do not say what it drops
+   * @param countIsExact false if a task is unaccounted for, or a transform may have dropped
+   *     messages that its plugin does not report
    */
   private boolean hasOnlyDeadLetters(Stage stage, List<TaskProgress> tasks, boolean countIsExact) {
     List<TaskProgress> unfiltered =
@@ -147,7 +150,7 @@ final class Rollout {
             && !passed
             && stage == Stage.DEAD_LETTERED
             && unfiltered.equals(tasks))
-        || ((stage == Stage.DEAD_LETTERED || stage == Stage.STRAYS)
+        || (stage != Stage.DELIVERED
             && countIsExact
             && unfiltered.stream().mapToLong(TaskProgress::undelivered).sum()
                 > TaskProgress.MAX_STRAYS);

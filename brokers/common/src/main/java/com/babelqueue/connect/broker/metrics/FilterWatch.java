@@ -24,7 +24,8 @@ final class FilterWatch {
    */
   private @Nullable Long thresholdReachedAt;
 
-  private volatile String warning = "";
+  /** The warning, which callers append to the task's name; empty if there is none. */
+  volatile String warning = "";
 
   volatile boolean droppedAll;
 
@@ -55,10 +56,5 @@ final class FilterWatch {
         LOG.warn("This task {}", warning);
       }
     }
-  }
-
-  /** Returns the warning, which callers append to the task's name; empty if there is none. */
-  String warning() {
-    return warning;
   }
 }

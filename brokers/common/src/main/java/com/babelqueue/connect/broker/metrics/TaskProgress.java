@@ -31,13 +31,13 @@ public record TaskProgress(Stage stage, String text) {
     DELIVERED,
     /** The broker has refused a message, and accepted none. */
     REFUSED,
-    /** Messages were dead-lettered or skipped after an error, and none was delivered. */
-    DEAD_LETTERED,
     /**
      * Up to {@link #MAX_STRAYS} messages were dead-lettered, some by a transform, and none was
      * delivered. The command line of 1.7.0 ignores this stage.
      */
     STRAYS,
+    /** Messages were dead-lettered or skipped after an error, and none was delivered. */
+    DEAD_LETTERED,
     /** The transforms have dropped messages, and there are no more dead letters than that. */
     FILTERED,
     /** The task is still connecting, or its first messages are in flight. */
@@ -49,6 +49,11 @@ public record TaskProgress(Stage stage, String text) {
   public long undelivered() {
     Matcher count = COUNT.matcher(text);
     return count.lookingAt() ? Long.parseLong(count.group(1)) : 0;
+  }
+
+  /** Whether the count allows for what the transforms have dropped; 1.7.0's plugins' does not. */
+  public boolean allowsForFilters() {
+    return text.contains(" since it started; ");
   }
 
   String line() {

@@ -43,6 +43,9 @@ public class TaskState implements TaskStateMXBean {
   /** Counts the dead letters that a transform made, and that went the way of ordinary messages. */
   public final LongAdder routed = new LongAdder();
 
+  /** Counts the messages that a source rejects because its transforms have dropped them. */
+  public final LongAdder filterRejections = new LongAdder();
+
   private final LongSupplier ticker;
   private final FilterWatch filter = new FilterWatch();
   private final LongAdder connectionsLost = new LongAdder();
@@ -104,7 +107,7 @@ public class TaskState implements TaskStateMXBean {
 
   /** Records a new connection, which does not yet count as working. */
   public final void opened() {
-    openedAt = ticker.getAsLong();
+    openedAt = now();
   }
 
   /**
@@ -112,9 +115,9 @@ public class TaskState implements TaskStateMXBean {
    * counts as usable, since a broker that refuses the first request disconnects within that time.
    */
   private Duration outage() {
-    @Nullable Long from = outageFrom;
-    @Nullable Long opened = openedAt;
-    long now = ticker.getAsLong();
+    Long from = outageFrom;
+    Long opened = openedAt;
+    long now = now();
     return from == null || hasFailed() || (opened != null && now - opened >= NANOS_PER_SECOND)
         ? Duration.ZERO
         : Duration.ofNanos(now - from);
@@ -128,7 +131,7 @@ public class TaskState implements TaskStateMXBean {
     lastFailure = PrintableText.of(String.valueOf(cause.getMessage()));
     openedAt = null;
     if (outageFrom == null) {
-      outageFrom = ticker.getAsLong();
+      outageFrom = now();
     }
   }
 
@@ -162,7 +165,7 @@ public class TaskState implements TaskStateMXBean {
 
   /** Records whether messages are being received, unless the task has failed. */
   public final void intake(Intake now) {
-    if (intake != Intake.FAILED) {
+    if (!hasFailed()) {
       intake = now;
     }
   }
@@ -180,7 +183,7 @@ public class TaskState implements TaskStateMXBean {
   }
 
   public final void receivedNow() {
-    receivedAt = ticker.getAsLong();
+    receivedAt = now();
   }
 
   /**
@@ -232,7 +235,7 @@ public class TaskState implements TaskStateMXBean {
    * The text of the task's report to {@code status}: the stall's text, or else a warning, if any.
    */
   public final String reportText(Stall stall) {
-    return stall.code() == Code.OK ? filter.warning() : stall.text();
+    return stall.code() == Code.OK ? filter.warning : stall.text();
   }
 
   /**
@@ -244,7 +247,7 @@ public class TaskState implements TaskStateMXBean {
 
   /** Returns whether the task has delivered a message yet, and if not, why. Thread-safe. */
   public TaskProgress progress() {
-    long undelivered = undeliveredInARow;
+    long undelivered = undeliveredInARow - filterRejections.sum();
     if (deliveredBefore > 0) {
       return new TaskProgress(Stage.DELIVERED, "");
     }
@@ -255,13 +258,13 @@ public class TaskState implements TaskStateMXBean {
           Stage.PENDING,
           "is still connecting, or waits for its first confirmation of a delivery; raise --wait, or run status for the cause");
     }
-    if (undelivered == 0) {
+    if (undelivered <= 0) {
       return new TaskProgress(filter.droppedAll ? Stage.FILTERED : Stage.NO_MESSAGE, "");
     }
     Stage stage = few && routed.sum() > 0 ? Stage.STRAYS : Stage.DEAD_LETTERED;
     return new TaskProgress(
         filter.dropped >= undelivered ? Stage.FILTERED : stage,
-        TaskProgress.UNDELIVERED + undelivered + "; " + causeOfUndelivered());
+        TaskProgress.UNDELIVERED + undelivered + " since it started; " + causeOfUndelivered());
   }
 
   /** Returns the most urgent cause of a stall, or {@code Stall.NONE}. */
@@ -298,7 +301,7 @@ public class TaskState implements TaskStateMXBean {
    * transform drops a record.
    */
   private String causeOfUndelivered() {
-    @Nullable LastDeadLetter last = lastDeadLetter;
+    LastDeadLetter last = lastDeadLetter;
     return last == null || now() - last.at() > UNDELIVERED_EXPIRY.toNanos()
         ? "check the converters and transforms, and see dlq list or the log"
         : "the latest dead letter has the reason " + last.reason() + "; see dlq list or the log";
@@ -332,13 +335,13 @@ public class TaskState implements TaskStateMXBean {
 
   @Override
   public final double getSecondsSinceLastReceive() {
-    return (ticker.getAsLong() - receivedAt) / NANOS_PER_SECOND;
+    return (now() - receivedAt) / NANOS_PER_SECOND;
   }
 
   @Override
   public final double getOldestInFlightSeconds() {
-    @Nullable Long since = oldestAt;
-    return since == null ? 0 : (ticker.getAsLong() - since) / NANOS_PER_SECOND;
+    Long since = oldestAt;
+    return since == null ? 0 : (now() - since) / NANOS_PER_SECOND;
   }
 
   @Override

@@ -54,12 +54,36 @@ class TaskProgressTest {
     assertThat(TaskReport.parse(line)).isEmpty();
   }
 
+  /** The last row shows a moment at which the broker has not yet confirmed the rejections. */
+  @ParameterizedTest
+  @CsvSource({
+    "6, 5, FILTERED, 1",
+    "3, 1, DEAD_LETTERED, 2",
+    "5, 5, FILTERED, 0",
+    "0, 5, FILTERED, 0"
+  })
+  void aFilteredMessageIsNoDeadLetterEvenIfItIsRejected(
+      long rejected, long filtered, TaskProgress.Stage stage, long count) {
+    TaskState task = new TaskState(() -> 0);
+    task.connected(true);
+    task.outcomes(0, rejected);
+    task.filtered(filtered, false);
+    task.filterRejections.add(filtered);
+
+    assertThat(task.progress().stage()).isEqualTo(stage);
+    assertThat(task.progress().undelivered()).isEqualTo(count);
+    assertThat(task.progress().allowsForFilters()).isEqualTo(count > 0);
+  }
+
   @Test
   void readsTheCountFromALineOfTheReleasedPlugins() {
     String line =
         "progress DEAD_LETTERED has delivered no message, and has dead-lettered or skipped 6; check"
             + " the converters and transforms, and see dlq list or the log";
 
-    assertThat(TaskProgress.parse(line).orElseThrow().undelivered()).isEqualTo(6);
+    TaskProgress released = TaskProgress.parse(line).orElseThrow();
+
+    assertThat(released.undelivered()).isEqualTo(6);
+    assertThat(released.allowsForFilters()).isFalse();
   }
 }

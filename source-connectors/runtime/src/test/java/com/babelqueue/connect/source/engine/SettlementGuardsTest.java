@@ -469,6 +469,21 @@ class SettlementGuardsTest {
     assertThat(walk.broker.unackedCount()).isOne();
   }
 
+  /** {@code apply} fails an update by this count. */
+  @Test
+  void ofTwoRejectedMessagesOnlyTheRefusedOneCountsAsADeadLetter() throws Exception {
+    walk = EngineWalk.over("dropped.records", "reject");
+    walk.broker.send(FIRST);
+    walk.drop(expect(FIRST));
+    walk.broker.send(SECOND);
+    walk.refuse(expect(SECOND));
+    walk.walk();
+    walk.settleDue();
+
+    assertThat(walk.broker.rejected).containsExactly(FIRST, SECOND);
+    assertThat(walk.metrics.progress().undelivered()).isOne();
+  }
+
   @Test
   void aRefusalDoesNotReopenAMessageOfALostConnection() throws Exception {
     walk.broker.send(FIRST);
