@@ -94,7 +94,6 @@ class ApplyWaitTest {
     "DEAD_LETTERED:1, created",
     "STRAYS:2+STRAYS:1, created",
     "STRAYS:1+DEAD_LETTERED:2, created",
-    "DEAD_LETTERED:8+FILTERED, created",
     "DEAD_LETTERED:3, updated",
     "DEAD_LETTERED:2+DEAD_LETTERED:2+DEAD_LETTERED:2, updated"
   })
@@ -121,6 +120,7 @@ class ApplyWaitTest {
     "DEAD_LETTERED:2, updated",
     "FILTERED:5, updated",
     "DEAD_LETTERED:2+FILTERED:5, updated",
+    "DEAD_LETTERED:3+FILTERED, updated",
     "DEAD_LETTERED:9+DELIVERED, updated",
     "DEAD_LETTERED:9 NO_MESSAGE, updated"
   })

@@ -1,7 +1,6 @@
 package com.babelqueue.connect.cli.connector;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
@@ -84,13 +83,13 @@ final class KubernetesYaml {
     // A recursive alias becomes null.
     converted.put(node, NODES.nullNode());
     JsonNode result =
-        node instanceof MappingNode mapping ? object(mapping) : array((SequenceNode) node);
+        node instanceof MappingNode mapping
+            ? object(mapping)
+            : NODES
+                .arrayNode()
+                .addAll(((SequenceNode) node).getValue().stream().map(this::convert).toList());
     converted.put(node, result);
     return result;
-  }
-
-  private ArrayNode array(SequenceNode sequence) {
-    return NODES.arrayNode().addAll(sequence.getValue().stream().map(this::convert).toList());
   }
 
   private ObjectNode object(MappingNode mapping) {

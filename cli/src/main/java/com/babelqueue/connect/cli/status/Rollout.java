@@ -138,22 +138,19 @@ final class Rollout {
 
   /**
    * Whether the dead letters point to wrong settings. One is enough for a new connector that has no
-   * other outcome; otherwise they must be more than strays.
+   * other outcome; otherwise they must be more than strays. What any task has filtered is an
+   * outcome.
    *
    * @param countIsExact false if a task is unaccounted for, or a transform may have dropped
    *     messages that its plugin does not report
    */
   private boolean hasOnlyDeadLetters(Stage stage, List<TaskProgress> tasks, boolean countIsExact) {
-    List<TaskProgress> unfiltered =
-        tasks.stream().filter(task -> task.stage() != Stage.FILTERED).toList();
-    return (change.equals("created")
-            && !passed
-            && stage == Stage.DEAD_LETTERED
-            && unfiltered.equals(tasks))
-        || (stage != Stage.DELIVERED
-            && countIsExact
-            && unfiltered.stream().mapToLong(TaskProgress::undelivered).sum()
-                > TaskProgress.MAX_STRAYS);
+    return tasks.stream().noneMatch(task -> task.stage() == Stage.FILTERED)
+        && ((change.equals("created") && !passed && stage == Stage.DEAD_LETTERED)
+            || (stage != Stage.DELIVERED
+                && countIsExact
+                && tasks.stream().mapToLong(TaskProgress::undelivered).sum()
+                    > TaskProgress.MAX_STRAYS));
   }
 
   private static String ofDeadLetters(ConnectorState connector) {

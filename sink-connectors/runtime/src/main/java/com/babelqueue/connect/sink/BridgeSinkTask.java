@@ -84,6 +84,7 @@ public abstract class BridgeSinkTask extends SinkTask {
     losses = new LossLog(TaskSettings.name(config), metrics);
     skipped = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");
     if (config.hasTransforms()) {
+      metrics.dropsUnknown = !ErrorCounter.workerHasJmx();
       read =
           new ErrorCounter(
               "sink-task-metrics",

@@ -51,7 +51,7 @@ public record TaskProgress(Stage stage, String text) {
     return count.lookingAt() ? Long.parseLong(count.group(1)) : 0;
   }
 
-  /** Whether the count allows for what the transforms have dropped; 1.7.0's plugins' does not. */
+  /** Whether the task has counted what its transforms dropped, which 1.7.0's plugins do not. */
   public boolean allowsForFilters() {
     return text.contains(" since it started; ");
   }

@@ -46,6 +46,9 @@ public class TaskState implements TaskStateMXBean {
   /** Counts the messages that a source rejects because its transforms have dropped them. */
   public final LongAdder filterRejections = new LongAdder();
 
+  /** Whether the task cannot count what its transforms drop, as a sink without JMX cannot. */
+  public volatile boolean dropsUnknown;
+
   private final LongSupplier ticker;
   private final FilterWatch filter = new FilterWatch();
   private final LongAdder connectionsLost = new LongAdder();
@@ -264,7 +267,10 @@ public class TaskState implements TaskStateMXBean {
     Stage stage = few && routed.sum() > 0 ? Stage.STRAYS : Stage.DEAD_LETTERED;
     return new TaskProgress(
         filter.dropped >= undelivered ? Stage.FILTERED : stage,
-        TaskProgress.UNDELIVERED + undelivered + " since it started; " + causeOfUndelivered());
+        TaskProgress.UNDELIVERED
+            + undelivered
+            + (dropsUnknown ? "; " : " since it started; ")
+            + causeOfUndelivered());
   }
 
   /** Returns the most urgent cause of a stall, or {@code Stall.NONE}. */

@@ -76,6 +76,16 @@ class TaskProgressTest {
   }
 
   @Test
+  void aTaskThatCannotCountDropsDoesNotClaimToAllowForThem() {
+    TaskState task = new TaskState(() -> 0);
+    task.outcomes(0, 3);
+    task.dropsUnknown = true;
+
+    assertThat(task.progress().undelivered()).isEqualTo(3);
+    assertThat(task.progress().allowsForFilters()).isFalse();
+  }
+
+  @Test
   void readsTheCountFromALineOfTheReleasedPlugins() {
     String line =
         "progress DEAD_LETTERED has delivered no message, and has dead-lettered or skipped 6; check"

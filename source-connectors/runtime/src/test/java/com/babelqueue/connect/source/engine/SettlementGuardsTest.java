@@ -484,6 +484,21 @@ class SettlementGuardsTest {
     assertThat(walk.metrics.progress().undelivered()).isOne();
   }
 
+  /** Without JMX, a transform may have failed on the record. */
+  @Test
+  void aRejectedMessageCountsAsADeadLetterIfItsDropIsUnexplained() throws Exception {
+    walk = EngineWalk.over("dropped.records", "reject");
+    walk.broker.send(FIRST);
+    List<SourceRecord> records = expect(FIRST);
+    messageOf(records).drop = WatchedMessage.Drop.UNKNOWN;
+
+    walk.drop(records);
+    walk.walk();
+    walk.settleDue();
+
+    assertThat(walk.metrics.progress().undelivered()).isOne();
+  }
+
   @Test
   void aRefusalDoesNotReopenAMessageOfALostConnection() throws Exception {
     walk.broker.send(FIRST);
