@@ -266,8 +266,7 @@ class MessageOutcomesIT {
         .matches(row.status.equals("stalled") ? "stalled" : "idle|flowing");
     switch (row.status) {
       case "ok", "strays" -> assertThat(detail).as(row.name).isEmpty();
-      case "warns" ->
-          assertThat(detail).as(row.name).contains("or skipped " + row.alerted + " since");
+      case "warns" -> assertThat(detail).as(row.name).contains("or skipped " + row.alerted + ";");
       default -> assertThat(detail).as(row.name).contains("its last " + row.alerted + " messages");
     }
   }
@@ -278,8 +277,7 @@ class MessageOutcomesIT {
         .isEqualTo(row.name.contains("updated") ? "updated" : "created");
     assertThat(result.path("healthy").asBoolean()).as(result.toString()).isEqualTo(row.passes);
     if (row.status.equals("strays")) {
-      assertThat(result.path("flow_detail").asText())
-          .contains("or skipped " + row.alerted + " since");
+      assertThat(result.path("flow_detail").asText()).contains("or skipped " + row.alerted + ";");
     }
     assertThat(run.exit()).as("exit code").isEqualTo(row.passes ? 0 : 1);
     assertThat(run.err().lines().anyMatch(line -> line.startsWith(row.name + " is still ")))

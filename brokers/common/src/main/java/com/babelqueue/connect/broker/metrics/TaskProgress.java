@@ -53,7 +53,7 @@ public record TaskProgress(Stage stage, String text) {
 
   /** Whether the task has counted what its transforms dropped, which 1.7.0's plugins do not. */
   public boolean allowsForFilters() {
-    return text.contains(" since it started; ");
+    return text.contains("; the count began at its start; ");
   }
 
   String line() {

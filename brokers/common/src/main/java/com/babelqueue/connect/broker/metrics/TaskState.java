@@ -90,7 +90,7 @@ public class TaskState implements TaskStateMXBean {
   /** Creates the state of a starting task. The ticker gives monotonic nanoseconds. */
   protected TaskState(LongSupplier ticker) {
     this.ticker = ticker;
-    this.receivedAt = ticker.getAsLong();
+    receivedAt = ticker.getAsLong();
   }
 
   /** Records the effective in-flight limits. */
@@ -261,15 +261,16 @@ public class TaskState implements TaskStateMXBean {
           Stage.PENDING,
           "is still connecting, or waits for its first confirmation of a delivery; raise --wait, or run status for the cause");
     }
-    if (undelivered <= 0) {
+    if (undeliveredInARow == 0) {
       return new TaskProgress(filter.droppedAll ? Stage.FILTERED : Stage.NO_MESSAGE, "");
     }
     Stage stage = few && routed.sum() > 0 ? Stage.STRAYS : Stage.DEAD_LETTERED;
+    // Rejections alone still warn, since without JMX a transform may have failed on those messages.
     return new TaskProgress(
         filter.dropped >= undelivered ? Stage.FILTERED : stage,
         TaskProgress.UNDELIVERED
-            + undelivered
-            + (dropsUnknown ? "; " : " since it started; ")
+            + (undelivered > 0 ? undelivered : undeliveredInARow)
+            + (dropsUnknown ? "; " : "; the count began at its start; ")
             + causeOfUndelivered());
   }
 

@@ -59,7 +59,7 @@ class TaskProgressTest {
   @CsvSource({
     "6, 5, FILTERED, 1",
     "3, 1, DEAD_LETTERED, 2",
-    "5, 5, FILTERED, 0",
+    "5, 5, FILTERED, 5",
     "0, 5, FILTERED, 0"
   })
   void aFilteredMessageIsNoDeadLetterEvenIfItIsRejected(

@@ -415,7 +415,7 @@ final class DeliveryProcessor {
       message.alone = true;
       retryDeadLetter(message);
     } else if (fate == Fate.REJECTED) {
-      metrics.filterRejections.add(message.drop == Drop.FILTERED ? 1 : 0);
+      metrics.filterRejections.add(message.isRefused() ? 0 : 1);
       settlements.reject(message, "dropped");
     } else if (fate == Fate.HELD) {
       metrics.droppedForNow(held.backOff(message, Reason.LETTER_REFUSED));

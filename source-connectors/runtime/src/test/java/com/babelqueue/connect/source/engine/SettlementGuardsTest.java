@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.source.ScriptedStore;
 import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestSourceConfig;
@@ -486,7 +487,7 @@ class SettlementGuardsTest {
 
   /** Without JMX, a transform may have failed on the record. */
   @Test
-  void aRejectedMessageCountsAsADeadLetterIfItsDropIsUnexplained() throws Exception {
+  void anUnexplainedDropThatIsRejectedWarnsButCountsAsFiltered() throws Exception {
     walk = EngineWalk.over("dropped.records", "reject");
     walk.broker.send(FIRST);
     List<SourceRecord> records = expect(FIRST);
@@ -495,8 +496,12 @@ class SettlementGuardsTest {
     walk.drop(records);
     walk.walk();
     walk.settleDue();
-
     assertThat(walk.metrics.progress().undelivered()).isOne();
+
+    walk.broker.send(POISON);
+    walk.acknowledge(expect(POISON));
+    walk.settleDue();
+    assertThat(walk.metrics.progress().stage()).isEqualTo(TaskProgress.Stage.FILTERED);
   }
 
   @Test
