@@ -80,11 +80,12 @@ class ListReceiverTest {
 
   @Test
   void whatComesInAfterASuspensionIsGivenUpAndSettled() throws Exception {
-    send("suspended", 1);
+    broker.createQueue("suspended");
 
     try (OpenReceiver receiver = OpenReceiver.of(broker, "suspended")) {
-      // Grants a pull and does not wait for what it brings.
+      // Grants a pull while the queue is empty, so that this call cannot return the element.
       assertThat(receiver.get().receive(1, Long.MAX_VALUE, Duration.ZERO)).isEmpty();
+      broker.send("suspended", List.of("late"));
       Await.until(
           "the pull thread has moved it",
           OpenReceiver.LIMIT,
@@ -93,6 +94,7 @@ class ListReceiverTest {
 
       List<Delivery> late = new ArrayList<>();
       Await.until("it is given up", OpenReceiver.LIMIT, () -> late.addAll(receiver.get().late()));
+      assertThat(bodies(late)).containsExactly("late");
 
       receiver.reconnect();
       assertThat(broker.ready("suspended")).as("in hand, so it is not handed back").isZero();
