@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.connector;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
@@ -83,13 +84,13 @@ final class KubernetesYaml {
     // A recursive alias becomes null.
     converted.put(node, NODES.nullNode());
     JsonNode result =
-        node instanceof MappingNode mapping
-            ? object(mapping)
-            : NODES
-                .arrayNode()
-                .addAll(((SequenceNode) node).getValue().stream().map(this::convert).toList());
+        node instanceof MappingNode mapping ? object(mapping) : array((SequenceNode) node);
     converted.put(node, result);
     return result;
+  }
+
+  private ArrayNode array(SequenceNode sequence) {
+    return NODES.arrayNode().addAll(sequence.getValue().stream().map(this::convert).toList());
   }
 
   private ObjectNode object(MappingNode mapping) {

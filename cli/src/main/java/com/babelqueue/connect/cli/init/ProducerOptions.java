@@ -83,8 +83,8 @@ final class ProducerOptions {
     try (KafkaSession kafka = KafkaOptions.of(servers, file).open(context, timeout)) {
       if (source) {
         ProducerSettings rule = ruleForSource(kafka, effective, chosen, worker);
-        Map<String, String> overrides = writable(terminal, rule.overrides(), chosen, worker);
-        note(terminal, "source", overrides, rule.assumptions());
+        Map<String, String> overrides =
+            choose(terminal, "source", rule.overrides(), rule.assumptions(), chosen, worker);
         rule.codecWarning("add --set").ifPresent(terminal::note);
         if (!overrides.containsKey(ProducerSettings.BATCH_SIZE)) {
           rule.aboveLimit().ifPresent(fault -> terminal.note("warning: " + fault.line()));
@@ -94,9 +94,8 @@ final class ProducerOptions {
         // A failed lookup is not fatal here, since scripts rely on getting a sink's file while
         // Kafka is down.
         ConsumerSettings rule = ProducerTip.ruleForSink(ConnectorState.ofFile(effective), kafka);
-        Map<String, String> overrides = writable(terminal, rule.overrides(), chosen, worker);
-        note(terminal, "sink", overrides, rule.assumptions());
-        fitted.putAll(overrides);
+        fitted.putAll(
+            choose(terminal, "sink", rule.overrides(), rule.assumptions(), chosen, worker));
       }
     }
     return fitted;
@@ -126,17 +125,24 @@ final class ProducerOptions {
 
   /**
    * Returns the advised overrides, except keys that the user has chosen or the worker forbids.
-   * Prints the forbidden keys.
+   * Prints the forbidden keys, and the result with its assumptions.
    */
-  private static Map<String, String> writable(
+  private static Map<String, String> choose(
       Terminal terminal,
+      String direction,
       Map<String, String> advised,
+      String assumptions,
       Set<String> chosen,
       Map<String, String> worker) {
     Map<String, String> overrides = new LinkedHashMap<>(advised);
     overrides.keySet().removeAll(chosen);
     noteForbidden(terminal, "faster settings", overrides.keySet(), worker);
     overrides.keySet().removeIf(key -> !allows(worker, key));
+    if (!overrides.isEmpty()) {
+      String written =
+          overrides.entrySet().stream().map(String::valueOf).collect(Collectors.joining(", "));
+      terminal.note("The " + direction + " gets " + written + ". " + assumptions);
+    }
     return overrides;
   }
 
@@ -152,15 +158,6 @@ final class ProducerOptions {
                   forbidden.stream()
                       .map(ProducerOptions::ofClient)
                       .collect(Collectors.joining(", "))));
-    }
-  }
-
-  private static void note(
-      Terminal terminal, String direction, Map<String, String> overrides, String assumptions) {
-    if (!overrides.isEmpty()) {
-      String written =
-          overrides.entrySet().stream().map(String::valueOf).collect(Collectors.joining(", "));
-      terminal.note("The " + direction + " gets " + written + ". " + assumptions);
     }
   }
 

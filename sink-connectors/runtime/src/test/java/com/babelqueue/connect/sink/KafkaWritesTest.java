@@ -302,10 +302,5 @@ class KafkaWritesTest {
         }
       };
     }
-
-    @Override
-    public boolean isCompletedByOthers() {
-      return false;
-    }
   }
 }

@@ -70,17 +70,14 @@ public final class Backoff {
   }
 
   /**
-   * Creates a backoff for which the first misconfiguration is fatal.
+   * Creates a backoff.
    *
    * @param initial the first delay, at least 1 ms
    * @param max the longest delay, at least {@code initial}
+   * @param fatalAfter how long a misconfiguration is retried
    * @param random yields values in [0, 1); injected for tests
    */
-  public Backoff(Duration initial, Duration max, DoubleSupplier random) {
-    this(initial, max, Duration.ZERO, () -> 0, random);
-  }
-
-  private Backoff(
+  public Backoff(
       Duration initial,
       Duration max,
       Duration fatalAfter,

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 class BackoffTest {
   @Test
   void doublesUpToTheCap() {
-    Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofMillis(500), () -> 0);
+    Backoff backoff =
+        new Backoff(
+            Duration.ofMillis(100), Duration.ofMillis(500), Duration.ZERO, () -> 0, () -> 0);
 
     assertThat(delays(backoff, 5)).containsExactly(100L, 200L, 400L, 500L, 500L);
     assertThat(backoff.failures()).isEqualTo(5);
@@ -26,21 +28,26 @@ class BackoffTest {
 
   @Test
   void jitterTakesAtMostHalf() {
-    Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofMillis(400), () -> 0.999999);
+    Backoff backoff =
+        new Backoff(
+            Duration.ofMillis(100), Duration.ofMillis(400), Duration.ZERO, () -> 0, () -> 0.999999);
 
     assertThat(delays(backoff, 3)).containsExactly(51L, 101L, 201L);
   }
 
   @Test
   void neverOverflowsHoweverOftenItFails() {
-    Backoff backoff = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30), () -> 0);
+    Backoff backoff =
+        new Backoff(
+            Duration.ofMillis(250), Duration.ofSeconds(30), Duration.ZERO, () -> 0, () -> 0);
 
     assertThat(delays(backoff, 200)).endsWith(30_000L).allMatch(delay -> delay > 0);
   }
 
   @Test
   void aSuccessStartsOver() {
-    Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1), () -> 0);
+    Backoff backoff =
+        new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ZERO, () -> 0, () -> 0);
     backoff.next();
     backoff.next();
 
@@ -95,7 +102,10 @@ class BackoffTest {
 
   @Test
   void refusesBoundsTheWrongWayRound() {
-    assertThatThrownBy(() -> new Backoff(Duration.ofMillis(2), Duration.ofMillis(1), () -> 0))
+    assertThatThrownBy(
+            () ->
+                new Backoff(
+                    Duration.ofMillis(2), Duration.ofMillis(1), Duration.ZERO, () -> 0, () -> 0))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

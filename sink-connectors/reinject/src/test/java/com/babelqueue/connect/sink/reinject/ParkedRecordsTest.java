@@ -274,6 +274,7 @@ class ParkedRecordsTest {
   }
 
   private static Backoff backoff() {
-    return new Backoff(Duration.ofMillis(250), Duration.ofMillis(250), () -> 0);
+    return new Backoff(
+        Duration.ofMillis(250), Duration.ofMillis(250), Duration.ZERO, () -> 0, () -> 0);
   }
 }

@@ -243,7 +243,14 @@ class RedriveEngineTest {
         };
     TargetOutages outages =
         new TargetOutages(
-            "Task 0", () -> new Backoff(Duration.ofMillis(250), Duration.ofMillis(250), () -> 0));
+            "Task 0",
+            () ->
+                new Backoff(
+                    Duration.ofMillis(250),
+                    Duration.ofMillis(250),
+                    Duration.ZERO,
+                    () -> 0,
+                    () -> 0));
     return new RedriveEngine(
         "Task 0",
         context,

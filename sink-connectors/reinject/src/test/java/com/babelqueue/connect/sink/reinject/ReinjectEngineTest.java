@@ -155,6 +155,7 @@ class ReinjectEngineTest {
   }
 
   private static Backoff backoff() {
-    return new Backoff(Duration.ofMillis(250), Duration.ofMillis(250), () -> 0);
+    return new Backoff(
+        Duration.ofMillis(250), Duration.ofMillis(250), Duration.ZERO, () -> 0, () -> 0);
   }
 }

@@ -13,7 +13,9 @@ class TargetOutagesTest {
   private final TargetOutages outages =
       new TargetOutages(
           "Task 0 of test",
-          () -> new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10), () -> 0));
+          () ->
+              new Backoff(
+                  Duration.ofMillis(100), Duration.ofSeconds(10), Duration.ZERO, () -> 0, () -> 0));
 
   @Test
   void writesThatFailTogetherCountOnceAndLaterOnesWaitLonger() {

@@ -90,9 +90,4 @@ final class ConsumedRecords implements ErrantRecordHandler {
   private static Object call(Object target, String method) throws ReflectiveOperationException {
     return target.getClass().getMethod(method).invoke(target);
   }
-
-  @Override
-  public boolean isCompletedByOthers() {
-    return topic.isCompletedByOthers();
-  }
 }

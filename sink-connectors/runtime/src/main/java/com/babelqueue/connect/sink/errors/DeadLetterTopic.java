@@ -145,9 +145,4 @@ final class DeadLetterTopic implements ErrantRecordHandler {
         .withOutOfBand(name -> !DROPPED_HEADERS.contains(name))
         .to(topic, body);
   }
-
-  @Override
-  public boolean isCompletedByOthers() {
-    return false;
-  }
 }

@@ -23,5 +23,7 @@ public interface ErrantRecordHandler {
    * Whether another thread completes the future from {@link #take}. Otherwise the task thread
    * completes it, through {@link OutcomeQueue}, and must not block on it.
    */
-  boolean isCompletedByOthers();
+  default boolean isCompletedByOthers() {
+    return false;
+  }
 }

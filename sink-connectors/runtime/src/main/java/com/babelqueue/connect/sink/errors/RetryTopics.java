@@ -101,9 +101,4 @@ final class RetryTopics implements ErrantRecordHandler {
         .withOutOfBand(name -> true)
         .to(topic, body);
   }
-
-  @Override
-  public boolean isCompletedByOthers() {
-    return false;
-  }
 }

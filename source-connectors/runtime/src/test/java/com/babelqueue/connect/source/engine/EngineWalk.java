@@ -114,7 +114,13 @@ public final class EngineWalk {
             handoff,
             tracking,
             deduplicator,
-            () -> new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10), () -> 0),
+            () ->
+                new Backoff(
+                    Duration.ofMillis(100),
+                    Duration.ofSeconds(10),
+                    Duration.ZERO,
+                    () -> 0,
+                    () -> 0),
             call -> {
               settlers.add(call);
               answer(answersAtOnce ? settlers.size() : 0);

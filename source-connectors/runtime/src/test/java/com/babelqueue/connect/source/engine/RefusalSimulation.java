@@ -106,7 +106,9 @@ final class RefusalSimulation {
             handoff,
             tracking,
             config.idempotency().deduplicator(ticker),
-            () -> new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1), () -> 0),
+            () ->
+                new Backoff(
+                    Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ZERO, () -> 0, () -> 0),
             Runnable::run,
             metrics,
             ticker);
