@@ -88,12 +88,18 @@ class ApplyWaitTest {
     assertThat(polls).hasValue(expectedPolls);
   }
 
-  /** A number after a stage counts dead letters, and a plus sign separates tasks. */
+  /**
+   * A number after a stage counts dead letters, and one after a slash filtered messages, which
+   * 1.7.0's plugins do not count. A plus sign separates tasks.
+   */
   @ParameterizedTest
   @CsvSource({
     "DEAD_LETTERED:1, created",
     "STRAYS:2+STRAYS:1, created",
     "STRAYS:1+DEAD_LETTERED:2, created",
+    "DEAD_LETTERED:8+FILTERED, created",
+    "DEAD_LETTERED:8/0+FILTERED:0/1, created",
+    "DEAD_LETTERED:8/0+FILTERED:0/1, updated",
     "DEAD_LETTERED:3, updated",
     "DEAD_LETTERED:2+DEAD_LETTERED:2+DEAD_LETTERED:2, updated"
   })
@@ -113,14 +119,14 @@ class ApplyWaitTest {
   @CsvSource({
     "STRAYS:1, created",
     "STRAYS:2, created",
-    "FILTERED:1, created",
-    "DEAD_LETTERED:1+FILTERED, created",
+    "FILTERED:1/400, created",
+    "DEAD_LETTERED:1/0+FILTERED:0/400, created",
     "DEAD_LETTERED:1+STRAYS:1, created",
     "DEAD_LETTERED:1, updated",
     "DEAD_LETTERED:2, updated",
-    "FILTERED:5, updated",
-    "DEAD_LETTERED:2+FILTERED:5, updated",
-    "DEAD_LETTERED:3+FILTERED, updated",
+    "FILTERED:5/5, updated",
+    "DEAD_LETTERED:2/0+FILTERED:5/7, updated",
+    "DEAD_LETTERED:3/0+FILTERED:0/400, updated",
     "DEAD_LETTERED:9+DELIVERED, updated",
     "DEAD_LETTERED:9 NO_MESSAGE, updated"
   })
@@ -136,16 +142,32 @@ class ApplyWaitTest {
 
   /**
    * 1.7.0's plugins report the dead letters alone, however many messages the filter has dropped.
+   * During an upgrade, only some tasks run on them.
    */
-  @Test
-  void deadLettersBesideATransformOnlyWarnInAnUpdateOfAReleasedPlugin() throws IOException {
-    script("DEAD_LETTERED:3", "updated");
-    Files.writeString(
-        folder.resolve("in.json"),
-        CONFIG.formatted("in").replace("}", ",\"transforms\":\"paid\"}"));
+  @ParameterizedTest
+  @CsvSource({
+    "DEAD_LETTERED:3, 0, running",
+    "DEAD_LETTERED:3/0+FILTERED, 0, running",
+    "DEAD_LETTERED:3/0+NO_MESSAGE, 1, stalled"
+  })
+  void anUpdateWithTransformsFailsOnlyIfAllDropsAreCounted(String stages, int exit, String state)
+      throws IOException {
+    script(stages, "updated");
+    writeWith("transforms", "paid");
 
-    assertThat(apply("1s").exits(0).out())
-        .contains("in: updated, running", "has delivered no message");
+    assertThat(apply("1s").exits(exit).out())
+        .contains("in: updated, " + state, "has delivered no message");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"reject, true", "settle, false"})
+  void dropsWarnOnlyIfTheirMessagesAreRejected(String policy, boolean warns) throws IOException {
+    script("FILTERED:0/5", "created");
+    writeWith("dropped.records", policy);
+
+    String out = apply("1s").exits(0).out();
+
+    assertThat(out.contains("transforms have dropped 5")).as(out).isEqualTo(warns);
   }
 
   @Test
@@ -251,9 +273,7 @@ class ApplyWaitTest {
   void onlyATransactionIntervalExcusesAPendingMessage(String key, String value, int expectedPolls)
       throws IOException {
     stages = List.of("PENDING", "PENDING", "PENDING", "DELIVERED");
-    Files.writeString(
-        folder.resolve("in.json"),
-        CONFIG.formatted("in").replace("}", ",\"%s\":\"%s\"}".formatted(key, value)));
+    writeWith(key, value);
 
     apply("5m").exits(0);
 
@@ -296,6 +316,12 @@ class ApplyWaitTest {
   private String write(String name) throws IOException {
     Files.writeString(folder.resolve(name + ".json"), CONFIG.formatted(name));
     return CONFIG.formatted(name);
+  }
+
+  private void writeWith(String key, String value) throws IOException {
+    Files.writeString(
+        folder.resolve("in.json"),
+        CONFIG.formatted("in").replace("}", ",\"%s\":\"%s\"}".formatted(key, value)));
   }
 
   private Run apply(String wait) {
@@ -342,7 +368,9 @@ class ApplyWaitTest {
       lines.add(
           "progress "
               + (stage.contains(":")
-                  ? stage.replaceFirst(":(\\d+)", UNDELIVERED)
+                  ? stage
+                      .replaceFirst(":(.+)", UNDELIVERED)
+                      .replace("/", "; transforms have dropped ")
                   : stage.replace("BACKLOG", "NO_MESSAGE") + " failed; fix it"));
     }
     return "{\"configs\":[{\"value\":{\"name\":\"cli.check.reports\",\"errors\":%s}}]}"

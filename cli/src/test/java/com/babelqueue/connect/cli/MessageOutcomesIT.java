@@ -70,20 +70,25 @@ class MessageOutcomesIT {
       failed-source              | 12 bad         | raw check skip         | 12 | 12 | record_refused        | stalled | false
       wrong-updated-source       | 8 bad          | raw parse route        | 8  | 8  | schema_violation      | warns   | false
       rare-filter-updated-source | 8 bad          | filter                 | 8  | 8  | missing_urn           | warns   | false
+      rejected-filter-source     | 5 good         | filter keep            | 0  | 5  |                       | ok      | true
       delivered-sink             | 12 good        |                        | 0  | 0  |                       | ok      | true
       foreign-letters-sink       | 12 letter      |                        | 0  | 0  |                       | ok      | true
       filtered-sink              | 12 good        | filter                 | 0  | 0  |                       | ok      | true
       filter-poison-sink         | 12 good, 1 bad | filter own             | 1  | 1  | missing_urn           | strays  | true
       strays-sink                | 2 bad          | raw check route topic  | 2  | 2  | missing_urn           | strays  | true
       strays-updated-sink        | 2 bad          | skip letters           | 0  | 2  | missing_urn           | strays  | true
+      filter-updated-sink        | 4 good, 3 bad  | filter skip letters    | 0  | 3  | missing_urn           | warns   | true
+      late-filter-sink           | 3 bad, 12 good | raw both topic slow    | 3  | 3  | missing_urn           | warns   | true
       poison-sink                | 12 bad         | own                    | 12 | 12 | missing_urn           | stalled | false
       reported-sink              | 12 bad         | skip letters           | 0  | 12 | missing_urn           | stalled | false
       routed-sink                | 12 bad         | raw check route own    | 12 | 12 | missing_urn           | stalled | false
       routed-queue-sink          | 12 bad         | raw check route topic  | 12 | 12 | missing_urn           | stalled | false
       failed-sink                | 12 bad         | raw check skip letters | 0  | 12 | Connect dead-lettered | stalled | false
+      mixed-sink                 | 6 good, 6 bad  | check skip letters far | 0  | 6  | Connect dead-lettered | stalled | false
       skipped-sink               | 12 bad         | raw check skip         | 0  | 12 | skipped               | stalled | false
       wrong-updated-sink         | 6 bad          | own                    | 6  | 6  | missing_urn           | warns   | false
       rare-filter-updated-sink   | 6 bad          | filter own             | 6  | 6  | missing_urn           | warns   | false
+      few-drops-updated-sink     | 3 good, 4 bad  | filter skip letters    | 0  | 4  | missing_urn           | warns   | false
       """;
 
   /** Settings by a word of the table. SELF stands for the connector's name. */
@@ -104,6 +109,16 @@ class MessageOutcomesIT {
           Map.entry(
               "check",
               "transforms=t transforms.t.type=com.babelqueue.connect.transforms.ValidateEnvelope"),
+          Map.entry(
+              "both",
+              "transforms=f,t transforms.f.type=org.apache.kafka.connect.transforms.Filter"
+                  + " transforms.f.predicate=p predicates=p"
+                  + " predicates.p.type=com.babelqueue.connect.transforms.IsAcceptable"
+                  + " transforms.t.type=com.babelqueue.connect.transforms.ValidateEnvelope"
+                  + " transforms.t.behavior=route"),
+          Map.entry("far", "redis.queue=${body.job} redis.queue.allowed=elsewhere"),
+          Map.entry("keep", "dropped.records=reject"),
+          Map.entry("slow", "consumer.override.max.poll.records=1 max.in.flight.messages=1"),
           Map.entry("route", "transforms.t.behavior=route"),
           Map.entry("skip", "errors.tolerance=all errors.log.enable=false"),
           Map.entry("letters", "errors.deadletterqueue.topic.name=SELF.dlq"),
@@ -267,7 +282,7 @@ class MessageOutcomesIT {
     switch (row.status) {
       case "ok", "strays" -> assertThat(detail).as(row.name).isEmpty();
       case "warns" -> assertThat(detail).as(row.name).contains("or skipped " + row.alerted + ";");
-      default -> assertThat(detail).as(row.name).contains("its last " + row.alerted + " messages");
+      default -> assertThat(detail).as(row.name).contains("its last 12 messages");
     }
   }
 

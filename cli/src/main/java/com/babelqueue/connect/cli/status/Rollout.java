@@ -72,8 +72,9 @@ final class Rollout {
   boolean update(BridgeStatus status, ConnectorState connector) {
     boolean unchanged = change.equals("unchanged");
     boolean deployed = change.matches("created|updated");
-    TaskReports.Responses tasks = status.responses(connector);
-    boolean allReported = tasks.progress().size() >= connector.tasks().size();
+    TaskReports.Responses responses = status.responses(connector);
+    List<TaskProgress> tasks = responses.progress();
+    boolean allReported = tasks.size() >= connector.tasks().size();
     TaskProgress progress = status.progress(connector);
     Stage stage = progress.stage();
     boolean pending = stage == Stage.PENDING && !unchanged && !connector.commitsByInterval();
@@ -84,11 +85,15 @@ final class Rollout {
             && !seen.isStalled()
             && hasOnlyDeadLetters(
                 stage,
-                tasks.progress(),
+                tasks,
                 allReported
-                    && (progress.allowsForFilters() || connector.setting("transforms").isEmpty()));
+                    && (tasks.stream().noneMatch(TaskProgress::mayHideDrops)
+                        || connector.setting("transforms").isEmpty()));
     boolean fails = stage == Stage.REFUSED || onlyDeadLetters || pendingPolls >= PENDING_POLLS;
-    if (!seen.isStalled() && (fails || progress.undelivered() > 0)) {
+    // Without JMX, a rejected drop may be a transform's failure.
+    boolean rejected =
+        progress.dropped() > 0 && connector.view().is(Keys.DROPPED_RECORDS, "reject");
+    if (!seen.isStalled() && (fails || rejected || progress.undelivered() > 0)) {
       String cause = Remedy.after("task " + progress.text());
       // Strays, and a failure that predates this command, are only a warning.
       if (fails && !unchanged) {
@@ -122,35 +127,34 @@ final class Rollout {
     aftermath = "";
     if (onlyDeadLetters
         || (!healthy
-            && tasks.reports().stream().anyMatch(task -> task.code() == Code.DELIVERS_NOTHING))) {
+            && responses.reports().stream()
+                .anyMatch(task -> task.code() == Code.DELIVERS_NOTHING))) {
       aftermath = ofDeadLetters(connector);
     } else if (deployed && !healthy) {
       aftermath = "stays deployed with these settings.";
     } else if (deployed && !allReported && connector.isBridge()) {
       unverified =
-          tasks.silent().isEmpty()
+          responses.silent().isEmpty()
               ? "a task did not report within --timeout, or its plugin is older than 1.7.0"
               : "no report came from a worker that may be unreachable from here, "
-                  + String.join(", ", tasks.silent());
+                  + String.join(", ", responses.silent());
     }
     return unchanged && done;
   }
 
   /**
    * Whether the dead letters point to wrong settings. One is enough for a new connector that has no
-   * other outcome; otherwise they must be more than strays. What any task has filtered is an
-   * outcome.
+   * other outcome; otherwise they must be more than strays. They must also outnumber the filtered
+   * messages. Both are summed, so that it does not matter which task got which message.
    *
    * @param countIsExact false if a task is unaccounted for, or a transform may have dropped
    *     messages that its plugin does not report
    */
-  private boolean hasOnlyDeadLetters(Stage stage, List<TaskProgress> tasks, boolean countIsExact) {
-    return tasks.stream().noneMatch(task -> task.stage() == Stage.FILTERED)
+  boolean hasOnlyDeadLetters(Stage stage, List<TaskProgress> tasks, boolean countIsExact) {
+    long deadLetters = tasks.stream().mapToLong(TaskProgress::undelivered).sum();
+    return deadLetters > tasks.stream().mapToLong(TaskProgress::dropped).sum()
         && ((change.equals("created") && !passed && stage == Stage.DEAD_LETTERED)
-            || (stage != Stage.DELIVERED
-                && countIsExact
-                && tasks.stream().mapToLong(TaskProgress::undelivered).sum()
-                    > TaskProgress.MAX_STRAYS));
+            || (stage != Stage.DELIVERED && countIsExact && deadLetters > TaskProgress.MAX_STRAYS));
   }
 
   private static String ofDeadLetters(ConnectorState connector) {

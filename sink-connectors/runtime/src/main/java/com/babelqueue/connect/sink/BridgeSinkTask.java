@@ -44,7 +44,7 @@ public abstract class BridgeSinkTask extends SinkTask {
 
   /**
    * Connect's count of records read, used to count the records that the transforms drop. Null
-   * without transforms, or once a message was sent.
+   * without transforms, or once a message was delivered.
    */
   private @Nullable ErrorCounter read;
 
@@ -84,7 +84,6 @@ public abstract class BridgeSinkTask extends SinkTask {
     losses = new LossLog(TaskSettings.name(config), metrics);
     skipped = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");
     if (config.hasTransforms()) {
-      metrics.dropsUnknown = !ErrorCounter.workerHasJmx();
       read =
           new ErrorCounter(
               "sink-task-metrics",
@@ -137,12 +136,13 @@ public abstract class BridgeSinkTask extends SinkTask {
       metrics.skippedAfterErrors = tolerant && !keepsErrantRecords ? errors : 0;
       losses.update();
       if (keepsErrantRecords) {
-        losses.logDeadLettersOfConnect(errors - metrics.getFaults());
+        losses.logDeadLettersOfConnect(errors);
       }
       if (read != null) {
         passed += records.size();
-        metrics.filtered(read.count().orElse(0) - errors - passed, passed > 0);
-        read = metrics.getSent() == 0 ? read : null;
+        // Without JMX the result is negative, which means unknown.
+        metrics.filtered(read.count().orElse(-1) - errors - passed, passed > 0);
+        read = metrics.getSent() == metrics.routed.sum() ? read : null;
       }
     } catch (RuntimeException e) {
       metrics.failed(e);

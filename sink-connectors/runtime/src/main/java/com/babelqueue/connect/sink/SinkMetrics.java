@@ -130,15 +130,15 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   }
 
   /**
-   * Updates the counts of sent and failed records. Connect's error count includes the errant
-   * records that the task has reported.
+   * Updates the counts of sent and failed records. Connect's error count leaves out the errant
+   * records that the task has reported, unless one fails the task.
    */
   void noteOutcomes(long errorsOfConnect) {
     long deadLetters = getDeadLettered().values().stream().mapToLong(Long::longValue).sum();
     long sentLetters = routed.sum();
     outcomes(
         getSent() - sentLetters,
-        Math.max(deadLetters, sentLetters + Math.max(errorsOfConnect, getFaults())));
+        errorsOfConnect + Math.max(deadLetters, sentLetters + getFaults()));
   }
 
   @Override

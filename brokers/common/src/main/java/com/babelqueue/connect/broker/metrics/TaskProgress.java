@@ -22,7 +22,8 @@ public record TaskProgress(Stage stage, String text) {
   /** The start of the text before the count. It is part of the line's format since 1.7.0. */
   static final String UNDELIVERED = "has delivered no message, and has dead-lettered or skipped ";
 
-  private static final Pattern COUNT = Pattern.compile(UNDELIVERED + "(\\d{1,18})");
+  /** Follows that count since 1.8.0, if the task can count the messages that were filtered. */
+  static final String DROPPED = "; transforms have dropped ";
 
   /**
    * The stages of a task. A connector's stage is the first in this list that any of its tasks has.
@@ -47,13 +48,22 @@ public record TaskProgress(Stage stage, String text) {
 
   /** Returns how many messages were dead-lettered or skipped; 0 once one was delivered. */
   public long undelivered() {
-    Matcher count = COUNT.matcher(text);
-    return count.lookingAt() ? Long.parseLong(count.group(1)) : 0;
+    return countAfter(UNDELIVERED);
   }
 
-  /** Whether the task has counted what its transforms dropped, which 1.7.0's plugins do not. */
-  public boolean allowsForFilters() {
-    return text.contains("; the count began at its start; ");
+  /** Returns how many messages the transforms have dropped; 0 if the task does not say. */
+  public long dropped() {
+    return countAfter(DROPPED);
+  }
+
+  /** Whether the task has an outcome, but does not say how many messages were filtered. */
+  public boolean mayHideDrops() {
+    return stage.compareTo(Stage.FILTERED) <= 0 && !text.contains(DROPPED);
+  }
+
+  private long countAfter(String words) {
+    Matcher count = Pattern.compile(words + "(\\d{1,18})").matcher(text);
+    return count.find() ? Long.parseLong(count.group(1)) : 0;
   }
 
   String line() {

@@ -46,9 +46,6 @@ public class TaskState implements TaskStateMXBean {
   /** Counts the messages that a source rejects because its transforms have dropped them. */
   public final LongAdder filterRejections = new LongAdder();
 
-  /** Whether the task cannot count what its transforms drop, as a sink without JMX cannot. */
-  public volatile boolean dropsUnknown;
-
   private final LongSupplier ticker;
   private final FilterWatch filter = new FilterWatch();
   private final LongAdder connectionsLost = new LongAdder();
@@ -229,6 +226,8 @@ public class TaskState implements TaskStateMXBean {
 
   /**
    * Notes how many messages the transforms have dropped so far, and whether any has passed them.
+   *
+   * @param dropped negative if the task cannot count them, as a sink without JMX cannot
    */
   public final void filtered(long dropped, boolean passedAny) {
     filter.update(dropped, passedAny, now(), oldestAt);
@@ -250,7 +249,7 @@ public class TaskState implements TaskStateMXBean {
 
   /** Returns whether the task has delivered a message yet, and if not, why. Thread-safe. */
   public TaskProgress progress() {
-    long undelivered = undeliveredInARow - filterRejections.sum();
+    long undelivered = Math.max(0, undeliveredInARow - filterRejections.sum());
     if (deliveredBefore > 0) {
       return new TaskProgress(Stage.DELIVERED, "");
     }
@@ -261,16 +260,17 @@ public class TaskState implements TaskStateMXBean {
           Stage.PENDING,
           "is still connecting, or waits for its first confirmation of a delivery; raise --wait, or run status for the cause");
     }
-    if (undeliveredInARow == 0) {
-      return new TaskProgress(filter.droppedAll ? Stage.FILTERED : Stage.NO_MESSAGE, "");
+    long dropped = filter.dropped;
+    if (undelivered == 0 && dropped <= 0) {
+      return new TaskProgress(Stage.NO_MESSAGE, "");
     }
-    Stage stage = few && routed.sum() > 0 ? Stage.STRAYS : Stage.DEAD_LETTERED;
-    // Rejections alone still warn, since without JMX a transform may have failed on those messages.
+    Stage stage = dropped >= undelivered ? Stage.FILTERED : Stage.DEAD_LETTERED;
     return new TaskProgress(
-        filter.dropped >= undelivered ? Stage.FILTERED : stage,
+        few && routed.sum() > 0 ? Stage.STRAYS : stage,
         TaskProgress.UNDELIVERED
-            + (undelivered > 0 ? undelivered : undeliveredInARow)
-            + (dropsUnknown ? "; " : "; the count began at its start; ")
+            + undelivered
+            + (dropped < 0 ? "" : TaskProgress.DROPPED + dropped)
+            + "; "
             + causeOfUndelivered());
   }
 

@@ -27,6 +27,8 @@ class TaskProgressTest {
     "0, 3, 3,   0, 0, DEAD_LETTERED, 3, true",
     "0, 0, 0, 400, 1, FILTERED,      0, true",
     "0, 1, 0, 400, 0, FILTERED,      1, true",
+    "0, 1, 1, 400, 0, STRAYS,        1, false",
+    "0, 3, 3, 400, 0, FILTERED,      3, true",
     "0, 8, 8,   1, 0, DEAD_LETTERED, 8, true"
   })
   void reportsTheFirstOutcomes(
@@ -50,6 +52,7 @@ class TaskProgressTest {
     TaskProgress read = TaskProgress.parse(line).orElseThrow();
     assertThat(read.stage()).isEqualTo(stage);
     assertThat(read.undelivered()).isEqualTo(count);
+    assertThat(read.dropped()).isEqualTo(filtered);
     assertThat(line.matches(RELEASED)).isEqualTo(isReadByRelease);
     assertThat(TaskReport.parse(line)).isEmpty();
   }
@@ -59,7 +62,7 @@ class TaskProgressTest {
   @CsvSource({
     "6, 5, FILTERED, 1",
     "3, 1, DEAD_LETTERED, 2",
-    "5, 5, FILTERED, 5",
+    "5, 5, FILTERED, 0",
     "0, 5, FILTERED, 0"
   })
   void aFilteredMessageIsNoDeadLetterEvenIfItIsRejected(
@@ -72,17 +75,20 @@ class TaskProgressTest {
 
     assertThat(task.progress().stage()).isEqualTo(stage);
     assertThat(task.progress().undelivered()).isEqualTo(count);
-    assertThat(task.progress().allowsForFilters()).isEqualTo(count > 0);
+    assertThat(task.progress().text())
+        .contains("skipped " + count + "; transforms have dropped " + filtered + ";");
+    assertThat(task.progress().mayHideDrops()).isFalse();
   }
 
   @Test
   void aTaskThatCannotCountDropsDoesNotClaimToAllowForThem() {
     TaskState task = new TaskState(() -> 0);
     task.outcomes(0, 3);
-    task.dropsUnknown = true;
+    task.filtered(-1, true);
 
     assertThat(task.progress().undelivered()).isEqualTo(3);
-    assertThat(task.progress().allowsForFilters()).isFalse();
+    assertThat(task.progress().dropped()).isZero();
+    assertThat(task.progress().mayHideDrops()).isTrue();
   }
 
   @Test
@@ -94,6 +100,13 @@ class TaskProgressTest {
     TaskProgress released = TaskProgress.parse(line).orElseThrow();
 
     assertThat(released.undelivered()).isEqualTo(6);
-    assertThat(released.allowsForFilters()).isFalse();
+    assertThat(released.dropped()).isZero();
+    assertThat(released.mayHideDrops()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FILTERED, true", "PENDING, false", "NO_MESSAGE, false"})
+  void onlyATaskWithAnOutcomeMayHideDrops(TaskProgress.Stage stage, boolean expected) {
+    assertThat(new TaskProgress(stage, "").mayHideDrops()).isEqualTo(expected);
   }
 }

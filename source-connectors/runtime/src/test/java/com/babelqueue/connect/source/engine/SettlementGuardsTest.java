@@ -487,7 +487,7 @@ class SettlementGuardsTest {
 
   /** Without JMX, a transform may have failed on the record. */
   @Test
-  void anUnexplainedDropThatIsRejectedWarnsButCountsAsFiltered() throws Exception {
+  void anUnexplainedDropThatIsRejectedCountsAsFiltered() throws Exception {
     walk = EngineWalk.over("dropped.records", "reject");
     walk.broker.send(FIRST);
     List<SourceRecord> records = expect(FIRST);
@@ -496,7 +496,8 @@ class SettlementGuardsTest {
     walk.drop(records);
     walk.walk();
     walk.settleDue();
-    assertThat(walk.metrics.progress().undelivered()).isOne();
+    assertThat(walk.metrics.progress().undelivered()).isZero();
+    assertThat(walk.metrics.progress().dropped()).isOne();
 
     walk.broker.send(POISON);
     walk.acknowledge(expect(POISON));

@@ -1,0 +1,62 @@
+package com.babelqueue.connect.cli.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.broker.metrics.TaskProgress;
+import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
+import com.babelqueue.connect.broker.metrics.TaskState;
+import com.babelqueue.connect.cli.console.Secrets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which first messages fail {@code apply}, for every way to spread a few over two tasks. */
+class RolloutTest {
+  /** What became of one task's messages. */
+  private record Outcomes(int poison, int routed, int filtered) {
+    TaskProgress progress(boolean rejectsFiltered) {
+      int rejected = rejectsFiltered ? filtered : 0;
+      TaskState task = new TaskState(() -> 0) {};
+      task.connected(true);
+      task.routed.add(routed);
+      task.filterRejections.add(rejected);
+      task.outcomes(0, poison + routed + rejected);
+      task.filtered(filtered, false);
+      return task.progress();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"created, false", "created, true", "updated, false", "updated, true"})
+  void onlyTheSumsOverAllTasksDecide(String change, boolean rejectsFiltered) {
+    Rollout rollout = new Rollout(change, new Secrets());
+    for (Outcomes first : allOutcomes()) {
+      for (Outcomes second : allOutcomes()) {
+        int routed = first.routed + second.routed;
+        int deadLetters = first.poison + second.poison + routed;
+        int strays = change.equals("created") && routed == 0 ? 0 : 2;
+        List<TaskProgress> tasks =
+            List.of(first.progress(rejectsFiltered), second.progress(rejectsFiltered));
+        Stage stage = Collections.min(tasks.stream().map(TaskProgress::stage).toList());
+
+        assertThat(rollout.hasOnlyDeadLetters(stage, tasks, true))
+            .as("%s and %s", first, second)
+            .isEqualTo(deadLetters > strays && deadLetters > first.filtered + second.filtered);
+      }
+    }
+  }
+
+  private static List<Outcomes> allOutcomes() {
+    List<Outcomes> all = new ArrayList<>();
+    for (int poison = 0; poison <= 3; poison++) {
+      for (int routed = 0; routed <= 3; routed++) {
+        for (int filtered = 0; filtered <= 4; filtered++) {
+          all.add(new Outcomes(poison, routed, filtered));
+        }
+      }
+    }
+    return all;
+  }
+}
