@@ -20,12 +20,8 @@ import java.util.Optional;
  */
 public record DeadLetterReason(String code, String origin, String cause, String remedy) {
 
-  private static final List<DeadLetterReason> ALL = read();
-
-  /** Returns all reasons, sorted by code. */
-  public static List<DeadLetterReason> all() {
-    return ALL;
-  }
+  /** All reasons, sorted by code. */
+  static final List<DeadLetterReason> ALL = read();
 
   /** Looks up a reason; empty for an unknown code, such as an error code of SQS. */
   public static Optional<DeadLetterReason> of(String code) {

@@ -189,7 +189,7 @@ class SettingsReferenceTest {
     assertThat(codes.stream().filter(code -> DeadLetterReason.of(code).isEmpty()))
         .as("reasons that dead-letter-reasons.txt lacks")
         .isEmpty();
-    assertThat(DeadLetterReason.all()).extracting(DeadLetterReason::code).doesNotHaveDuplicates();
+    assertThat(DeadLetterReason.ALL).extracting(DeadLetterReason::code).doesNotHaveDuplicates();
   }
 
   @Test
@@ -198,7 +198,7 @@ class SettingsReferenceTest {
     List.of("Sources and sinks", "Sources", "Sinks", "Transforms")
         .forEach(
             heading -> sections.put(heading, "| Reason | Cause | Remedy |\n| --- | --- | --- |\n"));
-    for (DeadLetterReason reason : DeadLetterReason.all()) {
+    for (DeadLetterReason reason : DeadLetterReason.ALL) {
       boolean sinks = reason.origin().contains("sinks");
       String heading =
           reason.origin().contains("sources")

@@ -4,7 +4,6 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.OutboundHeaders;
-import com.babelqueue.connect.broker.artemis.OutboundHeadersMXBean;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.TaskSettings;
@@ -46,7 +45,9 @@ final class ArtemisSender implements Sender {
   private final ArtemisSinkConfig config;
   private final ArtemisConnections connections;
   private final LongSupplier ticker;
-  private final OutboundHeaders headers = new OutboundHeaders();
+
+  /** Counts the headers that JMS could not carry. Any thread may read it. */
+  final OutboundHeaders headers = new OutboundHeaders();
 
   private int timeoutFactor = 1;
 
@@ -144,10 +145,5 @@ final class ArtemisSender implements Sender {
       registration.close();
       registration = null;
     }
-  }
-
-  /** Returns the counters of headers that JMS could not carry. Callable from any thread. */
-  OutboundHeadersMXBean headers() {
-    return headers;
   }
 }

@@ -135,7 +135,7 @@ class ArtemisSenderTest extends SenderFixture {
     assertThat((Map<?, ?>) message.projection().get("properties"))
         .extracting("bq_attempts")
         .isEqualTo("0");
-    assertThat(sender.headers().getDropped()).isEqualTo(8);
+    assertThat(sender.headers.getDropped()).isEqualTo(8);
   }
 
   /** A duplicate id in a header would make the broker confirm the message and drop it. */

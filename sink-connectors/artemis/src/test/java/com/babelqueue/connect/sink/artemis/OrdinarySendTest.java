@@ -203,7 +203,7 @@ class OrdinarySendTest extends SenderFixture {
             new NativeHeader("x-y", "1")));
 
     assertThat(take().headers()).containsOnlyKeys("x-y");
-    assertThat(sender.headers().getDropped()).isEqualTo(1);
+    assertThat(sender.headers.getDropped()).isEqualTo(1);
   }
 
   /**
