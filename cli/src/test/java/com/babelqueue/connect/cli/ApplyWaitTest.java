@@ -95,8 +95,9 @@ class ApplyWaitTest {
   @ParameterizedTest
   @CsvSource({
     "DEAD_LETTERED:1, created",
-    "STRAYS:2+STRAYS:1, created",
-    "STRAYS:1+DEAD_LETTERED:2, created",
+    "ROUTED:2+ROUTED:1, created",
+    "ROUTED:1+DEAD_LETTERED:2, created",
+    "ROUTED:3/0, created",
     "DEAD_LETTERED:8+FILTERED, created",
     "DEAD_LETTERED:8/0+FILTERED:0/1, created",
     "DEAD_LETTERED:8/0+FILTERED:0/1, updated",
@@ -117,11 +118,11 @@ class ApplyWaitTest {
   /** With each of these, 1.7.0 either exited with 0 after two polls, or failed a right filter. */
   @ParameterizedTest
   @CsvSource({
-    "STRAYS:1, created",
-    "STRAYS:2, created",
+    "ROUTED:1, created",
+    "ROUTED:2, created",
     "FILTERED:1/400, created",
     "DEAD_LETTERED:1/0+FILTERED:0/400, created",
-    "DEAD_LETTERED:1+STRAYS:1, created",
+    "DEAD_LETTERED:1+ROUTED:1, created",
     "DEAD_LETTERED:1, updated",
     "DEAD_LETTERED:2, updated",
     "FILTERED:5/5, updated",
@@ -160,14 +161,11 @@ class ApplyWaitTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"reject, true", "settle, false"})
-  void dropsWarnOnlyIfTheirMessagesAreRejected(String policy, boolean warns) throws IOException {
-    script("FILTERED:0/5", "created");
-    writeWith("dropped.records", policy);
+  @CsvSource({"FILTERED:0/15+FILTERED:5/9", "FILTERED:5/9+FILTERED:0/15"})
+  void warnsOfDeadLettersInWhicheverTaskThatFilters(String stages) throws IOException {
+    script(stages, "created");
 
-    String out = apply("1s").exits(0).out();
-
-    assertThat(out.contains("transforms have dropped 5")).as(out).isEqualTo(warns);
+    assertThat(apply("1s").exits(0).out()).contains("skipped 5; transforms have dropped 9;");
   }
 
   @Test

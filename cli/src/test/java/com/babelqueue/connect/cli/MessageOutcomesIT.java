@@ -71,6 +71,7 @@ class MessageOutcomesIT {
       wrong-updated-source       | 8 bad          | raw parse route        | 8  | 8  | schema_violation      | warns   | false
       rare-filter-updated-source | 8 bad          | filter                 | 8  | 8  | missing_urn           | warns   | false
       rejected-filter-source     | 5 good         | filter keep            | 0  | 5  |                       | ok      | true
+      strict-filter-source       | 12 good, 10 bad | raw both              | 10 | 10 | missing_urn           | warns   | true
       delivered-sink             | 12 good        |                        | 0  | 0  |                       | ok      | true
       foreign-letters-sink       | 12 letter      |                        | 0  | 0  |                       | ok      | true
       filtered-sink              | 12 good        | filter                 | 0  | 0  |                       | ok      | true

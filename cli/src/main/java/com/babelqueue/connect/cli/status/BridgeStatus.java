@@ -328,13 +328,16 @@ public final class BridgeStatus {
   }
 
   /**
-   * Returns the progress of the task whose {@link TaskProgress.Stage} is declared first. A
-   * connector that is not active, or reports no progress, counts as having delivered.
+   * Returns the progress of the task whose {@link TaskProgress.Stage} is declared first, and which
+   * has the most dead letters among those. A connector that is not active, or reports no progress,
+   * counts as having delivered.
    */
   TaskProgress progress(ConnectorState connector) {
     return responses(connector).progress().stream()
         .filter(task -> connector.isActive())
-        .min(Comparator.comparing(TaskProgress::stage))
+        .min(
+            Comparator.comparing(TaskProgress::stage)
+                .thenComparingLong(task -> -task.undelivered()))
         .orElse(new TaskProgress(Stage.DELIVERED, ""));
   }
 

@@ -90,10 +90,7 @@ final class Rollout {
                     && (tasks.stream().noneMatch(TaskProgress::mayHideDrops)
                         || connector.setting("transforms").isEmpty()));
     boolean fails = stage == Stage.REFUSED || onlyDeadLetters || pendingPolls >= PENDING_POLLS;
-    // Without JMX, a rejected drop may be a transform's failure.
-    boolean rejected =
-        progress.dropped() > 0 && connector.view().is(Keys.DROPPED_RECORDS, "reject");
-    if (!seen.isStalled() && (fails || rejected || progress.undelivered() > 0)) {
+    if (!seen.isStalled() && (fails || progress.undelivered() > 0)) {
       String cause = Remedy.after("task " + progress.text());
       // Strays, and a failure that predates this command, are only a warning.
       if (fails && !unchanged) {

@@ -33,10 +33,10 @@ public record TaskProgress(Stage stage, String text) {
     /** The broker has refused a message, and accepted none. */
     REFUSED,
     /**
-     * Up to {@link #MAX_STRAYS} messages were dead-lettered, some by a transform, and none was
-     * delivered. The command line of 1.7.0 ignores this stage.
+     * A transform has dead-lettered a message, and none was delivered. The command line of 1.7.0
+     * ignores this stage, as its plugins took such a message for a delivery.
      */
-    STRAYS,
+    ROUTED,
     /** Messages were dead-lettered or skipped after an error, and none was delivered. */
     DEAD_LETTERED,
     /** The transforms have dropped messages, and there are no more dead letters than that. */

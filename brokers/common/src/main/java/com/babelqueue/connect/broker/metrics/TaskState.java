@@ -70,9 +70,11 @@ public class TaskState implements TaskStateMXBean {
   /** The total time that settled messages spent in flight. One thread writes it. */
   private volatile long settledAfterNanos;
 
-  // The delivered and undelivered counts at the last delivery.
+  // The counts at the last delivery.
   private volatile long deliveredBefore;
   private long undeliveredBefore;
+  private volatile long routedBefore;
+  private volatile long droppedBefore;
 
   private volatile long undeliveredInARow;
 
@@ -208,6 +210,8 @@ public class TaskState implements TaskStateMXBean {
     if (delivered != deliveredBefore) {
       deliveredBefore = delivered;
       undeliveredBefore = undelivered;
+      routedBefore = routed.sum();
+      droppedBefore = filter.dropped;
     }
     if (undelivered - undeliveredBefore != undeliveredInARow) {
       undeliveredAt = now();
@@ -227,7 +231,7 @@ public class TaskState implements TaskStateMXBean {
   /**
    * Notes how many messages the transforms have dropped so far, and whether any has passed them.
    *
-   * @param dropped negative if the task cannot count them, as a sink without JMX cannot
+   * @param dropped negative if the task cannot count them, for lack of JMX
    */
   public final void filtered(long dropped, boolean passedAny) {
     filter.update(dropped, passedAny, now(), oldestAt);
@@ -249,24 +253,26 @@ public class TaskState implements TaskStateMXBean {
 
   /** Returns whether the task has delivered a message yet, and if not, why. Thread-safe. */
   public TaskProgress progress() {
-    long undelivered = Math.max(0, undeliveredInARow - filterRejections.sum());
+    // Negative, and read as 0, until the broker has confirmed the rejections.
+    long undelivered = undeliveredInARow - filterRejections.sum();
     if (deliveredBefore > 0) {
       return new TaskProgress(Stage.DELIVERED, "");
     }
-    boolean few = undelivered <= TaskProgress.MAX_STRAYS;
     // The in-flight count is checked too, since a sink whose send blocks has not set oldestAt yet.
-    if (few && !filter.droppedAll && (starting || oldestAt != null || getInFlightMessages() > 0)) {
+    if (undelivered <= TaskProgress.MAX_STRAYS
+        && !filter.droppedAll
+        && (starting || oldestAt != null || getInFlightMessages() > 0)) {
       return new TaskProgress(
           Stage.PENDING,
           "is still connecting, or waits for its first confirmation of a delivery; raise --wait, or run status for the cause");
     }
     long dropped = filter.dropped;
-    if (undelivered == 0 && dropped <= 0) {
+    if (undelivered <= 0 && dropped <= 0) {
       return new TaskProgress(Stage.NO_MESSAGE, "");
     }
     Stage stage = dropped >= undelivered ? Stage.FILTERED : Stage.DEAD_LETTERED;
     return new TaskProgress(
-        few && routed.sum() > 0 ? Stage.STRAYS : stage,
+        routed.sum() > 0 ? Stage.ROUTED : stage,
         TaskProgress.UNDELIVERED
             + undelivered
             + (dropped < 0 ? "" : TaskProgress.DROPPED + dropped)
@@ -292,7 +298,9 @@ public class TaskState implements TaskStateMXBean {
   }
 
   private Stall deliversNothing() {
-    return undeliveredInARow < UNDELIVERED_RUN
+    // Each filtered message makes up for one routed dead letter, or a strict filter would stall.
+    long offset = Math.min(routed.sum() - routedBefore, filter.dropped - droppedBefore);
+    return undeliveredInARow - Math.max(0, offset) < UNDELIVERED_RUN
             || now() - undeliveredAt > UNDELIVERED_EXPIRY.toNanos()
         ? Stall.NONE
         : new Stall(

@@ -21,15 +21,15 @@ class TaskProgressTest {
     "0, 1, 0,   0, 0, DEAD_LETTERED, 1, true",
     "0, 1, 0,   0, 7, PENDING,       0, true",
     "0, 3, 0,   0, 7, DEAD_LETTERED, 3, true",
-    "0, 2, 2,   0, 0, STRAYS,        2, false",
-    "0, 2, 1,   0, 0, STRAYS,        2, false",
+    "0, 2, 2,   0, 0, ROUTED,        2, false",
+    "0, 2, 1,   0, 0, ROUTED,        2, false",
     "0, 2, 0,   0, 0, DEAD_LETTERED, 2, true",
-    "0, 3, 3,   0, 0, DEAD_LETTERED, 3, true",
+    "0, 3, 3,   0, 0, ROUTED,        3, false",
     "0, 0, 0, 400, 1, FILTERED,      0, true",
     "0, 1, 0, 400, 0, FILTERED,      1, true",
-    "0, 1, 1, 400, 0, STRAYS,        1, false",
-    "0, 3, 3, 400, 0, FILTERED,      3, true",
-    "0, 8, 8,   1, 0, DEAD_LETTERED, 8, true"
+    "0, 1, 1, 400, 0, ROUTED,        1, false",
+    "0, 3, 3, 400, 0, ROUTED,        3, false",
+    "0, 8, 0,   1, 0, DEAD_LETTERED, 8, true"
   })
   void reportsTheFirstOutcomes(
       long delivered,
@@ -75,9 +75,41 @@ class TaskProgressTest {
 
     assertThat(task.progress().stage()).isEqualTo(stage);
     assertThat(task.progress().undelivered()).isEqualTo(count);
-    assertThat(task.progress().text())
-        .contains("skipped " + count + "; transforms have dropped " + filtered + ";");
+    assertThat(task.progress().dropped()).isEqualTo(filtered);
     assertThat(task.progress().mayHideDrops()).isFalse();
+  }
+
+  /** The earlier counts are those before a delivery. A count of -1 drops is unknown. */
+  @ParameterizedTest
+  @CsvSource({
+    // earlier routed, earlier filtered, poison, routed, filtered, stalls
+    "  0,   0,  0, 10,   0, true",
+    "  0,   0,  0, 10, 400, false",
+    "  0,   0,  8,  2,   8, false",
+    "  0,   0,  0, 20,  10, true",
+    "  0,   0, 10,  0, 400, true",
+    "  0,   0,  9,  0,  -1, false",
+    "  0, 400,  0, 10,   0, true",
+    "400,   0, 10,  0, 400, true"
+  })
+  void aFilteredMessageMakesUpForARoutedOneSinceTheLastDelivery(
+      long routedEarlier,
+      long filteredEarlier,
+      long poison,
+      long routed,
+      long filtered,
+      boolean stalls) {
+    TaskState task = new TaskState(() -> 0);
+    task.routed.add(routedEarlier);
+    task.filtered(filteredEarlier, false);
+    task.outcomes(1, routedEarlier);
+
+    task.routed.add(routed);
+    task.outcomes(1, routedEarlier + poison + routed);
+    task.filtered(filteredEarlier + filtered, true);
+
+    assertThat(task.stall().code())
+        .isEqualTo(stalls ? TaskReport.Code.DELIVERS_NOTHING : TaskReport.Code.OK);
   }
 
   @Test

@@ -70,6 +70,9 @@ final class DeliveryProcessor {
   /** How many records the transforms have dropped without a failure. */
   long filtered;
 
+  /** Whether a drop was rejected that may be a failure, so that {@link #filtered} is in doubt. */
+  boolean rejectedUnknown;
+
   DeliveryProcessor(
       String name,
       RecordMapper mapper,
@@ -415,7 +418,8 @@ final class DeliveryProcessor {
       message.alone = true;
       retryDeadLetter(message);
     } else if (fate == Fate.REJECTED) {
-      metrics.filterRejections.add(message.isRefused() ? 0 : 1);
+      rejectedUnknown |= message.drop == Drop.UNKNOWN;
+      metrics.filterRejections.add(message.isRefused() || rejectedUnknown ? 0 : 1);
       settlements.reject(message, "dropped");
     } else if (fate == Fate.HELD) {
       metrics.droppedForNow(held.backOff(message, Reason.LETTER_REFUSED));

@@ -309,7 +309,7 @@ public final class SourceEngine {
     metrics.stoppedAt = stopped.describe();
     long delivered = processor.delivered;
     metrics.outcomes(delivered, metrics.getAcknowledged() - delivered + metrics.getRejected());
-    metrics.filtered(processor.filtered, delivered > 0);
+    metrics.filtered(processor.rejectedUnknown ? -1 : processor.filtered, delivered > 0);
     handoff.wakeAt(stopped.isEmpty() ? settlements.missing() : 1);
     Set<String> paused = severalQueues ? stopped.queuesToPause(inFlight) : Set.of();
     receiver.pauseQueues(paused);

@@ -487,7 +487,7 @@ class SettlementGuardsTest {
 
   /** Without JMX, a transform may have failed on the record. */
   @Test
-  void anUnexplainedDropThatIsRejectedCountsAsFiltered() throws Exception {
+  void anUnexplainedDropThatIsRejectedCountsAsADeadLetter() throws Exception {
     walk = EngineWalk.over("dropped.records", "reject");
     walk.broker.send(FIRST);
     List<SourceRecord> records = expect(FIRST);
@@ -496,13 +496,11 @@ class SettlementGuardsTest {
     walk.drop(records);
     walk.walk();
     walk.settleDue();
-    assertThat(walk.metrics.progress().undelivered()).isZero();
-    assertThat(walk.metrics.progress().dropped()).isOne();
 
-    walk.broker.send(POISON);
-    walk.acknowledge(expect(POISON));
-    walk.settleDue();
-    assertThat(walk.metrics.progress().stage()).isEqualTo(TaskProgress.Stage.FILTERED);
+    TaskProgress progress = walk.metrics.progress();
+    assertThat(progress.stage()).isEqualTo(TaskProgress.Stage.DEAD_LETTERED);
+    assertThat(progress.undelivered()).isOne();
+    assertThat(progress.mayHideDrops()).isTrue();
   }
 
   @Test
