@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
@@ -88,7 +89,7 @@ final class RestErrors {
         key.startsWith(KafkaSettings.CLIENT_PREFIX) ? KafkaSettings.BOOTSTRAP_SERVERS : error;
     return KEY.matcher(text)
         .results()
-        .map(found -> found.group())
+        .map(MatchResult::group)
         .filter(def.names()::contains)
         .findFirst()
         .orElse(Keys.CLASS);
