@@ -71,7 +71,7 @@ class MessageOutcomesIT {
       wrong-updated-source       | 8 bad          | raw parse route        | 8  | 8  | schema_violation      | warns   | false
       rare-filter-updated-source | 8 bad          | filter                 | 8  | 8  | missing_urn           | warns   | false
       rejected-filter-source     | 5 good         | filter keep            | 0  | 5  |                       | ok      | true
-      strict-filter-source       | 12 good, 10 bad | raw both              | 10 | 10 | missing_urn           | warns   | true
+      strict-filter-source       | 12 good, 10 bad | raw both               | 10 | 10 | missing_urn           | warns   | true
       delivered-sink             | 12 good        |                        | 0  | 0  |                       | ok      | true
       foreign-letters-sink       | 12 letter      |                        | 0  | 0  |                       | ok      | true
       filtered-sink              | 12 good        | filter                 | 0  | 0  |                       | ok      | true
@@ -80,6 +80,8 @@ class MessageOutcomesIT {
       strays-updated-sink        | 2 bad          | skip letters           | 0  | 2  | missing_urn           | strays  | true
       filter-updated-sink        | 4 good, 3 bad  | filter skip letters    | 0  | 3  | missing_urn           | warns   | true
       late-filter-sink           | 3 bad, 12 good | raw both topic slow    | 3  | 3  | missing_urn           | warns   | true
+      late-delivery-sink         | 25 letter, 1 good | raw both marked topic slow | 0  | 0  |                       | ok      | true
+      steady-sink                | 1 good, 5 bad, 9 letter, 5 bad | raw both marked topic slow | 10 | 10 | missing_urn           | ok      | true
       poison-sink                | 12 bad         | own                    | 12 | 12 | missing_urn           | stalled | false
       reported-sink              | 12 bad         | skip letters           | 0  | 12 | missing_urn           | stalled | false
       routed-sink                | 12 bad         | raw check route own    | 12 | 12 | missing_urn           | stalled | false
@@ -117,6 +119,10 @@ class MessageOutcomesIT {
                   + " predicates.p.type=com.babelqueue.connect.transforms.IsAcceptable"
                   + " transforms.t.type=com.babelqueue.connect.transforms.ValidateEnvelope"
                   + " transforms.t.behavior=route"),
+          Map.entry(
+              "marked",
+              "predicates.p.type=org.apache.kafka.connect.transforms.predicates.HasHeaderKey"
+                  + " predicates.p.name=bq-error-reason"),
           Map.entry("far", "redis.queue=${body.job} redis.queue.allowed=elsewhere"),
           Map.entry("keep", "dropped.records=reject"),
           Map.entry("slow", "consumer.override.max.poll.records=1 max.in.flight.messages=1"),
@@ -363,10 +369,12 @@ class MessageOutcomesIT {
       redis.send(row.name, bodies);
       return;
     }
-    String[] headers =
-        row.messages.contains("letter") ? new String[] {"bq-error-reason=failed"} : new String[0];
     try (KafkaProducer<byte[], byte[]> producer = Installation.producer(kafka, "none")) {
       for (String body : bodies) {
+        String[] headers =
+            body.equals(BODIES.get("letter"))
+                ? new String[] {"bq-error-reason=failed"}
+                : new String[0];
         producer.send(Installation.record(row.name, body.getBytes(UTF_8), headers)).get();
       }
     }

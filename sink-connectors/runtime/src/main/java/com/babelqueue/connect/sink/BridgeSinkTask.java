@@ -44,11 +44,11 @@ public abstract class BridgeSinkTask extends SinkTask {
 
   /**
    * Connect's count of records read, used to count the records that the transforms drop. Null
-   * without transforms, or once a message was delivered.
+   * without transforms.
    */
   private @Nullable ErrorCounter read;
 
-  /** The records that have passed the transforms while {@link #read} was set. */
+  /** The records that have passed the transforms. */
   private long passed;
 
   private LossLog losses;
@@ -131,6 +131,7 @@ public abstract class BridgeSinkTask extends SinkTask {
     try {
       long errors = skipped.count().orElse(0);
       refuseSkips(errors);
+      boolean sentNothing = metrics.getSent() == 0;
       engine.put(records);
       metrics.noteOutcomes(errors);
       metrics.skippedAfterErrors = tolerant && !keepsErrantRecords ? errors : 0;
@@ -138,11 +139,11 @@ public abstract class BridgeSinkTask extends SinkTask {
       if (keepsErrantRecords) {
         losses.logDeadLettersOfConnect(errors);
       }
-      if (read != null) {
-        passed += records.size();
+      passed += records.size();
+      // After the first delivery, drops matter only as a balance to routed dead letters.
+      if (read != null && (sentNothing || metrics.routed.sum() > 0)) {
         // Without JMX the result is negative, which means unknown.
         metrics.filtered(read.count().orElse(-1) - errors - passed, passed > 0);
-        read = metrics.getSent() == metrics.routed.sum() ? read : null;
       }
     } catch (RuntimeException e) {
       metrics.failed(e);
