@@ -98,7 +98,11 @@ class BridgeSinkTaskTest {
 
       assertThat(log.lines()).singleElement().asString().contains("WARN", "dropped 200;");
       assertThat(report("filtering")).startsWith("2 OK").contains("dropped 200;");
-      assertThat(reports("filtering")).contains("progress FILTERED ");
+      assertThat(reports("filtering"))
+          .last()
+          .asString()
+          .startsWith("progress FILTERED ")
+          .contains("skipped 0; transforms have dropped 200;");
 
       task.put(Records.of(ORDERS_0, 200, "a"));
       task.put(List.of());
