@@ -72,9 +72,8 @@ final class Rollout {
   boolean update(BridgeStatus status, ConnectorState connector) {
     boolean unchanged = change.equals("unchanged");
     boolean deployed = change.matches("created|updated");
-    TaskReports.Responses responses = status.responses(connector);
-    List<TaskProgress> tasks = responses.progress();
-    boolean allReported = tasks.size() >= connector.tasks().size();
+    TaskReports.Responses tasks = status.responses(connector);
+    boolean allReported = tasks.progress().size() >= connector.tasks().size();
     TaskProgress progress = status.progress(connector);
     Stage stage = progress.stage();
     boolean pending = stage == Stage.PENDING && !unchanged && !connector.commitsByInterval();
@@ -85,9 +84,9 @@ final class Rollout {
             && !seen.isStalled()
             && hasOnlyDeadLetters(
                 stage,
-                tasks,
+                tasks.progress(),
                 allReported
-                    && (tasks.stream().noneMatch(TaskProgress::mayHideDrops)
+                    && (tasks.progress().stream().noneMatch(TaskProgress::mayHideDrops)
                         || connector.setting("transforms").isEmpty()));
     boolean fails = stage == Stage.REFUSED || onlyDeadLetters || pendingPolls >= PENDING_POLLS;
     if (!seen.isStalled() && (fails || progress.undelivered() > 0)) {
@@ -124,17 +123,16 @@ final class Rollout {
     aftermath = "";
     if (onlyDeadLetters
         || (!healthy
-            && responses.reports().stream()
-                .anyMatch(task -> task.code() == Code.DELIVERS_NOTHING))) {
+            && tasks.reports().stream().anyMatch(task -> task.code() == Code.DELIVERS_NOTHING))) {
       aftermath = ofDeadLetters(connector);
     } else if (deployed && !healthy) {
       aftermath = "stays deployed with these settings.";
     } else if (deployed && !allReported && connector.isBridge()) {
       unverified =
-          responses.silent().isEmpty()
+          tasks.silent().isEmpty()
               ? "a task did not report within --timeout, or its plugin is older than 1.7.0"
               : "no report came from a worker that may be unreachable from here, "
-                  + String.join(", ", responses.silent());
+                  + String.join(", ", tasks.silent());
     }
     return unchanged && done;
   }
