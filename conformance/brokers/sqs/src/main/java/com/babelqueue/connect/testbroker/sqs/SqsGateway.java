@@ -52,6 +52,7 @@ public final class SqsGateway {
 
   private final URI broker;
   private final SqsQuotas quotas = new SqsQuotas();
+  private final ReceiveAttempts<Answer> attempts = new ReceiveAttempts<>();
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpClient client = HttpClient.newHttpClient();
@@ -251,7 +252,7 @@ public final class SqsGateway {
       case "SendMessageBatch" -> batch(call);
       case "ReceiveMessage" -> {
         receives.merge(call.path("QueueUrl").asText().replaceAll(".*/", ""), 1L, Long::sum);
-        yield receive(target, request);
+        yield receive(target, request, call.path("ReceiveRequestAttemptId").asText(""));
       }
       case "ChangeMessageVisibilityBatch" -> each(target, call, this::beyondTwelveHours);
       case "DeleteMessageBatch" ->
@@ -264,8 +265,11 @@ public final class SqsGateway {
     };
   }
 
-  private Answer receive(String target, byte[] request) throws IOException {
-    Answer answer = forward(target, request);
+  private Answer receive(String target, byte[] request, String attemptId) throws IOException {
+    Answer answer =
+        attemptId.isEmpty()
+            ? forward(target, request)
+            : attempts.once(attemptId, () -> forward(target, request));
     if (answer.status() == 200) {
       for (JsonNode message : JSON.readTree(answer.body()).path("Messages")) {
         quotas.received(message.get("ReceiptHandle").textValue());
