@@ -9,20 +9,17 @@ import org.jspecify.annotations.Nullable;
  * @param routingKey the queue's name for the default exchange
  * @param mandatory whether the broker must return an unroutable message
  * @param delayMs the value of the header {@code x-delay}; null omits it
+ * @param returnIsFinal whether a returned message is never retried: it is dropped if it was for an
+ *     exchange, and dead-lettered if it was for a queue
  */
 record Route(
     String exchange,
     String routingKey,
     boolean mandatory,
     @Nullable Long delayMs,
-    boolean mayBeDropped) {
+    boolean returnIsFinal) {
   /** The text that precedes a forbidden routing key in the broker's error. */
   private static final String TOPIC = "topic '";
-
-  /** Creates a route whose returned messages are not dropped. */
-  Route(String exchange, String routingKey, boolean mandatory, @Nullable Long delayMs) {
-    this(exchange, routingKey, mandatory, delayMs, false);
-  }
 
   /**
    * Whether the broker's error names this exchange and, if it names a routing key, this routing

@@ -67,10 +67,13 @@ final class Routing {
       }
       return new Route(destination, routingKey, true, null, drops);
     }
-    if (topology != null && !destination.startsWith(RabbitMqSinkConfig.SERVER_NAMED)) {
+    // A reply's queue cannot be declared, and never returns once it is gone.
+    boolean reply =
+        destination.startsWith(RabbitMqSinkConfig.SERVER_NAMED) && !config.destination().isFixed();
+    if (topology != null && !reply) {
       topology.needQueue(destination);
     }
-    return new Route(DEFAULT_EXCHANGE, destination, true, null);
+    return new Route(DEFAULT_EXCHANGE, destination, true, null, reply);
   }
 
   /**
@@ -110,7 +113,11 @@ final class Routing {
         topology.needBinding(routingKey);
       }
       // Not mandatory: the plugin would return every delayed message as unroutable.
-      return new Route(config.delayExchange(), routingKey, false, ms);
+      return new Route(config.delayExchange(), routingKey, false, ms, false);
+    }
+    if (routingKey.startsWith(RabbitMqSinkConfig.SERVER_NAMED)) {
+      // The broker would refuse its name, at the cost of round trips for each reply.
+      throw new UnfitMessageException(DELAY, "a server-named queue cannot have a delay queue");
     }
     if (DelayQueues.expiresAfter(ms) > MAX_DELAY_MS) {
       throw new UnfitMessageException(
@@ -122,7 +129,7 @@ final class Routing {
     String infix = config.delayMode() == DelayMode.QUORUM ? ".quorum.delay." : ".delay.";
     String waiting = name("the delay queue's name", routingKey + infix + ms);
     String queue = topology == null ? waiting : topology.needDelayQueue(waiting, routingKey, ms);
-    return new Route(DEFAULT_EXCHANGE, queue, true, null);
+    return new Route(DEFAULT_EXCHANGE, queue, true, null, false);
   }
 
   private static String name(String what, String name) throws UnfitMessageException {

@@ -201,18 +201,16 @@ final class UnconfirmedPublishes {
       if (returned == null) {
         return false;
       }
-      if (route.mayBeDropped()) {
-        send.unrouted();
-      } else if (route.exchange().isEmpty()
-          && route.routingKey().startsWith(RabbitMqSinkConfig.SERVER_NAMED)) {
-        // A server-named queue never returns, so waiting would only hold up the partition.
-        send.rejected("no_route", returned + ": " + route.describe());
-      } else {
+      String detail = returned + ": " + route.describe();
+      boolean toQueue = route.exchange().isEmpty();
+      if (!route.returnIsFinal()) {
         String remedy =
-            route.exchange().isEmpty()
-                ? ""
-                : "; bind a queue, or set " + RabbitMqSinkConfig.UNROUTABLE + "=drop";
-        send.unroutable("no_route", returned + ": " + route.describe() + remedy);
+            toQueue ? "" : "; bind a queue, or set " + RabbitMqSinkConfig.UNROUTABLE + "=drop";
+        send.unroutable("no_route", detail + remedy);
+      } else if (toQueue) {
+        send.rejected("no_route", detail);
+      } else {
+        send.unrouted();
       }
       return true;
     }

@@ -350,6 +350,40 @@ class RabbitMqSenderTest extends SenderFixture {
         .isEqualTo(Envelopes.of(1));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"queue", "quorum"})
+  void refusesADelayedReplyWithoutAskingTheBroker(String delay) throws Exception {
+    open(
+        Map.of(
+            "rabbitmq.queue", "${property.reply.to}",
+            "rabbitmq.queue.allowed", "amq.gen-*",
+            "rabbitmq.delay", delay));
+    SendProbe reply =
+        SendProbe.of(
+            SendProbe.envelope("amq.gen-of-a-client", Envelopes.of(1).getBytes(UTF_8))
+                .delay(Duration.ofSeconds(1))
+                .build());
+
+    send(reply);
+
+    assertThat(outcome(reply).kind()).isEqualTo(Kind.REJECTED);
+    assertThat(outcome(reply).reason()).isEqualTo("delay");
+    assertThat(outcome(reply).detail()).isEqualTo("a server-named queue cannot have a delay queue");
+  }
+
+  /** The runtime fails the task for it, instead of dead-lettering the whole topic. */
+  @Test
+  void aFixedServerNamedQueueThatIsDeletedIsUnroutableLikeAnyOther() throws Exception {
+    String fixed = channel.queueDeclare("", true, false, false, Map.of()).getQueue();
+    open(Map.of("rabbitmq.queue", fixed));
+    channel.queueDelete(fixed);
+    SendProbe probe = probe(fixed, 1);
+
+    send(probe);
+
+    assertThat(outcome(probe).kind()).isEqualTo(Kind.UNROUTABLE);
+  }
+
   @Test
   void queuesThatRecordsNameAreDeclaredWhenAsked() throws Exception {
     open(Map.of("rabbitmq.queue", "${topic}", "rabbitmq.queue.declare", "active"));
