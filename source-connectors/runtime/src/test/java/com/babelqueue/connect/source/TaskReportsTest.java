@@ -91,7 +91,10 @@ class TaskReportsTest {
           LIMIT,
           () -> details().equals(List.of("lost 0 DELETED_UNREAD 2000")));
       task.stop();
-      assertThat(log.lines()).last().asString().contains("2000 in total since the task started");
+      assertThat(log.lines())
+          .last()
+          .asString()
+          .contains("2000 in total since the task started", "filtered, or read before a crash");
     }
   }
 

@@ -6,7 +6,9 @@ package com.babelqueue.connect.broker.metrics;
  */
 public enum Loss {
   /** The metric {@code DeletedUnread}. */
-  DELETED_UNREAD("deleted unread by the broker", "raise the queue's length limit or retention"),
+  DELETED_UNREAD(
+      "deleted unread by the broker",
+      "raise the queue's length limit or retention; for a RabbitMQ stream, the count can include messages that were filtered, or read before a crash"),
   /** The metric {@code Unrouted}. */
   UNROUTED(
       "dropped because the exchange had no subscriber",

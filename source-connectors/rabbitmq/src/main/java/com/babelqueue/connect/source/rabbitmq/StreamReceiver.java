@@ -134,7 +134,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     consume(opened);
   }
 
-  /** Returns an upper limit, since the offsets that consumers store in a stream count too. */
+  /** Returns an upper limit: the stored offset may lag, and not every offset has a message. */
   @Override
   public long takeDeleted() {
     long taken = deleted;

@@ -169,8 +169,9 @@ final class SqsSettlement implements AutoCloseable {
   }
 
   /**
-   * Sends one batch, and for one request timeout retries the entries that were throttled or failed
-   * inside SQS. An undeleted message blocks its group and is then redelivered.
+   * Sends one batch, and for one request timeout retries the entries that were throttled. Those
+   * that failed inside SQS get {@link #INTERNAL_ATTEMPTS}. An undeleted message blocks its group
+   * and is then redelivered.
    */
   private List<Unsettled> sendOne(List<Delivery> batch, String verb, BatchCall call)
       throws BrokerException {
