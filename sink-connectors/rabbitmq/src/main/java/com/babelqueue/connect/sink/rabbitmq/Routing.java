@@ -56,9 +56,16 @@ final class Routing {
           RabbitMqProjection.ILLEGAL, "the destination is empty for this record");
     }
     String routingKey = config.toExchange() ? routingKey(message) : destination;
+    // A reply's queue cannot be declared, and never returns once it is gone.
+    boolean reply =
+        destination.startsWith(RabbitMqSinkConfig.SERVER_NAMED) && !config.destination().isFixed();
     Duration delay = message.delay();
     // A zero or negative delay means no delay (DLY-1).
     if (delay != null && delay.toMillis() > 0) {
+      if (reply) {
+        // Each would cost a declaration or a binding, which the broker nearly always refuses.
+        throw new UnfitMessageException(DELAY, "a reply to a server-named queue cannot be delayed");
+      }
       return delayed(delay, routingKey);
     }
     if (config.toExchange()) {
@@ -67,9 +74,6 @@ final class Routing {
       }
       return new Route(destination, routingKey, true, null, drops);
     }
-    // A reply's queue cannot be declared, and never returns once it is gone.
-    boolean reply =
-        destination.startsWith(RabbitMqSinkConfig.SERVER_NAMED) && !config.destination().isFixed();
     if (topology != null && !reply) {
       topology.needQueue(destination);
     }
@@ -114,10 +118,6 @@ final class Routing {
       }
       // Not mandatory: the plugin would return every delayed message as unroutable.
       return new Route(config.delayExchange(), routingKey, false, ms, false);
-    }
-    if (routingKey.startsWith(RabbitMqSinkConfig.SERVER_NAMED)) {
-      // The broker would refuse its name, at the cost of round trips for each reply.
-      throw new UnfitMessageException(DELAY, "a server-named queue cannot have a delay queue");
     }
     if (DelayQueues.expiresAfter(ms) > MAX_DELAY_MS) {
       throw new UnfitMessageException(

@@ -351,12 +351,14 @@ class RabbitMqSenderTest extends SenderFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"queue", "quorum"})
+  @ValueSource(strings = {"queue", "quorum", "exchange"})
   void refusesADelayedReplyWithoutAskingTheBroker(String delay) throws Exception {
     open(
         Map.of(
             "rabbitmq.queue", "${property.reply.to}",
             "rabbitmq.queue.allowed", "amq.gen-*",
+            "rabbitmq.queue.declare", "none",
+            "rabbitmq.delay.exchange", "amq.direct",
             "rabbitmq.delay", delay));
     SendProbe reply =
         SendProbe.of(
@@ -368,7 +370,8 @@ class RabbitMqSenderTest extends SenderFixture {
 
     assertThat(outcome(reply).kind()).isEqualTo(Kind.REJECTED);
     assertThat(outcome(reply).reason()).isEqualTo("delay");
-    assertThat(outcome(reply).detail()).isEqualTo("a server-named queue cannot have a delay queue");
+    assertThat(outcome(reply).detail())
+        .isEqualTo("a reply to a server-named queue cannot be delayed");
   }
 
   /** The runtime fails the task for it, instead of dead-lettering the whole topic. */
