@@ -111,7 +111,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
 
   /**
    * Messages that their queue deleted before anybody received them, such as entries trimmed from a
-   * Redis stream. They are lost. For a RabbitMQ stream, this is an upper limit.
+   * Redis stream. They are lost. For a RabbitMQ stream, the count can be too high.
    */
   long getDeletedUnread();
 

@@ -94,7 +94,7 @@ class TaskReportsTest {
       assertThat(log.lines())
           .last()
           .asString()
-          .contains("2000 in total since the task started", "filtered, or read before a crash");
+          .contains("2000 in total since the task started", "may have lost none");
     }
   }
 

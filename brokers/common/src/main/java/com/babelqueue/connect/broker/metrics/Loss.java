@@ -8,7 +8,7 @@ public enum Loss {
   /** The metric {@code DeletedUnread}. */
   DELETED_UNREAD(
       "deleted unread by the broker",
-      "raise the queue's length limit or retention; for a RabbitMQ stream, the count can include messages that were filtered, or read before a crash"),
+      "raise the queue's length limit or retention; a RabbitMQ stream may have lost none, since its count can include filtered messages and those read before a crash"),
   /** The metric {@code Unrouted}. */
   UNROUTED(
       "dropped because the exchange had no subscriber",
