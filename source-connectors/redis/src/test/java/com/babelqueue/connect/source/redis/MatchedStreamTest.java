@@ -153,6 +153,9 @@ class MatchedStreamTest {
     try (OpenReceiver receiver = open(redis, JOB, OFFSET, "next")) {
       add(redis, JOB, id, "old");
       List<Delivery> held = receiver.receive(1);
+      // Within one millisecond the server would repeat the id, and the streams would be equal.
+      long added = System.currentTimeMillis();
+      Await.until("the server has a new id", LIMIT, () -> System.currentTimeMillis() > added);
 
       replace(id, body);
 
