@@ -2,17 +2,21 @@ package com.babelqueue.connect.sink.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.KafkaRights;
 import com.babelqueue.connect.contract.SendProbe;
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.SharedKafka;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.net.URI;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,6 +24,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import redis.clients.jedis.Protocol.Command;
 
 /** Which records an exactly-once sink sends again after Redis has lost confirmed messages. */
 class OffsetAuditTest {
@@ -138,6 +143,32 @@ class OffsetAuditTest {
     }
   }
 
+  /** The old master still has every offset, so only the new one can show a loss. */
+  @Test
+  void doesNotTrustAMasterThatTheSentinelsHaveReplaced() throws Exception {
+    RedisTestBroker.assumeServer();
+    settings.putAll(Map.of("redis.mode", "sentinel", "redis.sentinel.master", "main"));
+    try (RedisTestBroker old = RedisTestBroker.startServer();
+        RedisTestBroker promoted = RedisTestBroker.startServer();
+        RedisTestBroker sentinel =
+            RedisTestBroker.startServer("sentinel monitor main 127.0.0.1 " + old.port() + " 1");
+        OpenSender task = owner(sentinel)) {
+      send(task, "a", 5, 6);
+      sentinel.run(Command.SENTINEL, "REMOVE", "main");
+      sentinel.run(Command.SENTINEL, "MONITOR", "main", "127.0.0.1", "" + promoted.port(), "1");
+
+      Throwable outage =
+          Await.value(
+              "the audit notices the failover",
+              Duration.ofSeconds(30),
+              () -> Optional.ofNullable(catchThrowable(task.losses()::findLost)));
+      assertThat(outage).hasMessageContaining("report a failover");
+      task.reopen();
+
+      assertThat(task.losses().findLost()).isEqualTo(Map.of(ORDERS, 5L));
+    }
+  }
+
   /** Offset 0 is the lowest that Redis can confirm. */
   @Test
   void pushesNothingPastALostFirstRecord() throws Exception {
@@ -160,11 +191,15 @@ class OffsetAuditTest {
   }
 
   private OpenSender owner() throws BrokerException {
+    return owner(broker);
+  }
+
+  private OpenSender owner(RedisTestBroker server) throws BrokerException {
     String[] pairs =
         settings.entrySet().stream()
             .flatMap(setting -> Stream.of(setting.getKey(), setting.getValue()))
             .toArray(String[]::new);
-    OpenSender task = OpenSender.of(broker, OpenSender.ANY_LIST, pairs);
+    OpenSender task = OpenSender.of(server, OpenSender.ANY_LIST, pairs);
     task.losses().assigned(List.of(ORDERS));
     return task;
   }

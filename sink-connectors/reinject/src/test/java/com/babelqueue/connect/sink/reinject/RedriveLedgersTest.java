@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
 import com.babelqueue.connect.contract.KafkaRights;
 import com.babelqueue.connect.harness.SharedKafka;
+import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TopicWriter;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
+import java.net.URI;
 import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -64,6 +67,27 @@ class RedriveLedgersTest {
 
     assertThat(start.checkpoint()).isEqualTo(checkpoint(1, 2, 1));
     assertThat(start.newer()).isOne();
+  }
+
+  /** Without the stored end, the redrive would return its own new dead letters. */
+  @Test
+  void doesNotStartWhileTheStoredEndCannotBeRead() throws Exception {
+    commit(topic, checkpoint(1, 2, 1));
+    RecordWriter writer = writer();
+    URI kafka = URI.create("kafka://" + SharedKafka.get().bootstrapServers());
+    try (TcpProxy link = TcpProxy.to(kafka.getHost(), kafka.getPort())) {
+      settings.put(KafkaSettings.BOOTSTRAP_SERVERS, "127.0.0.1:" + link.port());
+      RedriveLedgers task = task(writer);
+      task.of(first);
+
+      link.refuse();
+      // Only a new connection passes through the link.
+      task.close();
+
+      assertThatThrownBy(() -> task.of(first))
+          .isInstanceOf(BrokerException.class)
+          .hasMessageContaining("accepts no connection");
+    }
   }
 
   @Test
