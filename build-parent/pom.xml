@@ -57,11 +57,6 @@
     </profile>
     <profile>
       <id>system</id>
-      <activation>
-        <property>
-          <name>variants</name>
-        </property>
-      </activation>
       <properties>
         <tags.excluded>${tags.repeated}</tags.excluded>
         <timeout.unit>${timeout.system}</timeout.unit>

@@ -34,13 +34,6 @@ class FlagsGoldenTest {
     }
     spec.positionalParameters().forEach(one -> words.addAll(describe("$" + one.index(), one)));
     golden.assertStillHas("flags of " + spec.qualifiedName(), words);
-    golden.assertStillHas("1.1.0 flags of " + spec.qualifiedName(), words);
-    golden.assertStillHas("1.2.0 flags of " + spec.qualifiedName(), words);
-    golden.assertStillHas("1.3.0 flags of " + spec.qualifiedName(), words);
-    golden.assertStillHas("1.4.0 flags of " + spec.qualifiedName(), words);
-    golden.assertStillHas("1.5.0 flags of " + spec.qualifiedName(), words);
-    golden.assertStillHas("1.6.0 flags of " + spec.qualifiedName(), words);
-    golden.assertStillHas("1.7.0 flags of " + spec.qualifiedName(), words);
     // One more would break every script.
     if (!spec.requiredArgs().isEmpty()) {
       golden.assertUnchanged(

@@ -183,6 +183,6 @@ class PreviewTest {
   @Test
   void theFieldsOfItsJsonStay() throws IOException {
     preview(file(new byte[] {'a'}), "--header", "a=b", "--key", "k", "--json")
-        .isAsIn("1.5.0", "preview");
+        .isAsReleased("preview");
   }
 }

@@ -132,7 +132,7 @@ class SeveralFilesTest {
     assertThat(run.err())
         .contains("order.schema.json is skipped")
         .containsOnlyOnce("topics were not checked");
-    run("check", folder, "--json").isAsIn("1.5.0", "check of several files");
+    run("check", folder, "--json").isAsReleased("check of several files");
   }
 
   @ParameterizedTest
@@ -342,7 +342,7 @@ class SeveralFilesTest {
             new: would be created
             same: would be left unchanged
             """);
-    Run json = run("apply", folder, "--dry-run", "--json").isAsIn("1.5.0", "a dry run of apply");
+    Run json = run("apply", folder, "--dry-run", "--json").isAsReleased("a dry run of apply");
     assertThat(json.json().findValuesAsText("change"))
         .containsExactly("updated", "created", "unchanged");
     assertThat(json.toString()).doesNotContain("-secret", "-word");
@@ -540,7 +540,7 @@ class SeveralFilesTest {
     JsonNode result =
         run("apply", first, second, "--wait=1s", "--json")
             .exits(1)
-            .isAsIn("1.5.0", "apply of several files")
+            .isAsReleased("apply of several files")
             .json();
 
     assertThat(result.path("connectors").findValuesAsText("change"))

@@ -22,12 +22,8 @@ record Release(String commit) {
     return equals(all().get(0));
   }
 
-  Path library(String module) throws IOException {
-    return Jars.only(folder().resolve(module), Jars.LIBRARY);
-  }
-
   Path plugin(String module) throws IOException {
-    return Jars.only(folder().resolve(module), Jars.PLUGIN);
+    return Jars.only(folder().resolve(module), "*-plugin.jar");
   }
 
   /** A folder that was named, as CI does, must be there. */

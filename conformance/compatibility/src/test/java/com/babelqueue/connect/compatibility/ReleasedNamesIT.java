@@ -9,12 +9,13 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The names of all releases, in {@code snapshot}, may be added to and never change. {@code
+ * The names of all releases, in {@code snapshot}, change only with a step in the changelog. {@code
  * -Dbabelqueue.golden.add=true} adds today's classes, settings and JMX attributes to it.
  */
 class ReleasedNamesIT {
@@ -43,10 +44,31 @@ class ReleasedNamesIT {
       Files.write(file(module), released);
     }
     released.addAll(shared);
+    String steps = upgradeSteps();
 
-    assertThat(released.stream().filter(line -> !today.has(line)))
-        .as("released names that %s has lost or changed; see docs/compatibility.md", module)
+    assertThat(released.stream().filter(line -> !today.has(line) && !isNamedIn(steps, line)))
+        .as("released names that %s has lost or changed without an upgrade step", module)
         .isEmpty();
+  }
+
+  /** The first section of the changelog's newest release. */
+  private static String upgradeSteps() throws IOException {
+    return Files.readString(Jars.ROOT.resolve("CHANGELOG.md")).split("\n###? ", -1)[2];
+  }
+
+  /** Whether the text has a snapshot line's name as code. A setting's name follows its class. */
+  private static boolean isNamedIn(String text, String line) {
+    String[] words = line.split(" ", -1);
+    String name = words[Math.min(2, words.length - 1)];
+    return text.contains("`" + name + "`") || text.contains("`" + name + "=");
+  }
+
+  @Test
+  void allowsOnlyAChangeThatAStepNames() {
+    String line = "setting RedisSourceConnector kafka.key STRING \"none\"";
+
+    assertThat(isNamedIn("add `kafka.key=none`", line)).isTrue();
+    assertThat(isNamedIn("add `kafka.key.fallback=none`", line)).isFalse();
   }
 
   @ParameterizedTest

@@ -15,7 +15,8 @@ import java.util.TreeSet;
 /**
  * What a release stored in Kafka or on a broker, as lines of {@code name: value} in {@code
  * conformance/compatibility/golden}. {@code -Dbabelqueue.golden.add=true} appends the entries of a
- * new format. Nothing rewrites an entry, since users still have what it stands for.
+ * new format, and new words to an entry of words. Nothing else changes an entry, since users still
+ * have what it stands for.
  */
 public final class GoldenFile {
   private static final String ADD = "babelqueue.golden.add";
@@ -54,8 +55,18 @@ public final class GoldenFile {
 
   /** Asserts that today's code has each word that the release had. It may have more. */
   public void assertStillHas(String name, Collection<String> words) {
-    addIfAsked(name, String.join(" ", new TreeSet<>(words)));
+    String today = String.join(" ", new TreeSet<>(words));
+    addIfAsked(name, today);
     assertThat(words).as("'%s' of %s", name, file).contains(get(name).split(" ", -1));
+    if (Boolean.getBoolean(ADD)) {
+      try {
+        String entry = name + SEPARATOR;
+        Files.writeString(
+            file, Files.readString(file).replace(entry + get(name) + "\n", entry + today + "\n"));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
   }
 
   private void addIfAsked(String name, String text) {
