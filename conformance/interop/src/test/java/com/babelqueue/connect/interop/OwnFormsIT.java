@@ -50,7 +50,11 @@ class OwnFormsIT {
     broker.createQueue(copy);
     cluster.createTopics(queue);
     cluster.start(queue, broker.source(queue, broker.address()), key, value, "kafka.topic", queue);
-    cluster.start("to-" + copy, broker.sink(copy, broker.address()), key, value, "topics", queue);
+    Map<String, String> sink = broker.sink(copy, broker.address());
+    if (broker instanceof ArtemisTestBroker) {
+      sink.put("message.body.kind", "${header.mq_body_kind}");
+    }
+    cluster.start("to-" + copy, sink, key, value, "topics", queue);
     started.addAll(List.of(queue, "to-" + copy));
   }
 

@@ -83,6 +83,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
 
   private final ArtemisSettings broker;
   private final NameTemplate destination;
+  private final JavaObjectGuard javaObjects;
 
   /**
    * The configured priority and time to live. Each is null if not set, so that messages keep their
@@ -102,6 +103,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
   public ArtemisSinkConfig(Map<String, String> props) {
     super(CONFIG_DEF, props);
     this.broker = new ArtemisSettings(this);
+    this.javaObjects = new JavaObjectGuard(this);
     this.destination = NameTemplate.parse(QUEUE.key(), QUEUE.of(this).strip(), VARIABLES);
     this.priority = props.containsKey(PRIORITY.key()) ? PRIORITY.of(this) : null;
     this.timeToLive =
@@ -151,6 +153,10 @@ public final class ArtemisSinkConfig extends SinkConfig {
   /** Returns a message's time to live in ms, or 0 for none. */
   long timeToLive(MessageProperties own) {
     return timeToLive == null ? Objects.requireNonNullElse(own.ttlMillis(), 0L) : timeToLive;
+  }
+
+  JavaObjectGuard javaObjects() {
+    return javaObjects;
   }
 
   ArtemisSettings broker() {

@@ -12,6 +12,7 @@ import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
+import com.babelqueue.connect.sink.settings.MessageDelay;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -46,6 +47,13 @@ public final class ArtemisSinkConnector extends BridgeSinkConnector {
   @Override
   protected void crossCheck(SinkConfig parsed, ConfigErrors problems) {
     ((ArtemisSinkConfig) parsed).broker().check(problems::add);
+    MessageDelay.refuseHeaders(
+        parsed,
+        problems,
+        "_AMQ_SCHED_DELIVERY",
+        "AMQ_SCHEDULED_DELAY",
+        "x-opt-delivery-delay",
+        "x-opt-delivery-time");
   }
 
   @Override

@@ -23,6 +23,7 @@ import com.babelqueue.connect.sink.RecordOrigin;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
+import com.babelqueue.connect.sink.mapping.RecordError;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.time.Duration;
@@ -226,6 +227,10 @@ final class SendingConnection {
       send.rejected("delay", "the delay is longer than " + MAX_DELAY.toDays() + " days");
       return false;
     }
+    if (config.javaObjects().refuses(message.properties())) {
+      send.rejected(RecordError.PROPERTY, JavaObjectGuard.REFUSAL);
+      return false;
+    }
     if (message.isRaw() && !message.headers().stream().allMatch(SendingConnection::isWellFormed)) {
       // This covers properties too: a malformed property is carried as a header.
       send.rejected("invalid_message", "a header or property has an unpaired surrogate");
@@ -353,7 +358,8 @@ final class SendingConnection {
 
   private static MessageHead head(
       ArtemisSinkConfig config, boolean classic, OutboundMessage message, boolean typed) {
-    MessageHead head = new MessageHead(message.properties(), message.headers());
+    MessageHead head =
+        new MessageHead(config.javaObjects().withSafeType(message.properties()), message.headers());
     if (!typed) {
       return head;
     }

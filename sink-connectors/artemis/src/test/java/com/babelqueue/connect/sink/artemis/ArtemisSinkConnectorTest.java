@@ -32,6 +32,9 @@ class ArtemisSinkConnectorTest {
   @Test
   void goodSettingsHaveNoErrors() {
     assertThat(blamed(Map.of())).isEmpty();
+    // Neither entry tries to delay a message on this broker.
+    assertThat(blamed(Map.of("headers.set", "x-delay=5,AMQ_SCHEDULED_DELAY="))).isEmpty();
+    assertThat(blamed(Map.of("headers.rename", "AMQ_SCHEDULED_DELAY=wait,app-*=x-*"))).isEmpty();
     // Which queues a template means is not known before there are records.
     assertThat(blamed(Map.of("artemis.queue", "${topic}.${meta.queue}.${header.tenant}")))
         .isEmpty();
@@ -47,6 +50,10 @@ class ArtemisSinkConnectorTest {
     // An address that is no topic's.
     "artemis.routing.type, multicast, artemis.queue",
     "artemis.group.id, ${nothing}, artemis.group.id",
+    "headers.set, _AMQ_SCHED_DELIVERY=${header.due}, headers.set",
+    "headers.set, AMQ_SCHEDULED_DELAY=5000, headers.set",
+    "headers.set, x-opt-delivery-delay=5000, headers.set",
+    "headers.rename, wait=AMQ_SCHEDULED_DELAY, headers.rename",
     "artemis.password, wrong, artemis.password",
     "artemis.uri, amqp://nowhere.invalid:5672, artemis.uri",
     "artemis.uri, http://localhost, artemis.uri",

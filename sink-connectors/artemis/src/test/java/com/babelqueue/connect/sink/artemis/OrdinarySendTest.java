@@ -73,7 +73,7 @@ class OrdinarySendTest extends SenderFixture {
 
   @Test
   void eachKindOfBodyIsItsJmsMessage() throws Exception {
-    open(RAW);
+    open(Map.of("message.format", "raw", "message.body.kind", "${header.mq_body_kind}"));
     deliver(
         value(BodyKind.MAP, Map.of("count", (short) 7)),
         value(BodyKind.SEQUENCE, List.of(5L)),

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class PublishSession {
   private static final EscapingLogger LOG = EscapingLogger.of(PublishSession.class);
 
-  private static final String DELAY_HEADER = "x-delay";
+  static final String DELAY_HEADER = "x-delay";
 
   private final RabbitMqSinkConfig config;
   private final RabbitMqFailures failures;

@@ -10,6 +10,7 @@ import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
+import com.babelqueue.connect.sink.settings.MessageDelay;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -38,6 +39,7 @@ public final class RabbitMqSinkConnector extends BridgeSinkConnector {
   @Override
   protected void crossCheck(SinkConfig parsed, ConfigErrors problems) {
     ((RabbitMqSinkConfig) parsed).check(problems);
+    MessageDelay.refuseHeaders(parsed, problems, PublishSession.DELAY_HEADER);
   }
 
   @Override

@@ -40,6 +40,8 @@ class RabbitMqSinkConfigTest {
     "message.delay.ms, 5s, message.delay.ms",
     "message.delay.ms, -1, message.delay.ms",
     "message.delay.ms, ${header.wait}s, message.delay.ms",
+    "headers.set, x-delay=5000, headers.set",
+    "headers.rename, wait=x-delay, headers.rename",
     "rabbitmq.delay, sometimes, rabbitmq.delay",
     "rabbitmq.delay, exchange, rabbitmq.delay.exchange",
     "rabbitmq.delay.exchange, delaying, rabbitmq.delay.exchange",

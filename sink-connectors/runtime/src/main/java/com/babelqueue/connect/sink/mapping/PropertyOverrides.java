@@ -22,9 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class PropertyOverrides {
 
   private final Map<MessageProperty, NameTemplate> templates;
+  private final boolean keepsKind;
 
   PropertyOverrides(SinkConfig config) {
     this.templates = PropertyTemplates.of(config);
+    this.keepsKind =
+        PropertyTemplates.OWN_KIND.equals(
+            config.getString(PropertyTemplates.key(MessageProperty.BODY_KIND)));
   }
 
   boolean isEmpty() {
@@ -73,6 +77,10 @@ final class PropertyOverrides {
           }
           Object value = text.isEmpty() ? null : PropertyTemplates.parse(property, text);
           if (value == null && !text.isEmpty()) {
+            if (keepsKind && property == MessageProperty.BODY_KIND) {
+              // A kind that no setting can give, such as map, stays with its types.
+              return;
+            }
             throw new IllegalArgumentException(
                 PropertyTemplates.key(property)
                     + " must evaluate to "

@@ -48,7 +48,7 @@ public record HeaderTemplate(String name, String text, NameTemplate template) {
         throw new ConfigException(
             key,
             entry,
-            "names a header that the connectors rely on; to set a message property, use a setting such as message.type");
+            "names a header that the connectors rely on; to set a message property, use a setting such as message.type or message.delay.ms");
       }
       String template = entry.substring(equals + 1).strip().replace("\\,", ",");
       entries.add(

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.sink.settings;
 
+import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
@@ -46,6 +48,30 @@ public final class MessageDelay {
   public static boolean isRequested(AbstractConfig config) {
     NameTemplate template = template(config);
     return template != null && (!template.isFixed() || fixed(config) > 0);
+  }
+
+  /**
+   * Reports settings that try to delay messages with one of a broker's own headers, which would
+   * have no effect. The sink sends none: RabbitMQ's delayed exchange, for one, would store a
+   * message and also return it as unroutable.
+   */
+  public static void refuseHeaders(
+      AbstractConfig config, ConfigErrors problems, String... headers) {
+    HeaderRenames renames = new HeaderRenames(config);
+    for (String header : headers) {
+      String problem =
+          "the header "
+              + header
+              + " would not delay the message; remove the entry, and set "
+              + SETTING.key();
+      if (HeaderTemplate.allOf(config).stream()
+          .anyMatch(entry -> entry.name().equals(header) && !entry.text().isEmpty())) {
+        problems.add(HeaderTemplate.SETTING.key(), problem);
+      }
+      if (renames.originsOf(header).stream().anyMatch(renames::names)) {
+        problems.add(HeaderRenames.SETTING.key(), problem);
+      }
+    }
   }
 
   /** Parses a header or rendered template as a delay in ms; 0 for none (DLY-1). */

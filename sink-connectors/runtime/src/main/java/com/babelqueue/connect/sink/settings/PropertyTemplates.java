@@ -9,6 +9,7 @@ import com.babelqueue.connect.config.Setting;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -17,7 +18,13 @@ import org.jspecify.annotations.Nullable;
 /** The settings {@code message.<property>}, each a template. Stateless. */
 public final class PropertyTemplates {
 
+  /** The value of {@code message.body.kind} that keeps each record's kind, whichever it is. */
+  public static final String OWN_KIND = "${header." + MessageProperty.BODY_KIND.header() + "}";
+
   private static final String PREFIX = "message.";
+
+  private static final Set<BodyKind> SETTABLE_KINDS =
+      Set.of(BodyKind.TEXT, BodyKind.BYTES, BodyKind.OBJECT);
 
   private static final List<MessageProperty> SETTABLE =
       MessageProperty.ALL.stream()
@@ -66,7 +73,10 @@ public final class PropertyTemplates {
       case TO -> "The To address; it does not choose the destination.";
       case PARTITION_KEY -> "The partition key on Service Bus, the ordering key on Pulsar.";
       case BODY_KIND, BODY_TYPES ->
-          "Whether the body is sent as text or as bytes, on brokers that distinguish the two.";
+          "Whether the body is sent as text or as bytes, on brokers that distinguish the two."
+              + " Artemis gets serialized Java objects only with object, or with "
+              + OWN_KIND
+              + ", which keeps each record's kind.";
     };
   }
 
@@ -77,14 +87,12 @@ public final class PropertyTemplates {
   /** Parses a rendered template, or returns null if it is invalid for the property. */
   public static @Nullable Object parse(MessageProperty property, String text) {
     Object value = property.parse(text);
-    return value instanceof BodyKind && value != BodyKind.TEXT && value != BodyKind.BYTES
-        ? null
-        : value;
+    return value instanceof BodyKind kind && !SETTABLE_KINDS.contains(kind) ? null : value;
   }
 
   /** Describes what {@link #parse} accepts, for errors. */
   public static String expected(MessageProperty property) {
-    return property == MessageProperty.BODY_KIND ? "text or bytes" : property.expected();
+    return property == MessageProperty.BODY_KIND ? "text, bytes or object" : property.expected();
   }
 
   private static ConfigDef.Validator check(MessageProperty property) {
