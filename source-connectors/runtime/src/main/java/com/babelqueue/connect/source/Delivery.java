@@ -31,6 +31,8 @@ public final class Delivery {
   private final int deliveryCount;
   private final int deliveryLimit;
   private final boolean keptAtLimit;
+  private final int lastDelivery;
+  private final String limitAdvice;
   private final boolean nullBody;
   private final long refusedBytes;
   private final boolean outOfMemory;
@@ -63,6 +65,8 @@ public final class Delivery {
     this.deliveryCount = builder.deliveryCount;
     this.deliveryLimit = builder.deliveryLimit;
     this.keptAtLimit = builder.keptAtLimit;
+    this.lastDelivery = builder.lastDelivery;
+    this.limitAdvice = builder.limitAdvice;
     this.nullBody = builder.nullBody;
     this.refusedBytes = builder.refusedBytes;
     this.outOfMemory = builder.outOfMemory;
@@ -261,6 +265,16 @@ public final class Delivery {
   /** Whether the broker is known to dead-letter the message at the delivery limit. */
   public boolean isKeptAtLimit() {
     return keptAtLimit;
+  }
+
+  /** The delivery count after which the broker may drop the message; 0 if it never does. */
+  public int lastDelivery() {
+    return lastDelivery;
+  }
+
+  /** How a user corrects a wrongly assumed {@link #lastDelivery}. */
+  public String limitAdvice() {
+    return limitAdvice;
   }
 
   /** Whether the body is null rather than empty; {@link #body()} does not distinguish the two. */

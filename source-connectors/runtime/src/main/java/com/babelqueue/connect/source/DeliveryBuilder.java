@@ -26,6 +26,8 @@ public final class DeliveryBuilder {
   int deliveryCount;
   int deliveryLimit;
   boolean keptAtLimit;
+  int lastDelivery;
+  String limitAdvice = "";
   boolean nullBody;
   long refusedBytes;
   boolean outOfMemory;
@@ -229,6 +231,18 @@ public final class DeliveryBuilder {
    */
   public DeliveryBuilder keptAtLimit(boolean kept) {
     this.keptAtLimit = kept;
+    return this;
+  }
+
+  /**
+   * Says that the broker may drop the message at its {@link #deliveryLimit}.
+   *
+   * @param count the delivery count after which the broker drops the message
+   * @param advice how a user corrects a wrongly assumed limit, for the dead letter's reason
+   */
+  public DeliveryBuilder lastDelivery(int count, String advice) {
+    this.lastDelivery = count;
+    this.limitAdvice = advice;
     return this;
   }
 

@@ -4,6 +4,8 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.source.DeliveryBuilder;
+import com.babelqueue.connect.source.SourceConfig.PoisonPolicy;
 import com.fasterxml.jackson.databind.JsonNode;
 import jakarta.jms.JMSException;
 import java.util.HashMap;
@@ -13,7 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * Caches each queue's {@code max-delivery-attempts}, and warns if Artemis would drop messages at
- * that limit. Each queue is looked up once in a task's life. Owned by the engine's thread.
+ * that limit which {@code poison.policy} keeps out of Kafka. Each queue is looked up once in a
+ * task's life. Owned by the engine's thread.
  */
 final class DeliveryLimits {
 
@@ -23,6 +26,11 @@ final class DeliveryLimits {
   private static final int DEFAULT_ATTEMPTS = 10;
 
   private static final int MAX_LOGGED_QUEUES = 10;
+
+  private static final String ADVICE =
+      "Give the address a dead-letter-address with a queue. Without the permission for lookups, the"
+          + " source cannot see that setting and assumes a max-delivery-attempts of "
+          + DEFAULT_ATTEMPTS;
 
   private final Map<String, Limit> limits = new HashMap<>();
 
@@ -49,8 +57,7 @@ final class DeliveryLimits {
     } catch (BrokerException e) {
       queues.forEach(queue -> limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false, true, false)));
       LOG.info(
-          "Cannot look up max-delivery-attempts of {} through {}, so {} is assumed. Every lost connection counts as a delivery attempt; make sure that these queues have a dead-letter-address"
-              + " with a queue, or Artemis drops a message after the last attempt",
+          "Cannot look up max-delivery-attempts of {} through {}, so {} is assumed, and no dead-letter-address",
           named(queues),
           ManagementClient.ADDRESS,
           DEFAULT_ATTEMPTS);
@@ -58,7 +65,7 @@ final class DeliveryLimits {
       return;
     }
     List<String> dropping = queues.stream().filter(queue -> of(queue).drops()).toList();
-    if (!dropping.isEmpty()) {
+    if (!dropping.isEmpty() && config.poisonPolicy() == PoisonPolicy.FAIL) {
       LOG.warn(
           "Artemis drops a message from {} after {} lost connections or worker crashes, since there is"
               + " no dead-letter queue. Set a dead-letter-address that has a queue, or"
@@ -113,6 +120,12 @@ final class DeliveryLimits {
 
     boolean drops() {
       return attempts > 0 && !kept;
+    }
+
+    /** Describes the limit in a delivery. */
+    DeliveryBuilder addTo(DeliveryBuilder delivery) {
+      delivery.deliveryLimit(attempts).keptAtLimit(kept);
+      return drops() ? delivery.lastDelivery(attempts, ADVICE) : delivery;
     }
   }
 }

@@ -42,12 +42,7 @@ final class DeliveryReader {
    */
   Delivery read(String queue, Message message) {
     DeliveryLimits.Limit limit = limits.of(queue);
-    return Delivery.read(
-        queue,
-        message,
-        epoch,
-        reading ->
-            read(message, reading.deliveryLimit(limit.attempts()).keptAtLimit(limit.kept())));
+    return Delivery.read(queue, message, epoch, reading -> read(message, limit.addTo(reading)));
   }
 
   private void read(Message message, DeliveryBuilder reading) {

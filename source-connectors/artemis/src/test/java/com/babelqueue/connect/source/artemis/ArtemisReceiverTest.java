@@ -500,7 +500,7 @@ class ArtemisReceiverTest extends ReceiverFixture {
     broker.configure(all.get(1), Map.of("maxDeliveryAttempts", 3, "deadLetterAddress", "nowhere"));
     broker.configure(all.get(2), Map.of("maxDeliveryAttempts", -1));
     try (LogWarnings warnings = LogWarnings.collect()) {
-      open(Map.of("artemis.queues", String.join(",", all)));
+      open(Map.of("artemis.queues", String.join(",", all), "poison.policy", "fail"));
       assertThat(warnings.lines())
           .filteredOn(line -> line.contains("max-delivery-attempts"))
           .singleElement()
@@ -509,9 +509,9 @@ class ArtemisReceiverTest extends ReceiverFixture {
     }
 
     assertThat(receive(3))
-        .extracting(Delivery::queue, Delivery::deliveryLimit)
+        .extracting(Delivery::queue, Delivery::deliveryLimit, Delivery::lastDelivery)
         .containsExactlyInAnyOrder(
-            tuple(all.get(0), 10), tuple(all.get(1), 3), tuple(all.get(2), 0));
+            tuple(all.get(0), 10, 0), tuple(all.get(1), 3, 3), tuple(all.get(2), 0, 0));
   }
 
   /** The second stands for another Connect cluster, which has a connector of the same name. */

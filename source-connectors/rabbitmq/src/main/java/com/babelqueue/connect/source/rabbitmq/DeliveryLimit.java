@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.settings.ValueCheck;
+import com.babelqueue.connect.source.DeliveryBuilder;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,10 @@ record DeliveryLimit(int count, boolean deadLetters) {
 
   /** The default limit from RabbitMQ 4 on. */
   private static final long DEFAULT = 20;
+
+  private static final String ADVICE =
+      "If a policy changes the limit or gives the queue a dead-letter exchange, set"
+          + " rabbitmq.delivery.limit.by.policy or rabbitmq.dead.letters.by.policy";
 
   static final ConfigDef.Validator VALIDATOR =
       ValueCheck.ofText("empty, -1, or a number of deliveries", DeliveryLimit::check);
@@ -54,6 +59,16 @@ record DeliveryLimit(int count, boolean deadLetters) {
   /** Whether a message is lost when it reaches the limit. */
   boolean drops() {
     return count > 0 && !deadLetters;
+  }
+
+  /**
+   * Describes the limit in a delivery. RabbitMQ limits the redeliveries, not the first delivery.
+   */
+  void addTo(DeliveryBuilder delivery) {
+    delivery.deliveryLimit(count).keptAtLimit(deadLetters);
+    if (drops() && count < Integer.MAX_VALUE) {
+      delivery.lastDelivery(count + 1, ADVICE);
+    }
   }
 
   private static void check(String key, String text) {

@@ -202,7 +202,7 @@ final class QueueConsumer extends DefaultConsumer {
                 Object offset = properties.getHeaders().get(STREAM_OFFSET);
                 reading.position((Long) Objects.requireNonNull(offset));
               }
-              reading.deliveryLimit(limit.count()).keptAtLimit(limit.deadLetters());
+              limit.addTo(reading);
               List<NativeHeader> headers = read(reading, envelope, properties, body, consumerTag);
               reading.deliveryCount(deliveryCount(envelope, headers));
             });

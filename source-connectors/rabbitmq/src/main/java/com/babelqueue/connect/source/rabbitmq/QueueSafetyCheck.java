@@ -13,6 +13,7 @@ import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.NamedQueues;
+import com.babelqueue.connect.source.SourceConfig.PoisonPolicy;
 import com.babelqueue.connect.source.flow.ByteBudget;
 import com.babelqueue.connect.source.flow.PrefetchBuffer;
 import com.rabbitmq.client.Channel;
@@ -134,7 +135,7 @@ final class QueueSafetyCheck {
                 queue -> queue.getValue().limit().drops() && !undescribed.contains(queue.getKey()))
             .map(queue -> queue.getKey() + " (limit " + queue.getValue().limit().count() + ")")
             .toList();
-    if (dropping.isEmpty()) {
+    if (dropping.isEmpty() || config.poisonPolicy() != PoisonPolicy.FAIL) {
       return;
     }
     int named = Math.min(dropping.size(), NAMED_IN_WARNING);
@@ -143,7 +144,7 @@ final class QueueSafetyCheck {
         config,
         Finding.warning(
             RabbitMqSourceConfig.QUEUES.key(),
-            "Messages can be lost: RabbitMQ drops a message that exceeds the delivery limit of a quorum queue, for example through repeated crashes, and no dead-letter exchange was found for "
+            "Messages can be lost: with poison.policy=fail, restarts of a failed task make RabbitMQ drop messages at the delivery limit of a quorum queue, and no dead-letter exchange was found for "
                 + String.join(", ", dropping.subList(0, named))
                 + more,
             "Declare the queue with %s, or set dead-letter-exchange in a policy and %s=true"
@@ -325,7 +326,7 @@ final class QueueSafetyCheck {
             : DeliveryLimit.NONE;
     if (properties.isPresent()) {
       requireKeeping(queue, properties.get());
-    } else if (drops() || limit.drops()) {
+    } else if (drops() || (limit.drops() && config.poisonPolicy() == PoisonPolicy.FAIL)) {
       undescribed.add(queue);
     }
     return new QueueTraits(

@@ -91,6 +91,8 @@ class DeliveryLimitTest extends ReceiverFixture {
     }
     try (LogWarnings warnings = LogWarnings.collect()) {
       assertThat(ConfigErrors.of(new RabbitMqSourceConnector(), settings)).isEmpty();
+      settings.put("poison.policy", "fail");
+      assertThat(ConfigErrors.of(new RabbitMqSourceConnector(), settings)).isEmpty();
       settings.put("rabbitmq.dead.letters.by.policy", "true");
       assertThat(ConfigErrors.of(new RabbitMqSourceConnector(), settings)).isEmpty();
 
@@ -106,7 +108,7 @@ class DeliveryLimitTest extends ReceiverFixture {
   void aTaskWarnsOnceHoweverOftenItConnects() throws Exception {
     declare("quorum");
     try (LogWarnings warnings = LogWarnings.collect()) {
-      open(Map.of());
+      open(Map.of("poison.policy", "fail"));
       receiver.close();
       receiver.open();
 

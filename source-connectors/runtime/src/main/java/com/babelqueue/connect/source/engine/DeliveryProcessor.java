@@ -61,6 +61,7 @@ final class DeliveryProcessor {
   private final Deduplication deduplication;
   private final HeldMessages held;
   private final GroupOrder groups;
+  private final LastDeliveries lastDeliveries;
   private final RecordHandoff handoff;
   private final RepeatedWarnings warnings;
   private final SourceMetrics metrics;
@@ -85,6 +86,7 @@ final class DeliveryProcessor {
       Deduplication deduplication,
       HeldMessages held,
       GroupOrder groups,
+      LastDeliveries lastDeliveries,
       RecordHandoff handoff,
       RepeatedWarnings warnings,
       SourceMetrics metrics) {
@@ -100,6 +102,7 @@ final class DeliveryProcessor {
     this.deduplication = deduplication;
     this.held = held;
     this.groups = groups;
+    this.lastDeliveries = lastDeliveries;
     this.handoff = handoff;
     this.warnings = warnings;
     this.metrics = metrics;
@@ -132,8 +135,7 @@ final class DeliveryProcessor {
     metrics.receivedNow();
     metrics.latestMessageAge = mapper.ageOf(received.get(received.size() - 1));
     List<InFlightMessage> mapped = new ArrayList<>(received.size());
-    Consumer<InFlightMessage> map = message -> map(message, mapped);
-    Consumer<InFlightMessage> offer = message -> groups.offer(message, map);
+    Consumer<InFlightMessage> offer = message -> admit(message, mapped);
     for (Delivery delivery : received) {
       InFlightMessage message = inFlight.add(delivery);
       renewal.track(message, requestedAt);
@@ -152,8 +154,25 @@ final class DeliveryProcessor {
     write(mapped);
   }
 
+  /** Handles a message that Kafka does not have yet. */
+  private void admit(InFlightMessage message, List<InFlightMessage> mapped) {
+    RecordMappingResult letter = lastDeliveries.deadLetterOf(message);
+    if (letter != null) {
+      message.savedFromDrop = true;
+      process(message, letter, mapped);
+    } else if (!lastDeliveries.defers(message)) {
+      offerToGroup(message, mapped);
+    }
+  }
+
+  private void offerToGroup(InFlightMessage message, List<InFlightMessage> mapped) {
+    groups.offer(message, next -> map(next, mapped));
+  }
+
   private void map(InFlightMessage message, List<InFlightMessage> mapped) {
-    process(message, mapper.map(message.delivery(), () -> mayRetry(message)), mapped);
+    if (!handoff.hasFailed()) {
+      process(message, mapper.map(message.delivery(), () -> mayRetry(message)), mapped);
+    }
   }
 
   /** Resumes the messages whose hold is over, and the messages that waited behind them. */
@@ -163,13 +182,8 @@ final class DeliveryProcessor {
     failOnError(
         () -> {
           stopped.advance(this);
-          groups.advance(
-              message -> {
-                if (!handoff.hasFailed()) {
-                  map(message, mapped);
-                }
-              },
-              this::endHold);
+          lastDeliveries.due().forEach(message -> offerToGroup(message, mapped));
+          groups.advance(message -> map(message, mapped), this::endHold);
           if (!mapped.isEmpty()) {
             write(mapped);
           }
@@ -214,6 +228,10 @@ final class DeliveryProcessor {
     }
     if (message.isInKafka()) {
       written(message);
+    } else if (message.savedFromDrop && !message.isRefused() && settlements.isCurrent(message)) {
+      // A filter that drops the dead letter may well pass the message's own record.
+      message.savedFromDrop = false;
+      writeAgain(List.of(message));
     } else {
       filtered += message.isRefused() ? 0 : 1;
       deduplication.failed(message);
@@ -255,7 +273,7 @@ final class DeliveryProcessor {
     return Fate.of(Cause.REFUSED, drops, false) == Fate.POISON;
   }
 
-  /** Gives Connect new records for messages of a stopped queue. */
+  /** Gives Connect new records for messages whose earlier records it has reported. */
   void writeAgain(List<InFlightMessage> messages) {
     List<InFlightMessage> again = new ArrayList<>();
     for (InFlightMessage message : messages) {
@@ -462,7 +480,7 @@ final class DeliveryProcessor {
     switch (hold.reason()) {
       case TOO_LARGE ->
           mapAgain(message, same -> mapper.afterHold(same, Objects.requireNonNull(message.poison)));
-      case MAYBE_REDELIVERED -> redeliveries.decide(message, fresh -> mapAgain(fresh, mapper::map));
+      case MAYBE_REDELIVERED -> redeliveries.decide(message, this::admitLate);
       case BEFORE_REQUEUE, NOT_REJECTED -> settlements.requeue(message);
       case FIRST_OF_GROUP -> retry(message);
       case NO_REQUEUE -> mapAgain(message, mapper::map);
@@ -475,6 +493,12 @@ final class DeliveryProcessor {
         }
       }
     }
+  }
+
+  private void admitLate(InFlightMessage message) {
+    List<InFlightMessage> mapped = new ArrayList<>();
+    failOnError(() -> admit(message, mapped));
+    write(mapped);
   }
 
   private Duration retryLater(InFlightMessage message) {

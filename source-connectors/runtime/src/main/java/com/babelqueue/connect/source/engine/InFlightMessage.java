@@ -83,6 +83,15 @@ final class InFlightMessage extends WatchedMessage {
    */
   boolean alone;
 
+  /**
+   * Whether the message's records must not share a poll, and so a transaction, with others. Unlike
+   * {@link #alone}, this waits for no report. The task's thread reads it under the handoff's lock.
+   */
+  boolean ownTransaction;
+
+  /** Whether {@link LastDeliveries} has put a dead letter in place of the message's record. */
+  boolean savedFromDrop;
+
   /** Whether the message has been in a {@link StoppedQueue}. */
   boolean wasStopped;
 

@@ -322,7 +322,7 @@ public final class RecordHandoff {
         if (record.isLast()) {
           messageOf(record).taken(before + batch.size());
           lastWasAlone = messageOf(record).alone;
-          if (batch.size() >= max || needsOwnBatch()) {
+          if (batch.size() >= max || needsOwnBatch() || endsTransaction(record)) {
             break;
           }
         }
@@ -337,6 +337,11 @@ public final class RecordHandoff {
 
   private boolean needsOwnBatch() {
     return lastWasAlone || (!records.isEmpty() && messageOf(records.getFirst()).alone);
+  }
+
+  private boolean endsTransaction(BridgeSourceRecord last) {
+    return messageOf(last).ownTransaction
+        || (!records.isEmpty() && messageOf(records.getFirst()).ownTransaction);
   }
 
   private boolean mayTake() {

@@ -56,6 +56,7 @@ public final class SourceEngine {
   private final Settlements settlements;
   private final LockRenewal renewal;
   private final Deduplication deduplication;
+  private final LastDeliveries lastDeliveries;
   private final DeliveryProcessor processor;
   private final HeldMessages held;
   private final StoppedQueues stopped;
@@ -112,6 +113,7 @@ public final class SourceEngine {
     this.deduplication =
         new Deduplication(
             name, deduplicator, handoff, stopped, settlements, backoffs, metrics, ticker);
+    this.lastDeliveries = new LastDeliveries(mapper, handoff, ticker);
     DroppedRecords drops = config.droppedRecords();
     this.processor =
         new DeliveryProcessor(
@@ -133,6 +135,7 @@ public final class SourceEngine {
                 settlements,
                 metrics,
                 ticker),
+            lastDeliveries,
             handoff,
             warnings,
             metrics);
@@ -256,6 +259,7 @@ public final class SourceEngine {
     return (connection.isOutdated() || receiver.needsReconnect())
         && watch.isDrained()
         && !deduplication.isUndecided()
+        && !lastDeliveries.isDeferring()
         && !handoff.hasFailed();
   }
 

@@ -251,6 +251,35 @@ public final class RecordMapper implements RecordOrigin {
         : withoutHold(deadLetter(delivery, limit), delivery, limit);
   }
 
+  /** Whether {@code poison.policy} lets the original of a message into the dead-letter topic. */
+  public boolean writesDeadLetters() {
+    return poisonPolicy != PoisonPolicy.REJECT && poisonPolicy != PoisonPolicy.FAIL;
+  }
+
+  /**
+   * Maps a message that its broker is about to drop to a dead letter, without trying its record.
+   * Returns null if it can have no dead letter, so that its record is its only chance.
+   */
+  public @Nullable RecordMappingResult beforeDrop(Delivery delivery) {
+    if (!delivery.isWhole() || delivery.refusedBytes() > 0) {
+      return null;
+    }
+    Poison limit =
+        new Poison(
+            Poison.DELIVERY_LIMIT,
+            "Delivered %d times, as by restarts of a failed task, and the broker may drop it at the delivery limit of %d. The message itself may be valid. %s"
+                .formatted(
+                    delivery.deliveryCount(), delivery.deliveryLimit(), delivery.limitAdvice()));
+    RecordMappingResult letter = deadLetter(delivery, limit);
+    if (letter instanceof RecordMappingResult.Hold || letter instanceof RecordMappingResult.Fail) {
+      letter = inParts(delivery, limit);
+    }
+    return letter instanceof RecordMappingResult.Produce
+            || letter instanceof RecordMappingResult.InParts
+        ? letter
+        : null;
+  }
+
   /** Maps a message whose record was refused, according to {@code poison.policy}. */
   public RecordMappingResult refused(Delivery delivery) {
     return withoutHold(refuse(delivery, Poison.OF_REFUSED), delivery, Poison.OF_REFUSED);
@@ -267,7 +296,7 @@ public final class RecordMapper implements RecordOrigin {
 
   @Override
   public List<SourceRecord> letterOfRefused(Delivery delivery) {
-    if (poisonPolicy == PoisonPolicy.REJECT || poisonPolicy == PoisonPolicy.FAIL) {
+    if (!writesDeadLetters()) {
       return List.of();
     }
     InboundMessage message = ordinary(delivery);
