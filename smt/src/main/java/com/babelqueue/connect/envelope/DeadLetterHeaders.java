@@ -23,6 +23,12 @@ public final class DeadLetterHeaders {
   public static final String MESSAGE_ID = "bq-error-message-id";
 
   /**
+   * The original record's timestamp in epoch milliseconds, on a dead letter that a sink passed to
+   * Connect. The dead letter itself has the current time.
+   */
+  public static final String TIMESTAMP = "bq-error-timestamp";
+
+  /**
    * The part of the body that the record holds, such as {@code 2/3}. Set only if the message does
    * not fit into one record.
    */

@@ -6,7 +6,6 @@ import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.TopicReaders;
-import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
@@ -19,6 +18,7 @@ import com.babelqueue.connect.sink.reinject.redrive.Recipients;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveSelection;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
+import com.babelqueue.connect.sink.reinject.redrive.RedriveTime;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
 import com.babelqueue.connect.sink.reinject.redrive.TopicRange;
 import java.time.Duration;
@@ -57,8 +57,15 @@ final class RedriveCommand extends TopicCommand {
 
   /** The values of {@code --timestamp}, in lower case for the help. */
   enum Timestamp {
-    created,
-    now
+    auto(RedriveTime.AUTO),
+    created(RedriveTime.CREATED_AT),
+    now(RedriveTime.NOW);
+
+    private final RedriveTime time;
+
+    Timestamp(RedriveTime time) {
+      this.time = time;
+    }
   }
 
   @Mixin FilterOptions filters = new FilterOptions();
@@ -96,6 +103,13 @@ final class RedriveCommand extends TopicCommand {
   List<String> workTopics = new ArrayList<>();
 
   @Option(
+      names = "--overwrite",
+      order = 13,
+      description =
+          "Redrive to a compacted topic too, replacing any newer value or delete of each key.")
+  boolean overwrite;
+
+  @Option(
       names = "--bypass",
       order = 13,
       description = "Ask consumers to skip their duplicate check (bq-replay-bypass).")
@@ -113,8 +127,9 @@ final class RedriveCommand extends TopicCommand {
       names = "--timestamp",
       order = 15,
       paramLabel = "WHICH",
-      description = "A redriven envelope's timestamp: created (default) or now.")
-  Timestamp timestamp = Timestamp.created;
+      description =
+          "A redriven envelope's timestamp: created, now, or auto (default): created if that is within the last hour, else now.")
+  Timestamp timestamp = Timestamp.auto;
 
   @Option(
       names = "--again",
@@ -173,8 +188,6 @@ final class RedriveCommand extends TopicCommand {
                 .ifPresent(summary::warn);
           }
         }
-        TopicRules.ofKeylessRedrive(redrive.report().keyless(), kafka.admin())
-            .forEach(summary::warn);
         missing.removeIf(target -> !targets.isMissing(target));
       }
       redrive.recipients().warnings().forEach(summary::warn);
@@ -196,11 +209,12 @@ final class RedriveCommand extends TopicCommand {
     }
     return new Redrive(
         new RedriveSelection(filter, format, max == null ? 0 : max, again, !yes),
-        new RedriveTarget(to, Set.copyOf(workTopics), bypass, timestamp == Timestamp.created),
+        new RedriveTarget(to, Set.copyOf(workTopics), bypass, timestamp.time, overwrite),
         new Recipients(
             sink,
             group -> TopicReaders.topicsOf(kafka.admin(), group),
             name -> TopicReaders.groupsOf(kafka.admin(), name)),
+        target -> kafka.admin().facts(target),
         kafka.writer(),
         context.clock());
   }

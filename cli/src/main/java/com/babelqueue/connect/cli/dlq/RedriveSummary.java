@@ -34,7 +34,14 @@ final class RedriveSummary {
 
   /** Whether a selected dead letter could not be redriven. */
   boolean hasProblems() {
-    return Stream.of(Skip.NO_SINK, Skip.NO_TARGET, Skip.INCOMPLETE, Skip.TOO_LARGE, Skip.TYPED)
+    return Stream.of(
+            Skip.NO_SINK,
+            Skip.NO_TARGET,
+            Skip.INCOMPLETE,
+            Skip.TOO_LARGE,
+            Skip.TYPED,
+            Skip.OVERWRITES,
+            Skip.KEYLESS)
         .anyMatch(report.skipped()::containsKey);
   }
 
@@ -113,6 +120,9 @@ final class RedriveSummary {
           "The message has to pass through its source connector again: with --to, name a topic whose records a sink sends to that source's queue. See docs/avro.md.";
       case NO_SINK ->
           "Start the sink that this dead letter is for, or name another sink with --sink; --sink '*' is for every sink.";
+      case OVERWRITES ->
+          "Give the sink a return topic (see docs/dead-letters.md), or add --overwrite if the old values should win.";
+      case KEYLESS -> "Name a topic without compaction with --to.";
       case INCOMPLETE -> "Run dlq show on this dead letter to see where the full message may be.";
       case TOO_LARGE ->
           "Raise max.message.bytes of the target topic, or save the message with dlq show --body.";

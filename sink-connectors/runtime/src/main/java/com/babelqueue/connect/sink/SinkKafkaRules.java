@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /**
  * Checks the settings and topics of a sink that writes retries and dead letters to Kafka itself,
@@ -135,9 +137,37 @@ final class SinkKafkaRules {
       if (read.isPresent()) {
         throw BrokerException.misconfigured(Keys.TOPICS_REGEX, loopProblem(read.get()), null);
       }
+      refuseRetriesToCompactedTopics(parsed, existing, topics);
     } catch (BrokerException e) {
       throw e.blaming(KafkaSettings.BOOTSTRAP_SERVERS);
     }
+  }
+
+  private static void refuseRetriesToCompactedTopics(
+      SinkConfig parsed, Set<String> existing, KafkaAdmin kafka)
+      throws BrokerException, InterruptedException {
+    if (parsed.retryTiers().count() == 0) {
+      return;
+    }
+    for (var input : kafka.facts(topicsRead(parsed, existing)).entrySet()) {
+      Optional<Finding> refusal =
+          TopicRules.ofRetries(ConnectorSettings.of(parsed), input.getKey(), input.getValue());
+      if (refusal.isPresent()) {
+        throw BrokerException.misconfigured(refusal.get().setting(), refusal.get().line(), null);
+      }
+    }
+  }
+
+  /** Returns the listed topics, and the existing ones that {@code topics.regex} matches. */
+  private static Set<String> topicsRead(SinkConfig config, Set<String> existing) {
+    String regex = ConnectorSettings.of(config).text(Keys.TOPICS_REGEX);
+    Set<String> read = new TreeSet<>(config.topics());
+    try {
+      existing.stream().filter(Pattern.compile(regex).asMatchPredicate()).forEach(read::add);
+    } catch (PatternSyntaxException e) {
+      LOG.debug("topics.regex is invalid, which Connect reports", e);
+    }
+    return read;
   }
 
   /**
@@ -152,13 +182,11 @@ final class SinkKafkaRules {
 
   private static void warn(SinkConfig config) {
     ConnectorSettings settings = ConnectorSettings.of(config);
-    String regex = settings.text(Keys.TOPICS_REGEX);
     List<Finding> found = new ArrayList<>();
     try (KafkaAdmin kafka =
         KafkaAdmin.open(config.kafka(), config.connectorName() + "-topics", TIMEOUT)) {
       Set<String> others = new TreeSet<>(kafka.topics());
-      Set<String> read = new TreeSet<>(config.topics());
-      others.stream().filter(topic -> topic.matches(regex)).forEach(read::add);
+      Set<String> read = topicsRead(config, others);
       others.removeAll(read);
       for (var topic : kafka.facts(read).entrySet()) {
         if (topic.getValue().state() == TopicState.MISSING) {

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import static com.babelqueue.connect.sink.Records.ORDERS_0;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,16 +11,23 @@ import com.babelqueue.connect.harness.LogCapture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.runtime.InternalSinkRecord;
+import org.apache.kafka.connect.runtime.errors.ProcessingContext;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A dead letter that Kafka refuses is no lost record, and one that was written is not read. */
 class LostDeadLettersTest {
@@ -85,33 +93,68 @@ class LostDeadLettersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"5, true, 0", "6, true, 1", "30, false, 0"})
-  void deadLettersThatKafkaWouldSoonDeleteAreOneWarning(int days, boolean kept, int warnings) {
-    long time = SinkWalk.CLOCK.millis() - Duration.ofDays(days).toMillis();
+  @ValueSource(strings = {"converters.ByteArrayConverter", "storage.StringConverter"})
+  void anOldRecordsDeadLetterHasTheConsumedBytesAndTheCurrentTime(String converter) {
+    List<ConsumerRecord<byte[], byte[]>> letters = new ArrayList<>();
+    SinkWalk walk =
+        SinkWalk.reportingTo(
+                (record, error) -> {
+                  letters.add(((InternalSinkRecord) record).context().original());
+                  return letters.size() == 1 ? done() : new CompletableFuture<>();
+                },
+                "errors.tolerance",
+                "all",
+                "errors.deadletterqueue.topic.name",
+                "lost",
+                "key.converter",
+                "org.apache.kafka.connect." + converter)
+            .open(ORDERS_0);
+    long old = SinkWalk.CLOCK.millis() - Duration.ofDays(30).toMillis();
+    ConsumerRecord<byte[], byte[]> consumed =
+        new ConsumerRecord<>(
+            "orders",
+            0,
+            0,
+            old,
+            TimestampType.CREATE_TIME,
+            1,
+            1,
+            new byte[] {-1},
+            new byte[] {-2},
+            new RecordHeaders().add("tenant", null),
+            Optional.empty());
+
+    walk.put(List.of(new InternalSinkRecord(new ProcessingContext<>(consumed), poison().get(0))));
+
+    assertThat(letters)
+        .hasSize(2)
+        .allSatisfy(
+            letter -> {
+              assertThat(letter.timestamp()).isEqualTo(SinkWalk.CLOCK.millis());
+              assertThat(letter.key()).isEqualTo(consumed.key());
+              assertThat(letter.value()).isEqualTo(consumed.value());
+            });
+    assertThat(letters.get(0).headers())
+        .containsExactly(
+            new RecordHeader("tenant", null),
+            new RecordHeader("bq-error-timestamp", Long.toString(old).getBytes(UTF_8)));
+    assertThat(letters.get(1).headers())
+        .as("after a refusal, which may be for its size")
+        .hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 0"})
+  void warnsOnceIfTheWorkerHidesTheConsumedRecord(boolean kept, int warnings) {
     SinkWalk walk =
         SinkWalk.reportingTo(
                 (record, error) -> new CompletableFuture<>(), kept ? KEPT : new String[0])
             .open(ORDERS_0);
 
     try (LogCapture log = LogCapture.of("dead letters can be lost")) {
-      for (int offset = 0; offset < 2; offset++) {
-        walk.put(
-            List.of(
-                new SinkRecord(
-                    "orders",
-                    0,
-                    null,
-                    null,
-                    null,
-                    new byte[] {'?'},
-                    offset,
-                    time,
-                    TimestampType.CREATE_TIME)));
-      }
+      walk.put(List.of(Records.raw(ORDERS_0, 0, "no json"), Records.raw(ORDERS_0, 1, "no json")));
 
-      assertThat(log.lines())
-          .hasSize(warnings)
-          .allMatch(line -> line.contains("is 6 days old") && line.contains("topic lost"));
+      assertThat(log.lines()).hasSize(warnings).allMatch(line -> line.contains("LogAppendTime"));
     }
   }
 

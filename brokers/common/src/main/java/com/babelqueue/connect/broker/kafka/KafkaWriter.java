@@ -143,7 +143,13 @@ public final class KafkaWriter implements AutoCloseable {
     this.settings = settings;
     this.clientId = clientId;
     this.refusals = new RefusedTopics(settings, clientId, System::nanoTime);
-    this.returns = new CompactedReturns(settings, clientId, System::nanoTime);
+    this.returns = new CompactedReturns(this::lookUp, System::nanoTime);
+  }
+
+  private TopicFacts lookUp(String topic) throws BrokerException, InterruptedException {
+    try (KafkaAdmin kafka = KafkaAdmin.open(settings, clientId + "-compaction")) {
+      return kafka.facts(topic);
+    }
   }
 
   /**
@@ -206,6 +212,7 @@ public final class KafkaWriter implements AutoCloseable {
       return;
     }
     Connection connection = connection();
+    ProducerRecord<byte[], byte[]> prepared = returns.prepare(record);
     Thread writing = Thread.currentThread();
     AtomicBoolean completed = new AtomicBoolean();
     connection.inFlight.incrementAndGet();
@@ -213,7 +220,7 @@ public final class KafkaWriter implements AutoCloseable {
       // The future can be ignored, since the callback gets the same result.
       Future<RecordMetadata> ignored =
           connection.producer.send(
-              returns.prepare(record),
+              prepared,
               (metadata, failure) -> {
 
                 // Replace the producer after a timeout. A timeout on the writing thread is the

@@ -3,8 +3,6 @@ package com.babelqueue.connect.broker.rules;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
-import com.babelqueue.connect.broker.kafka.TopicState;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,25 +56,15 @@ public final class TopicReaders {
    */
   public static Optional<Finding> warning(KafkaAdmin kafka, String topic, Set<String> own)
       throws BrokerException, InterruptedException {
-    List<String> effects = new ArrayList<>();
     Set<String> others = groups(kafka, topic);
     others.removeAll(own);
-    if (!others.isEmpty()) {
-      effects.add(
-          "is also read by the consumer groups "
-              + String.join(", ", others)
-              + ", which get a returned record again unless they are BabelQueue sinks");
-    }
-    if (kafka.facts(topic).state() == TopicState.COMPACTED) {
-      effects.add(
-          "is compacted, so a returned record replaces the newer value of its key and reaches every sink");
-    }
-    return effects.isEmpty()
+    return others.isEmpty()
         ? Optional.empty()
         : Optional.of(
             Finding.warning(
                 Keys.RETRY_TIERS,
-                "Topic " + topic + " " + String.join(", and ", effects),
+                "Topic %s is also read by the consumer groups %s, which get a returned record again unless they are BabelQueue sinks"
+                    .formatted(topic, String.join(", ", others)),
                 "Create %s%sNAME and add it to the sink's topics; see docs/dead-letters.md"
                     .formatted(topic, ReturnAddress.INFIX)));
   }

@@ -4,6 +4,7 @@ import static com.babelqueue.connect.broker.rules.Finding.warning;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.kafka.CompactedReturns;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
@@ -241,7 +242,7 @@ public final class TopicRules {
     return "Topic " + target.topic() + (facts.exists() ? "" : ", if Connect creates it,");
   }
 
-  /** Returns warnings about the retries and dead letters of a sink's input topic. */
+  /** Returns the findings about the retries and dead letters of a sink's input topic. */
   public static List<Finding> ofInput(ConnectorSettings sink, String topic, KafkaAdmin kafka)
       throws BrokerException, InterruptedException {
     List<Finding> found = new ArrayList<>();
@@ -251,6 +252,7 @@ public final class TopicRules {
       TopicReaders.warning(kafka, topic, Set.of(back.group())).ifPresent(found::add);
     }
     TopicFacts input = kafka.facts(topic);
+    ofRetries(sink, topic, input).ifPresent(found::add);
     for (var side : kafka.facts(ofSink(sink, List.of(topic)).topics()).entrySet()) {
       int limit = side.getValue().maxBytes();
       if (input.hasKnownLimit() && limit < input.maxBytes()) {
@@ -263,6 +265,24 @@ public final class TopicRules {
       }
     }
     return found;
+  }
+
+  /** Refuses retry topics if a sink's retries would return to an input topic that is compacted. */
+  public static Optional<Finding> ofRetries(
+      ConnectorSettings sink, String topic, TopicFacts input) {
+    String target =
+        ReturnAddress.of(
+                RetryTopic.workTopicOf(topic),
+                sink.list(Keys.TOPICS),
+                ReturnAddress.groupOf(sink.asMap()))
+            .topic();
+    return sink.has(Keys.RETRY_TIERS)
+            && target.equals(topic)
+            && input.state() == TopicState.COMPACTED
+        ? Optional.of(
+            Finding.refusal(
+                Keys.RETRY_TIERS, CompactedReturns.problem(topic), CompactedReturns.remedy(topic)))
+        : Optional.empty();
   }
 
   /**
@@ -287,18 +307,5 @@ public final class TopicRules {
         // Topics are often numbered, so a different number is no typo.
         .filter(nearest -> !topic.replaceAll("\\d", "").equals(nearest.replaceAll("\\d", "")))
         .map(nearest -> "Did you mean " + nearest + "?");
-  }
-
-  /** The warnings for the topics to which a redrive would write records without a key. */
-  public static List<String> ofKeylessRedrive(Set<String> targets, KafkaAdmin kafka)
-      throws BrokerException, InterruptedException {
-    return kafka.facts(targets).entrySet().stream()
-        .filter(topic -> topic.getValue().state() == TopicState.COMPACTED)
-        .map(
-            topic ->
-                "Topic "
-                    + topic.getKey()
-                    + " is compacted, so the redrive would stop at the first dead letter without a key. Leave keyless dead letters out with a filter, or send them to another topic.")
-        .toList();
   }
 }

@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -172,9 +171,6 @@ final class RedriveEngine implements TaskEngine {
       summaryDue = false;
       LOG.info("{}: {}", task, summary());
       run.recipients().warnings().forEach(warning -> LOG.warn("{}: {}", task, warning));
-      if (run.isDryRun()) {
-        ledgers.warnOfKeyless(run.report().keyless());
-      }
     }
   }
 
@@ -220,6 +216,9 @@ final class RedriveEngine implements TaskEngine {
           " (start that sink and restart this connector, or set "
               + ReinjectConfig.REDRIVE_SINK
               + ")";
+      case OVERWRITES ->
+          " (give the sink a return topic, or set " + ReinjectConfig.REDRIVE_OVERWRITE + "=true)";
+      case KEYLESS -> " (set " + ReinjectConfig.REDRIVE_TOPIC + " to another topic)";
       case TOO_LARGE -> " (raise the topic's max.message.bytes)";
       case ALREADY_REDRIVEN, NOT_SELECTED, INCOMPLETE -> "";
     };
@@ -339,8 +338,5 @@ final class RedriveEngine implements TaskEngine {
   @FunctionalInterface
   interface Lookups {
     RedriveLedgers.Start of(TopicPartition partition) throws BrokerException, InterruptedException;
-
-    /** Warns, after a dry run, of target topics that would refuse records without a key. */
-    default void warnOfKeyless(Set<String> targets) {}
   }
 }

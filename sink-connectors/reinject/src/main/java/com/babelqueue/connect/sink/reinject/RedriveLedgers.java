@@ -4,9 +4,9 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.TopicReaders;
-import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
@@ -87,6 +87,11 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
     return TopicReaders.groupsOf(Objects.requireNonNull(kafka), connector);
   }
 
+  /** Looks up a target topic. Call {@link #of} first. */
+  TopicFacts factsOf(String topic) throws BrokerException, InterruptedException {
+    return Objects.requireNonNull(kafka).facts(topic);
+  }
+
   private Start start(KafkaAdmin reader, TopicPartition at)
       throws BrokerException, InterruptedException {
     Topic topic = topic(reader, at.topic());
@@ -108,7 +113,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
     }
     return new Start(
         topic.ledger(),
-        new RedriveCheckpoint(config.selectionDigest(), partitions, end, redriven),
+        new RedriveCheckpoint(config.digests().own(), partitions, end, redriven),
         latest - end);
   }
 
@@ -117,6 +122,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       throws BrokerException, InterruptedException {
     Map<Integer, RedriveCheckpoint> stored = new HashMap<>();
     String group = config.consumerGroup();
+    Set<String> continued = config.digests().continued();
     try {
       reader
           .committed(group)
@@ -124,7 +130,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
               (at, offset) -> {
                 if (at.topic().equals(topic)) {
                   RedriveCheckpoint.in(offset.metadata())
-                      .filter(found -> found.selection().equals(config.selectionDigest()))
+                      .filter(found -> continued.contains(found.selection()))
                       .ifPresent(found -> stored.put(at.partition(), found));
                 }
               });
@@ -219,20 +225,6 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
     opened.forEach(TopicLedger::close);
     if (kafka != null) {
       kafka.close();
-    }
-  }
-
-  @Override
-  public void warnOfKeyless(Set<String> targets) {
-    if (kafka == null || targets.isEmpty()) {
-      return;
-    }
-    try {
-      TopicRules.ofKeylessRedrive(targets, kafka).forEach(warning -> LOG.warn("{}", warning));
-    } catch (BrokerException e) {
-      LOG.debug("The target topics were not checked for accepting records without a key", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 }

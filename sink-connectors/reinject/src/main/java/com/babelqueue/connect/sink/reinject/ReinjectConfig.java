@@ -1,7 +1,5 @@
 package com.babelqueue.connect.sink.reinject;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.RotatableConfig;
@@ -18,15 +16,14 @@ import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveSelection;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
+import com.babelqueue.connect.sink.reinject.redrive.RedriveTime;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.zip.CRC32;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
@@ -121,7 +118,7 @@ final class ReinjectConfig extends RotatableConfig {
               "Maximum dead letters",
               "How many dead letters each task redrives at most; 0 for all.");
 
-  private static final Setting<Boolean> REDRIVE_DRY_RUN =
+  static final Setting<Boolean> REDRIVE_DRY_RUN =
       Setting.flag("redrive.dry.run", false)
           .medium(
               "Dry run",
@@ -147,14 +144,22 @@ final class ReinjectConfig extends RotatableConfig {
               "The name or consumer group of the sink that gets all redriven records, or * for every sink."
                   + " If empty, a sink's dead letter returns only to that sink.");
 
-  private static final Setting<RecordTime> REDRIVE_TIMESTAMP =
-      Setting.oneOf("redrive.timestamp", RecordTime.CREATED_AT)
+  static final Setting<RedriveTime> REDRIVE_TIMESTAMP =
+      Setting.oneOf("redrive.timestamp", RedriveTime.AUTO)
           .low(
               "Timestamp",
-              "The timestamp of a redriven envelope. created-at uses meta.created_at, so "
+              "The timestamp of a redriven envelope. auto uses meta.created_at if that is within the last hour, and otherwise the current time. "
+                  + "created-at uses meta.created_at, so "
                   + "retention may delete an old message at once. now uses the current time. "
                   + "Non-envelopes always get the current time, as does every message with "
                   + "message.format=raw.");
+
+  static final Setting<Boolean> REDRIVE_OVERWRITE =
+      Setting.flag("redrive.overwrite", false)
+          .medium(
+              "Overwrite in compacted topics",
+              "Whether dead letters may return to a compacted topic, where each replaces any newer value or delete of its key."
+                  + " If false, they stay in the dead-letter topic.");
 
   static final ConfigDef CONFIG_DEF = define();
 
@@ -192,6 +197,7 @@ final class ReinjectConfig extends RotatableConfig {
             REDRIVE_DRY_RUN,
             REDRIVE_TOPIC,
             REDRIVE_SINK,
+            REDRIVE_OVERWRITE,
             REDRIVE_BYPASS,
             REDRIVE_TIMESTAMP);
     ConnectionKeys.addTo(
@@ -263,24 +269,8 @@ final class ReinjectConfig extends RotatableConfig {
         REDRIVE_DRY_RUN.of(this));
   }
 
-  /**
-   * Returns a digest of the redrive's settings; changing them starts a new redrive. Checkpoints
-   * store it, so the computation must not change.
-   */
-  String selectionDigest() {
-    Map<String, String> selecting = new TreeMap<>(originalsStrings());
-    selecting
-        .keySet()
-        .removeIf(
-            key ->
-                !key.startsWith(REDRIVE_PREFIX)
-                    && !key.equals(FORMAT.key())
-                    && !key.equals(WORK_TOPICS.key()));
-    // A dry run shares the real run's digest, so that it predicts that run.
-    selecting.remove(REDRIVE_DRY_RUN.key());
-    CRC32 digest = new CRC32();
-    selecting.forEach((key, value) -> digest.update((key + "=" + value + "\n").getBytes(UTF_8)));
-    return Long.toHexString(digest.getValue());
+  SelectionDigests digests() {
+    return new SelectionDigests(originalsStrings(), FORMAT.of(this));
   }
 
   RedriveTarget redriveTarget() {
@@ -288,7 +278,8 @@ final class ReinjectConfig extends RotatableConfig {
         REDRIVE_TOPIC.of(this),
         nameableTopics(),
         REDRIVE_BYPASS.of(this),
-        REDRIVE_TIMESTAMP.of(this) == RecordTime.CREATED_AT);
+        REDRIVE_TIMESTAMP.of(this),
+        REDRIVE_OVERWRITE.of(this));
   }
 
   /** Parses a time, or returns null if it is blank. */
@@ -318,11 +309,5 @@ final class ReinjectConfig extends RotatableConfig {
   enum Mode {
     RETRY,
     REDRIVE
-  }
-
-  /** Which timestamp a redriven envelope gets. */
-  enum RecordTime {
-    CREATED_AT,
-    NOW
   }
 }

@@ -73,6 +73,7 @@ public final class ReinjectSinkTask extends SinkTask {
               config.redriveTarget(),
               new Recipients(
                   ReinjectConfig.REDRIVE_SINK.of(config), ledgers::topicsOf, ledgers::groupsOf),
+              ledgers::factsOf,
               writer::write,
               clock);
       engine = new RedriveEngine(task, context, paused, run, ledgers, outages, metrics, clock);

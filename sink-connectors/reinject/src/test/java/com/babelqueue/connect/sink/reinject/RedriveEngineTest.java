@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.config.PluginVersion;
@@ -15,6 +16,7 @@ import com.babelqueue.connect.sink.reinject.redrive.Recipients;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveSelection;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
+import com.babelqueue.connect.sink.reinject.redrive.RedriveTime;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +73,7 @@ class RedriveEngineTest {
             "redrive.max", "5",
             "redrive.dry.run", "true");
     RedriveCheckpoint checkpoint =
-        new RedriveCheckpoint(new ReinjectConfig(settings).selectionDigest(), 3, 70, 4);
+        new RedriveCheckpoint(new ReinjectConfig(settings).digests().own(), 3, 70, 4);
 
     golden.assertUnchanged("redrive", TopicLedger.OFFSET_METADATA + checkpoint.suffix());
     assertThat(RedriveCheckpoint.in(golden.get("redrive"))).contains(checkpoint);
@@ -226,8 +228,9 @@ class RedriveEngineTest {
         new Redrive(
             new RedriveSelection(
                 DeadLetterFilter.ALL, MessageFormat.BABELQUEUE, max, false, dryRun),
-            new RedriveTarget("", Set.of(), false, true),
+            new RedriveTarget("", Set.of(), false, RedriveTime.AUTO, false),
             new Recipients(Recipients.ALL, group -> Set.of(), name -> Set.of()),
+            topic -> TopicFacts.EXISTING,
             (record, result) -> {
               written.add(record.topic());
               result.accept(null);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
@@ -13,6 +14,7 @@ import com.babelqueue.connect.sink.reinject.redrive.Recipients;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveSelection;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
+import com.babelqueue.connect.sink.reinject.redrive.RedriveTime;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -116,8 +118,9 @@ class RedriveGuardsTest {
   private PartitionRedrive open(Ledger with, long end, boolean dryRun) {
     return new Redrive(
             new RedriveSelection(DeadLetterFilter.ALL, MessageFormat.AUTO, 0, false, dryRun),
-            new RedriveTarget("orders", Set.of(), false, true),
+            new RedriveTarget("orders", Set.of(), false, RedriveTime.AUTO, false),
             new Recipients(Recipients.ALL, group -> Set.of(), name -> Set.of()),
+            topic -> TopicFacts.EXISTING,
             writer,
             new SettableClock())
         .open(DLQ, end, with);

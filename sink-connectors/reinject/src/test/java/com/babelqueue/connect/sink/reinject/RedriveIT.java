@@ -44,6 +44,7 @@ class RedriveIT {
 
   @Test
   void eachDeadLetterComesBackOnceWhateverTheConnectorsNameOrFilter() {
+    long began = System.currentTimeMillis();
     cluster.kafka().createTopic("orders", 1, Map.of());
     cluster.createTopics("orders.dlq");
     cluster.write("orders.dlq", KEY, dead("failed"), ReinjectCluster.header("traceparent", "old"));
@@ -64,7 +65,7 @@ class RedriveIT {
     assertThat(back).hasSize(1);
     assertThat(text(back.get(0).value())).isEqualTo(String.format(ALIVE, 0, ""));
     assertThat(back.get(0).key()).isEqualTo(KEY);
-    assertThat(back.get(0).timestamp()).isEqualTo(1_700_000_000_000L);
+    assertThat(back.get(0).timestamp()).isGreaterThanOrEqualTo(began);
     assertThat(header(back.get(0), "bq-attempts")).isEqualTo("0");
     assertThat(header(back.get(0), "bq-replay-bypass")).isEqualTo("1");
     assertThat(header(back.get(0), "traceparent")).isNull();
@@ -118,6 +119,28 @@ class RedriveIT {
     cluster.rest().put("done-redrive", settings("done.dlq", "message.format", "auto"));
     assertThat(cluster.read("done", 2)).extracting(ConsumerRecord::key).containsExactly(KEY, null);
     cluster.rest().delete("done-redrive");
+  }
+
+  @Test
+  void consentToOverwriteReturnsTheSkippedDeadLettersAndNoNewerOne() throws Exception {
+    cluster.kafka().createTopic("customers", 1, Map.of("cleanup.policy", "compact"));
+    cluster.kafka().createTopic("customers.dlq", 1, Map.of());
+    cluster.write("customers.dlq", KEY, dead("failed"));
+
+    try (LogCapture log = LogCapture.of("The redrive is over")) {
+      cluster.run("customers-redrive", settings("customers.dlq"));
+      Await.until("the redrive is over", LIMIT, () -> !log.lines().isEmpty());
+      assertThat(log.lines().get(0)).contains("1 for a compacted topic", "redrive.overwrite=true");
+      assertThat(cluster.readToEnd("customers")).isEmpty();
+
+      cluster.write("customers.dlq", KEY, dead("failed"));
+      cluster
+          .rest()
+          .put("customers-redrive", settings("customers.dlq", "redrive.overwrite", "true"));
+      Await.until("it is over again", LIMIT, () -> log.lines().size() > 1);
+    }
+    assertThat(cluster.readToEnd("customers")).hasSize(1);
+    cluster.rest().delete("customers-redrive");
   }
 
   /** Release 1.0.0 redrove offset 0, copied offset 1 to the end, and committed offset 2. */
@@ -179,6 +202,7 @@ class RedriveIT {
   private static Map<String, String> settings(String topics, String... pairs) {
     Map<String, String> settings = ReinjectCluster.settings(cluster.kafka(), topics, pairs);
     settings.put("mode", "redrive");
+    settings.putIfAbsent("message.format", "babelqueue");
     return settings;
   }
 }

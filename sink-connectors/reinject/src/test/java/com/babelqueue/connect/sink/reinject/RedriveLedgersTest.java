@@ -25,6 +25,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where a redrive connector ends, and which ledger it uses, on Kafka without a worker. */
 class RedriveLedgersTest {
@@ -97,6 +99,28 @@ class RedriveLedgersTest {
     commit("other-" + topic, checkpoint(1, 1, 1));
 
     assertThat(task().of(first).checkpoint()).isEqualTo(checkpoint(1, 3, 0));
+  }
+
+  /** Each digest is one that a released connector stored, for the settings in the second column. */
+  @ParameterizedTest(name = "{1} -> {2}")
+  @CsvSource({
+    "0, '', message.format=babelqueue, 2",
+    "0, '', message.format=auto, 3",
+    "3d5a35bd, 'redrive.max=5', message.format=babelqueue redrive.max=5 redrive.timestamp=created-at, 2",
+    "d30a8df9, 'message.format=babelqueue', message.format=babelqueue, 2",
+    "961cde0f, 'message.format=auto', message.format=auto redrive.overwrite=true redrive.timestamp=now, 2",
+    "961cde0f, 'message.format=auto', message.format=babelqueue, 3",
+    "f85b23a8, 'redrive.timestamp=NOW', message.format=babelqueue redrive.timestamp=NOW, 2",
+    "d19ad333, 'message.format=raw redrive.timestamp=created-at', message.format=raw, 2"
+  })
+  void continuesAStoredRedriveWhileItsSelectionIsTheSame(
+      String digest, String stored, String now, long end) throws Exception {
+    commit(topic, new RedriveCheckpoint(digest, 1, 2, 0));
+    for (String setting : now.split(" ", -1)) {
+      settings.put(setting.split("=", -1)[0], setting.split("=", -1)[1]);
+    }
+
+    assertThat(task().of(first).checkpoint().end()).as(stored).isEqualTo(end);
   }
 
   @Test
@@ -204,7 +228,7 @@ class RedriveLedgersTest {
 
   private RedriveCheckpoint checkpoint(int partitions, long end, long redriven) {
     return new RedriveCheckpoint(
-        new ReinjectConfig(settings).selectionDigest(), partitions, end, redriven);
+        new ReinjectConfig(settings).digests().own(), partitions, end, redriven);
   }
 
   private void commit(String ofTopic, RedriveCheckpoint checkpoint) throws Exception {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.broker.kafka.TopicFacts;
+import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import com.babelqueue.connect.sink.reinject.redrive.PartitionRedrive;
@@ -13,6 +15,7 @@ import com.babelqueue.connect.sink.reinject.redrive.Recipients;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveSelection;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
+import com.babelqueue.connect.sink.reinject.redrive.RedriveTime;
 import com.babelqueue.connect.sink.reinject.redrive.Skip;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,12 +31,16 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which dead letters a redrive returns, how they look, and that it returns each once. */
 class RedriveTest {
   private static final TopicPartition DLQ = new TopicPartition("orders.dlq", 0);
   private static final long CREATED = 1_700_000_000_000L;
-  private static final RedriveTarget OWN_TOPIC = new RedriveTarget("", Set.of(), false, true);
+  private static final RedriveTarget OWN_TOPIC =
+      new RedriveTarget("", Set.of(), false, RedriveTime.AUTO, false);
+
+  private static final TopicFacts COMPACTED = new TopicFacts(TopicState.COMPACTED, true, 1_000);
 
   private final SettableClock clock = new SettableClock();
   private final MemoryLedger ledger = new MemoryLedger();
@@ -44,6 +51,7 @@ class RedriveTest {
 
   private Recipients recipients =
       new Recipients(Recipients.ALL, group -> Set.of(), name -> Set.of());
+  private TopicFacts.Lookup topics = topic -> TopicFacts.EXISTING;
   private Redrive run;
 
   @Test
@@ -170,7 +178,7 @@ class RedriveTest {
   void theBypassIsOneMoreHeader() throws Exception {
     redrive(
         envelopesOnly(),
-        new RedriveTarget("", Set.of(), true, true),
+        new RedriveTarget("", Set.of(), true, RedriveTime.AUTO, false),
         parcel(0, alive("u")).header("traceparent", "old").header("tenant", "a"));
 
     assertThat(headers(0))
@@ -182,21 +190,118 @@ class RedriveTest {
             "bq-replay-bypass=1");
   }
 
-  @Test
-  void theTimestampIsTheProductionTimeUnlessItIsAheadOrNowIsAskedFor() throws Exception {
-    redrive(envelopesOnly(), OWN_TOPIC, parcel(0, alive("u")));
-    redrive(envelopesOnly(), new RedriveTarget("", Set.of(), false, false), parcel(1, alive("u")));
-    clock.now = CREATED - 1;
-    redrive(envelopesOnly(), OWN_TOPIC, parcel(2, alive("u")));
+  @ParameterizedTest
+  @CsvSource({
+    "AUTO, PT59M, PT0S",
+    "AUTO, P8D, P8D",
+    "AUTO, -PT2H, -PT2H",
+    "CREATED_AT, P8D, PT0S",
+    "CREATED_AT, -PT1S,",
+    "NOW, PT1M,"
+  })
+  void anEnvelopeKeepsAnOldTimeOnlyOnRequest(RedriveTime time, Duration age, Duration shift)
+      throws Exception {
+    clock.now = CREATED + age.toMillis();
 
-    assertThat(written).extracting(ProducerRecord::timestamp).containsExactly(CREATED, null, null);
+    redrive(
+        envelopesOnly(),
+        new RedriveTarget("", Set.of(), false, time, false),
+        parcel(0, alive("u")));
+
+    assertThat(written.get(0).timestamp())
+        .isEqualTo(shift == null ? null : CREATED + shift.toMillis());
+    assertThat(ScriptedWriter.text(written.get(0))).contains("\"created_at\":" + CREATED);
+  }
+
+  @Test
+  void timestampsDoNotJumpBackAfterOldEnvelopes() throws Exception {
+    String recent = alive("b").replace("" + CREATED, "" + (clock.now - 3_000_000));
+
+    redrive(envelopesOnly(), OWN_TOPIC, parcel(0, alive("a")), parcel(1, recent));
+
+    assertThat(written).extracting(ProducerRecord::timestamp).containsExactly(clock.now, clock.now);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "orders", "customers"})
+  void writesToACompactedTopicOnlyWithConsent(String to) throws Exception {
+    topics = topic -> COMPACTED;
+    Parcel[] letters = {
+      keyed(0, "a"), parcel(1, alive("keyless")), keyed(2, "tombstone").value((byte[]) null)
+    };
+
+    PartitionRedrive partition =
+        redrive(
+            auto(DeadLetterFilter.ALL),
+            new RedriveTarget(to, Set.of(), false, RedriveTime.AUTO, false),
+            letters);
+    assertThat(written).isEmpty();
+    assertThat(run.report().skipped()).isEqualTo(Map.of(Skip.OVERWRITES, 2L, Skip.KEYLESS, 1L));
+    assertThat(partition.firstOpenOffset()).isZero();
+
+    redrive(
+        auto(DeadLetterFilter.ALL),
+        new RedriveTarget(to, Set.of(), false, RedriveTime.AUTO, true),
+        letters);
+    assertThat(ledger.redriven).containsExactly(0L, 2L);
+    assertThat(run.report().skipped()).containsOnlyKeys(Skip.KEYLESS);
+  }
+
+  @Test
+  void aReturnTopicNeedsNoConsent() throws Exception {
+    topics = topic -> topic.equals("orders") ? COMPACTED : TopicFacts.EXISTING;
+    recipients =
+        new Recipients(
+            "billing", group -> Set.of("orders", "orders.return-to.b"), name -> Set.of());
+
+    redrive(envelopesOnly(), OWN_TOPIC, keyed(0, "a"));
+
+    assertThat(written).extracting(ProducerRecord::topic).containsExactly("orders.return-to.b");
+  }
+
+  @Test
+  void aTopicWhoseSettingsAreHiddenNeedsNoConsent() throws Exception {
+    topics = topic -> TopicFacts.UNKNOWN;
+
+    redrive(envelopesOnly(), OWN_TOPIC, keyed(0, "a"));
+
+    assertThat(urns()).containsExactly("a");
+  }
+
+  @Test
+  void aFailedLookupIsRepeatedAndTheMaximumStillHolds() throws Exception {
+    BrokerException outage = ScriptedWriter.outage();
+    topics =
+        topic -> {
+          if (clock.now == 0) {
+            throw outage;
+          }
+          return TopicFacts.EXISTING;
+        };
+    clock.now = 0;
+    PartitionRedrive partition =
+        read(
+            new RedriveSelection(DeadLetterFilter.ALL, MessageFormat.AUTO, 2, false, false),
+            OWN_TOPIC,
+            keyed(0, "a"),
+            keyed(1, "b"),
+            keyed(2, "c"));
+    assertThatThrownBy(() -> partition.flush(Duration.ZERO)).isSameAs(outage);
+    assertThat(partition.isFlushed()).isFalse();
+    assertThat(partition.firstOpenOffset()).isZero();
+
+    clock.now = CREATED;
+    partition.flush(Duration.ZERO);
+
+    assertThat(urns()).containsExactly("a", "b");
+    assertThat(partition.firstOpenOffset()).isEqualTo(2);
   }
 
   @Test
   void anExplicitTopicWinsOverEveryOther() throws Exception {
     redrive(
         envelopesOnly(),
-        new RedriveTarget("repaired", Set.of("orders"), false, true),
+        new RedriveTarget("repaired", Set.of("orders"), false, RedriveTime.AUTO, false),
         parcel(0, dead("failed", "u")));
 
     assertThat(written.get(0).topic()).isEqualTo("repaired");
@@ -215,7 +320,7 @@ class RedriveTest {
       throws Exception {
     redrive(
         auto(DeadLetterFilter.ALL),
-        new RedriveTarget("", Set.of("invoices"), false, true),
+        new RedriveTarget("", Set.of("invoices"), false, RedriveTime.AUTO, false),
         Parcel.at(dlq, 0, 0).header("__connect.errors.topic", origin));
 
     assertThat(written)
@@ -313,13 +418,23 @@ class RedriveTest {
             .header("apicurio.value.globalId", "7");
 
     for (String typed : List.of("", "orders", "routed")) {
-      redrive(auto(DeadLetterFilter.ALL), new RedriveTarget(typed, Set.of(), false, true), letter);
+      redrive(
+          auto(DeadLetterFilter.ALL),
+          new RedriveTarget(typed, Set.of(), false, RedriveTime.AUTO, false),
+          letter);
       assertThat(run.report().skipped()).containsExactly(Map.entry(Skip.TYPED, 1L));
     }
-    redrive(auto(DeadLetterFilter.ALL), new RedriveTarget("repair", Set.of(), false, true), letter);
+    redrive(
+        auto(DeadLetterFilter.ALL),
+        new RedriveTarget("repair", Set.of(), false, RedriveTime.AUTO, false),
+        letter);
 
     assertThat(written).extracting(ScriptedWriter::text).containsExactly("123456789");
     assertThat(headers(0)).isEmpty();
+  }
+
+  private static Parcel keyed(long offset, String urn) {
+    return parcel(offset, alive(urn)).key(new byte[] {1});
   }
 
   private static Parcel[] three() {
@@ -342,7 +457,7 @@ class RedriveTest {
           }
           result.accept(failure);
         };
-    run = new Redrive(which, where, recipients, writer, clock);
+    run = new Redrive(which, where, recipients, topics, writer, clock);
     PartitionRedrive partition = run.open(letters[0].partition(), 100, ledger);
     for (Parcel letter : letters) {
       letter.addTo(partition);

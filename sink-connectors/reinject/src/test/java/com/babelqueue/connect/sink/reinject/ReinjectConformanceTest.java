@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
 import com.babelqueue.connect.broker.kafka.RetryTiers;
+import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.conformance.BlockRunner;
 import com.babelqueue.connect.conformance.Case;
 import com.babelqueue.connect.conformance.Fields;
@@ -18,6 +19,7 @@ import com.babelqueue.connect.sink.reinject.redrive.PartitionRedrive;
 import com.babelqueue.connect.sink.reinject.redrive.Recipients;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
+import com.babelqueue.connect.sink.reinject.redrive.RedriveTime;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -110,7 +112,8 @@ class ReinjectConformanceTest {
             .key(new byte[] {1})
             .value(c.fields().value("value").textValue())
             .header("h", "1");
-    RedriveTarget target = new RedriveTarget("", workTopics(c.shared()), false, true);
+    RedriveTarget target =
+        new RedriveTarget("", workTopics(c.shared()), false, RedriveTime.AUTO, false);
     boolean restored = c.fields().text("target").equals("orders.dlq");
 
     // The cases are those of a redrive that restores; one with a ledger need not (RDV-4).
@@ -141,6 +144,7 @@ class ReinjectConformanceTest {
                 RedriveTest.envelopesOnly(),
                 target,
                 new Recipients(Recipients.ALL, group -> Set.of(), name -> Set.of()),
+                topic -> TopicFacts.EXISTING,
                 writer,
                 new SettableClock())
             .open(parcel.partition(), 100, ledger);

@@ -2,13 +2,11 @@ package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.DeadLetterAge;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.sink.ErrantRecordReporter;
+import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,10 +49,9 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
 
   private final ErrorCounter unwritten;
 
-  private final ConnectorSettings settings;
   private final Clock clock;
 
-  /** Whether the warning about old records was logged. Task thread only. */
+  /** Whether the warning about unchanged timestamps was logged. Task thread only. */
   private boolean warnedOfAge;
 
   ConnectErrorReporter(
@@ -65,8 +63,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     this.task = task;
     this.reporter = reporter;
     this.hasTopic = config.keepsFaultyRecords();
-    this.settings = ConnectorSettings.of(config);
-    this.remedy = remedy(settings);
+    this.remedy = remedy(ConnectorSettings.of(config));
     this.clock = clock;
     this.unwritten = unwritten;
   }
@@ -90,54 +87,58 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     if (reporter == null) {
       throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + remedy);
     }
-    Future<?> written = reportAndVerify(errant, message);
+    Future<?> written = reportAndVerify(restamped(errant, true), message);
     if (written == null) {
-      // Retry with only the reason code: the dead letter holds the error text twice, which may have
-      // made it too large.
-      written = reportAndVerify(errant, errant.error().reason());
+      // Retry with only the reason code: the error text, which the dead letter holds twice, or the
+      // original timestamp may have made it too large.
+      written = reportAndVerify(restamped(errant, false), errant.error().reason());
     }
     if (written == null) {
       throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + UNWRITTEN);
     }
-    warnIfOld(errant);
     return written;
   }
 
-  private void warnIfOld(ErrantRecord errant) {
-    Long time = errant.record().timestamp();
-    if (warnedOfAge || time == null || time < 0 || !DeadLetterAge.applies(settings)) {
-      return;
+  /**
+   * Gives a record the current time. Connect copies the timestamp to the dead letter, so Kafka
+   * would delete an old record's dead letter at once, and might refuse one from the future.
+   */
+  private SinkRecord restamped(ErrantRecord errant, boolean keepOriginal) {
+    if (!hasTopic) {
+      return errant.record();
     }
-    Duration age = Duration.ofMillis(clock.millis() - time);
-    if (age.compareTo(DeadLetterAge.critical(DeadLetterAge.DEFAULT_RETENTION)) >= 0) {
-      warnedOfAge = true;
-      LOG.warn(
-          "Task {}: dead letters can be lost. The record at {} is {} days old, and Connect gives its dead letter the same timestamp,"
-              + " so Kafka soon deletes the dead letter if its topic has the default settings. This is logged once. {}",
-          task,
-          errant.origin(),
-          age.toDays(),
-          DeadLetterAge.remedy(settings));
+    try {
+      return WorkerRecords.restamped(errant.record(), clock.millis(), keepOriginal);
+    } catch (ReflectiveOperationException | ClassCastException e) {
+      if (!warnedOfAge) {
+        warnedOfAge = true;
+        LOG.warn(
+            "Task {}: dead letters can be lost. This worker does not let the sink set their timestamp, so Kafka soon deletes the dead letter of an old record."
+                + " Give the topic of errors.deadletterqueue.topic.name message.timestamp.type=LogAppendTime: {}",
+            task,
+            e.toString());
+      }
+      return errant.record();
     }
   }
 
   /** Reports a record, and returns null if Connect's producer may have refused it immediately. */
-  private @Nullable Future<?> reportAndVerify(ErrantRecord errant, String message) {
+  private @Nullable Future<?> reportAndVerify(SinkRecord record, String message) {
     OptionalLong before = hasTopic ? unwritten.count() : OptionalLong.empty();
-    Future<?> written = report(errant, message);
+    Future<?> written = report(record, message);
     if (!hasTopic || !written.isDone()) {
       return written;
     }
     return before.isPresent() && before.equals(unwritten.count()) ? written : null;
   }
 
-  private Future<Void> report(ErrantRecord errant, String message) {
+  private Future<Void> report(SinkRecord record, String message) {
     DataException reason = ConnectErrors.data(message);
     // The stack trace says nothing about the record, and could make the dead letter too large.
     reason.setStackTrace(new StackTraceElement[0]);
     try {
       // take() has already checked that there is a reporter.
-      return Objects.requireNonNull(reporter).report(errant.record(), reason);
+      return Objects.requireNonNull(reporter).report(record, reason);
     } catch (RuntimeException e) {
       // Connect's reporter throws if errors.tolerance=none.
       throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + remedy, e);

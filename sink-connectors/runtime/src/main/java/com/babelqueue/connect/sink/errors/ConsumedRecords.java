@@ -65,17 +65,9 @@ final class ConsumedRecords implements ErrantRecordHandler {
         new ErrantRecord(record, errant.origin(), envelope, attempts, errant.error()));
   }
 
-  /**
-   * Returns the consumed record, which Connect keeps for its own dead-letter queue in a class
-   * outside its API (CONNECT-29).
-   */
   private static ConsumerRecord<?, ?> consumed(ErrantRecord errant) {
     try {
-      try {
-        return (ConsumerRecord<?, ?>) call(call(errant.record(), "context"), "original");
-      } catch (NoSuchMethodException olderWorker) {
-        return (ConsumerRecord<?, ?>) call(errant.record(), "originalRecord");
-      }
+      return WorkerRecords.consumed(errant.record());
     } catch (ReflectiveOperationException | ClassCastException e) {
       throw ConnectErrors.fatal(
           "The record at "
@@ -85,9 +77,5 @@ final class ConsumedRecords implements ErrantRecordHandler {
               + " errors.deadletterqueue.topic.name",
           e);
     }
-  }
-
-  private static Object call(Object target, String method) throws ReflectiveOperationException {
-    return target.getClass().getMethod(method).invoke(target);
   }
 }

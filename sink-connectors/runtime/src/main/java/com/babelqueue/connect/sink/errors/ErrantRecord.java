@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A record that cannot be sent, at least for now, and the reason.
  *
- * @param record the same instance that Connect passed, since Connect's error reporter compares
- *     records by identity
+ * @param record the record that Connect passed or a {@code newRecord} of it, since only those hold
+ *     the consumed bytes
  * @param origin its position in Kafka
  * @param envelope the record's valid envelope, or null, in which case the value is not edited as an
  *     envelope (DL-5)

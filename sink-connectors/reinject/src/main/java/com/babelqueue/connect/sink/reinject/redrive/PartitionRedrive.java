@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.kafka.CarriedRecord;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterJoiner;
 import com.babelqueue.connect.sink.reinject.deadletter.Diagnosis;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * nothing, and repeats one batch at most (RDV-5). Not thread-safe.
  */
 public final class PartitionRedrive {
+  private static final EscapingLogger LOG = EscapingLogger.of(PartitionRedrive.class);
+
   /** The most records in a batch, and thus the documented limit on duplicates after a crash. */
   public static final int BATCH_RECORDS = 1_000;
 
@@ -41,6 +45,9 @@ public final class PartitionRedrive {
   private final Ledger ledger;
   private final RecordWriter writer;
   private final DeadLetterJoiner joiner;
+
+  /** The dead letters that wait for the lookup of a target topic, in order. */
+  private final Deque<StoredDeadLetter> undecided = new ArrayDeque<>();
 
   /** The selected dead letters that are not yet written, in order. */
   private final Deque<Write> waiting = new ArrayDeque<>();
@@ -78,7 +85,7 @@ public final class PartitionRedrive {
     this.end = end;
     this.ledger = ledger;
     this.writer = writer;
-    this.joiner = new DeadLetterJoiner(partition, largest, this::decide);
+    this.joiner = new DeadLetterJoiner(partition, largest, this::take);
   }
 
   /** Adds the partition's next record. Nothing is written before {@link #flush}. */
@@ -116,12 +123,12 @@ public final class PartitionRedrive {
 
   /** Whether nothing waits for {@link #flush}. */
   public boolean isFlushed() {
-    return waiting.isEmpty() && !locked;
+    return undecided.isEmpty() && waiting.isEmpty() && !locked;
   }
 
   /** How many dead letters wait for {@link #flush}. */
   public int size() {
-    return waiting.size() + batch.size();
+    return undecided.size() + waiting.size() + batch.size();
   }
 
   /** How many dead letters have been written and recorded. */
@@ -134,8 +141,10 @@ public final class PartitionRedrive {
    * none.
    */
   public long firstOpenOffset() {
-    return Stream.concat(batch.stream(), waiting.stream())
-        .mapToLong(write -> write.source.offset())
+    return LongStream.concat(
+            Stream.concat(batch.stream(), waiting.stream())
+                .mapToLong(write -> write.source.offset()),
+            undecided.stream().mapToLong(StoredDeadLetter::offset))
         .reduce(Math.min(firstLeft, joiner.firstOpenOffset()), Math::min);
   }
 
@@ -148,7 +157,31 @@ public final class PartitionRedrive {
                 .count());
   }
 
-  private void decide(StoredDeadLetter letter) {
+  private void take(StoredDeadLetter letter) {
+    undecided.add(letter);
+    try {
+      if (undecided.size() == 1) {
+        decideAll();
+      }
+    } catch (BrokerException e) {
+      LOG.debug("A target topic could not be looked up; the next flush tries again", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void decideAll() throws BrokerException, InterruptedException {
+    while (!undecided.isEmpty()) {
+      if (run.isSpent()) {
+        firstLeft = Math.min(firstLeft, undecided.element().offset());
+      } else {
+        decide(undecided.element());
+      }
+      undecided.remove();
+    }
+  }
+
+  private void decide(StoredDeadLetter letter) throws BrokerException, InterruptedException {
     Redrive.Decision decision = run.decide(letter, ledger);
     RedriveReport.Example source =
         new RedriveReport.Example(partition, letter.offset(), letter.diagnosis().origin());
@@ -192,9 +225,10 @@ public final class PartitionRedrive {
    * Writes the waiting dead letters.
    *
    * @param limit how long to wait for the writes of one batch
-   * @throws BrokerException if a write failed; the next call retries what is unwritten
+   * @throws BrokerException if a lookup or a write failed; the next call retries what is unwritten
    */
   public Progress flush(Duration limit) throws BrokerException, InterruptedException {
+    decideAll();
     while (!isFlushed()) {
       if (!locked) {
         if (!ledger.tryLock(partition.partition())) {

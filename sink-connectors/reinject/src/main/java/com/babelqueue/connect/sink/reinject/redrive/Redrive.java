@@ -2,13 +2,19 @@ package com.babelqueue.connect.sink.reinject.redrive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.kafka.TopicFacts;
+import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;
+import com.babelqueue.connect.envelope.RecentTime;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
 import java.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +30,7 @@ public final class Redrive {
   private final RedriveSelection selection;
   private final RedriveTarget target;
   private final Recipients recipients;
+  private final TopicFacts.Lookup topics;
   private final RecordWriter writer;
   private final Clock clock;
   private final RedriveReport report = new RedriveReport();
@@ -33,13 +40,21 @@ public final class Redrive {
    */
   private long selected;
 
+  /** The state of each target topic, looked up once per run. */
+  private final Map<String, TopicState> states = new HashMap<>();
+
+  /** When an envelope last got the current time instead of its own, in ms since the epoch. */
+  private long replacedAt;
+
   public Redrive(
       RedriveSelection selection,
       RedriveTarget target,
       Recipients recipients,
+      TopicFacts.Lookup topics,
       RecordWriter writer,
       Clock clock) {
     this.recipients = recipients;
+    this.topics = topics;
     this.selection = selection;
     this.target = target;
     this.writer = writer;
@@ -92,7 +107,13 @@ public final class Redrive {
   /** Either a record to write, or why there is none. */
   record Decision(@Nullable ProducerRecord<byte[], byte[]> record, @Nullable Skip skip) {}
 
-  Decision decide(StoredDeadLetter letter, Ledger ledger) {
+  /**
+   * Decides what happens to a dead letter.
+   *
+   * @throws BrokerException if its target topic could not be looked up; the call can be repeated
+   */
+  Decision decide(StoredDeadLetter letter, Ledger ledger)
+      throws BrokerException, InterruptedException {
     Envelope envelope = letter.envelope();
     boolean acceptable = envelope != null && !letter.isRestored() && isEnvelope(envelope);
     if (wasRedriven(ledger, letter.partition(), letter.offset())) {
@@ -120,24 +141,50 @@ public final class Redrive {
     if (recipient.isMissing()) {
       return new Decision(null, Skip.NO_SINK);
     }
+    ReturnAddress address = recipient.address();
+    String written = address == null ? topic : address.topic();
+    boolean keyless = letter.content().key() == null;
+    if ((keyless || !target.overwrite()) && isCompacted(written)) {
+      return new Decision(null, keyless ? Skip.KEYLESS : Skip.OVERWRITES);
+    }
     if (topic.equals(letter.diagnosis().originTopic())) {
       report.noteRepeat();
     }
-    ReturnAddress address = recipient.address();
-    topic = address == null ? topic : address.topic();
     selected++;
     ProducerRecord<byte[], byte[]> record =
         envelope == null || !acceptable || format == MessageFormat.RAW
-            ? target.raw(letter, topic)
+            ? target.raw(letter, written)
             : target.envelope(
-                letter, envelope, topic, format == MessageFormat.AUTO, clock.millis());
+                letter, envelope, written, format == MessageFormat.AUTO, timestampOf(envelope));
     if (address != null) {
       record.headers().add(ContractHeaders.SINK, address.header().getBytes(UTF_8));
     }
-    if (record.key() == null) {
-      report.noteKeyless(topic);
-    }
     return new Decision(record, null);
+  }
+
+  /** Whether a topic is known to be compacted, which takes the permission DescribeConfigs. */
+  private boolean isCompacted(String topic) throws BrokerException, InterruptedException {
+    if (!states.containsKey(topic)) {
+      states.put(topic, topics.of(topic).state());
+    }
+    return states.get(topic) == TopicState.COMPACTED;
+  }
+
+  /** Returns a redriven envelope's timestamp, or null for the time of the write. */
+  private @Nullable Long timestampOf(Envelope envelope) {
+    long now = clock.millis();
+    long created = envelope.createdAt();
+    // Kafka may reject a timestamp in the future.
+    boolean usable = created > 0 && created <= now;
+    if (target.time() != RedriveTime.AUTO) {
+      return usable && target.time() == RedriveTime.CREATED_AT ? created : null;
+    }
+    if (!usable || !RecentTime.isRecent(created, now)) {
+      replacedAt = now;
+      return now;
+    }
+    // Timestamps must not jump back where old dead letters are followed by recent ones.
+    return Math.max(created, replacedAt);
   }
 
   /**

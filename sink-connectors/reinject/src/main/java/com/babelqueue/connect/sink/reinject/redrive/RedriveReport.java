@@ -4,9 +4,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /** The results of a redrive so far. Owned by the redrive's thread. */
@@ -15,7 +13,6 @@ public final class RedriveReport {
   private final Map<String, Long> restored = new TreeMap<>();
   private final Map<Skip, Long> skipped = new EnumMap<>(Skip.class);
   private final Map<Skip, Example> examples = new EnumMap<>(Skip.class);
-  private final Set<String> keyless = new TreeSet<>();
   private boolean repeats;
 
   /** The position and origin of the first dead letter that was skipped for a given reason. */
@@ -23,15 +20,6 @@ public final class RedriveReport {
 
   void countWritten(String topic, boolean putBack) {
     (putBack ? restored : redriven).merge(topic, 1L, Long::sum);
-  }
-
-  void noteKeyless(String topic) {
-    keyless.add(topic);
-  }
-
-  /** The topics that get a record without a key. */
-  public Set<String> keyless() {
-    return Collections.unmodifiableSet(keyless);
   }
 
   void noteRepeat() {

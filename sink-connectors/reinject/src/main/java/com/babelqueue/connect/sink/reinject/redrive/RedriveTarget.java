@@ -22,10 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param topic the configured topic; if empty, each record returns to its origin
  * @param workTopics further topics that a record may name as its origin
  * @param bypass whether the replay bypass header is added (RDV-6)
- * @param createdAt whether the timestamp is the envelope's (KFK-10) rather than now
+ * @param time the timestamp of a redriven envelope
+ * @param overwrite whether a record may replace the value of its key in a compacted topic
  */
 public record RedriveTarget(
-    String topic, Set<String> workTopics, boolean bypass, boolean createdAt) {
+    String topic, Set<String> workTopics, boolean bypass, RedriveTime time, boolean overwrite) {
   /** The infix in the example sinks' dead-letter topics, as in {@code orders.sink.dlq}. */
   public static final String OF_SINK = ".sink";
 
@@ -106,11 +107,14 @@ public record RedriveTarget(
    * and with {@code bq-} headers derived from its fields (KFK-10).
    *
    * @param keepHeaders whether the message's other headers follow the derived headers
-   * @param now the latest usable timestamp in epoch ms, since Kafka rejects timestamps far in the
-   *     future
+   * @param timestamp null for the time of the write
    */
   ProducerRecord<byte[], byte[]> envelope(
-      StoredDeadLetter letter, Envelope envelope, String to, boolean keepHeaders, long now) {
+      StoredDeadLetter letter,
+      Envelope envelope,
+      String to,
+      boolean keepHeaders,
+      @Nullable Long timestamp) {
     byte[] value =
         envelope.edit().removeDeadLetter().attempts(0).removeForbiddenKeys().urnToJob().toBytes();
     List<Header> headers = new ArrayList<>();
@@ -121,8 +125,6 @@ public record RedriveTarget(
           .filter(header -> staysBesideEnvelope(header.key()))
           .forEach(headers::add);
     }
-    long created = envelope.createdAt();
-    Long timestamp = createdAt && created > 0 && created <= now ? created : null;
     return record(letter, to, timestamp, value, headers);
   }
 

@@ -9,6 +9,9 @@ public enum Skip {
   NO_SINK("for a sink that is stopped, renamed or deleted"),
   INCOMPLETE("incomplete (the body or a part is missing or damaged)"),
   TOO_LARGE("too large for the target topic, or too large to reassemble from parts in memory"),
+  OVERWRITES(
+      "for a compacted topic, where each would replace any newer value or delete of its key"),
+  KEYLESS("without a key, which the compacted target topic requires"),
   TYPED(
       "meant for a topic with a schema (such as Avro), whose consumers could not read the raw body");
 
