@@ -344,7 +344,7 @@ class CommandLineIT {
   }
 
   @Test
-  void checkNamesWhomARetryWouldDisturbUnlessItHasAReturnTopic() throws Exception {
+  void checkRefusesRetriesToACompactedTopicUnlessTheSinkHasAReturnTopic() throws Exception {
     kafka.createTopic("prices", 1, Map.of("cleanup.policy", "compact"));
     for (String ending : List.of(".retry.1", ".dlq", ".return-to.shop")) {
       kafka.createTopic("prices" + ending, 1, Map.of());
@@ -362,10 +362,34 @@ class CommandLineIT {
     cli.run(init + " -o shared.json").exits(0);
     cli.run(init + " --set topics=prices,prices.return-to.shop -o own.json").exits(0);
 
-    assertThat(cli.run("check shared.json").exits(0).out())
+    assertThat(cli.run("check shared.json").exits(1).out())
         .contains("analytics", "is compacted", "prices.return-to.");
     assertThat(cli.run("check own.json").exits(0).out())
         .doesNotContain("analytics", "is compacted");
+  }
+
+  @Test
+  void aRedriveOverwritesInACompactedTopicOnlyWithConsent() throws Exception {
+    kafka.createTopic("customers", 1, Map.of("cleanup.policy", "compact"));
+    kafka.createTopic("customers.dlq", 1, Map.of());
+    byte[] key = "customer-7".getBytes(UTF_8);
+    String old =
+        "{\"job\":\"urn:c\",\"trace_id\":\"t\",\"data\":{},\"meta\":{\"schema_version\":1,\"created_at\":1700000000000},\"attempts\":0}";
+    long began = System.currentTimeMillis();
+    write(
+        "none",
+        List.of(
+            new ProducerRecord<>("customers.dlq", key, old.getBytes(UTF_8)),
+            new ProducerRecord<>("customers", key, null)));
+
+    assertThat(cli.run("dlq redrive customers.dlq").exits(0).out())
+        .contains("would redrive 0", "--overwrite");
+    cli.run("dlq redrive customers.dlq --yes").exits(1);
+    cli.run("dlq redrive customers.dlq --to customers --yes").exits(1);
+    assertThat(all("customers")).hasSize(1);
+
+    cli.run("dlq redrive customers.dlq --overwrite --yes").exits(0);
+    assertThat(all("customers")).hasSize(2).allMatch(record -> record.timestamp() >= began);
   }
 
   @Test
@@ -400,7 +424,7 @@ class CommandLineIT {
 
     write("none", List.of(Installation.record("keyed.dlq", "{}".getBytes(UTF_8))));
     assertThat(cli.run("dlq redrive keyed.dlq").exits(0).toString())
-        .contains("Topic keyed is compacted", "without a key");
+        .contains("1 without a key", "compacted");
   }
 
   @Test

@@ -7,7 +7,7 @@ import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.DeadLetterAge;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.GroupRules;
 import com.babelqueue.connect.broker.rules.Keys;
@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -148,12 +149,13 @@ final class BacklogRules {
   private Optional<Finding> expiringDeadLetters(Map<TopicPartition, Long> unread)
       throws BrokerException, InterruptedException {
     String topic = sink.setting(Keys.ERRORS_TOPIC);
-    if (unread.isEmpty() || !DeadLetterAge.applies(sink.view()) || !TopicTemplate.isLegal(topic)) {
+    if (unread.isEmpty() || !mayFailBeforeTheSink(sink.view()) || !TopicTemplate.isLegal(topic)) {
       return Optional.empty();
     }
     Optional<Duration> retention = kafka.admin().retentionByCreateTime(topic);
     long now = kafka.clock().millis();
-    long cutoff = retention.map(time -> now - DeadLetterAge.critical(time).toMillis()).orElse(0L);
+    // A dead letter expires too soon if less than a seventh of the retention is left.
+    long cutoff = retention.map(time -> now - time.toMillis() / 7 * 6).orElse(0L);
     if (cutoff <= 0) {
       return Optional.empty();
     }
@@ -173,13 +175,25 @@ final class BacklogRules {
         : Optional.of(
             Finding.warning(
                 Keys.ERRORS_TOPIC,
-                ("Dead letters can be lost: Connect gives each dead letter the timestamp of its record, and topic %s keeps records for %s."
+                ("Dead letters can be lost: if a converter or transform fails on a record, Connect gives the dead letter that record's timestamp, and topic %s keeps records for %s."
                         + " For about %s that the sink has yet to send, that retention time is over or nearly over")
                     .formatted(
                         topic,
                         Times.age(now - retention.orElseThrow().toMillis(), kafka.clock()),
                         Terminal.count(old, "record")),
-                DeadLetterAge.remedy(sink.view())));
+                "Give topic " + topic + " message.timestamp.type=LogAppendTime."));
+  }
+
+  /** Whether Connect may dead-letter a record that the sink never sees, and so cannot restamp. */
+  private static boolean mayFailBeforeTheSink(ConnectorSettings sink) {
+    return sink.toleratesErrors()
+        && (sink.has(Keys.TRANSFORMS)
+            || Stream.of(Keys.KEY_CONVERTER, Keys.VALUE_CONVERTER)
+                .map(sink::text)
+                .anyMatch(
+                    name ->
+                        !ConverterRules.isOne(name, "ByteArrayConverter")
+                            && !ConverterRules.isOne(name, "StringConverter")));
   }
 
   /** Reports that the sink would not send the keys or tombstones of a compacted topic. */

@@ -254,12 +254,14 @@ class OrdinaryIT {
   }
 
   @Test
-  void aNewSinkIsWarnedOfOldRecordsAndOfTheirDeadLetters() throws Exception {
+  void aNewSinkIsWarnedOfOldRecordsAndOfTheDeadLettersOfAConverter() throws Exception {
     site.fill("history", MONTHS, 3_000, i -> KEYS.get(i % KEYS.size()), i -> body("any", i));
     Map<String, String> sink = readme("orders-to-rabbitmq", rabbit);
     sink.putAll(Map.of("topics", "history", "rabbitmq.queue", createQueue(rabbit, "history")));
 
-    assertThat(site.check(sink))
+    assertThat(
+            site.check(
+                with(sink, "key.converter", "org.apache.kafka.connect.converters.LongConverter")))
         .satisfiesExactly(
             start ->
                 assertThat(start)
@@ -270,18 +272,9 @@ class OrdinaryIT {
                     .startsWith("warning " + ERRORS)
                     .contains("3,000 records", "for 7d", "LogAppendTime"));
     assertThat(site.check(with(sink, RESET, "latest"))).isEmpty();
-    assertThat(
-            site.check(
-                with(
-                    sink,
-                    "kafka.bootstrap.servers",
-                    site.kafka.bootstrapServers(),
-                    "dead.letter.topic",
-                    createTopic("history.own"))))
-        .singleElement(STRING)
-        .startsWith("warning " + RESET);
+    assertThat(site.check(sink)).singleElement(STRING).startsWith("warning " + RESET);
 
-    assertThat(site.apply(sink)).contains("warning: " + RESET, "warning: " + ERRORS);
+    assertThat(site.apply(sink)).contains("warning: " + RESET);
     assertThat(take(rabbit, "history", 3_000)).hasSize(3_000);
     assertThat(site.check(sink)).as("while it runs").isEmpty();
     Await.until(
@@ -293,7 +286,7 @@ class OrdinaryIT {
   }
 
   @Test
-  void aQueueWithSessionsIsWarnedOfAndItsOldDeadLettersToo() throws Exception {
+  void aQueueWithSessionsIsWarnedOfAndItsDeadLettersAreNew() throws Exception {
     IntFunction<String> value = i -> body(Long.toString(1_000 + i % 4), i);
     site.fill(
         "sessionless", MONTHS, 120, i -> new LongSerializer().serialize("", 1_000L + i % 4), value);
@@ -301,14 +294,15 @@ class OrdinaryIT {
     Map<String, String> sink = site.init("sink", bus, queue, "sessionless", RESET + "=earliest");
 
     assertThat(site.check(sink))
-        .filteredOn(finding -> !finding.contains(ERRORS))
         .singleElement(STRING)
         .startsWith("warning servicebus.session.id")
         .contains("servicebus.session.id=${key}", "LongConverter");
 
+    long posted = System.currentTimeMillis();
     site.post(sink);
-    assertThat(site.records("sessionless.sink.dlq", 120)).hasSize(120);
-    assertThat(site.logged("is 90 days old")).singleElement(STRING).contains("LogAppendTime");
+    assertThat(site.records("sessionless.sink.dlq", 120))
+        .hasSize(120)
+        .allMatch(letter -> letter.timestamp() >= posted);
     String status =
         Await.value(
             "status reports the stall",

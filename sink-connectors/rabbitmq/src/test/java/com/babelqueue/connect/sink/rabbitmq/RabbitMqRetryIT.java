@@ -20,6 +20,7 @@ import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.GetResponse;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -237,6 +238,7 @@ class RabbitMqRetryIT {
     settings.put("topics", topics);
     settings.put("mode", mode);
     if (mode.equals("redrive")) {
+      settings.put("message.format", "babelqueue");
       settings.putAll(atKafka("the same without a ledger"));
       return settings;
     }
@@ -271,7 +273,9 @@ class RabbitMqRetryIT {
     read(name + ".dlq", 1);
     broker.receive(name, 1, LIMIT);
 
-    Map<String, String> redrive = with(reinjector, "topics", name + ".dlq", "mode", "redrive");
+    Map<String, String> redrive =
+        with(
+            reinjector, "topics", name + ".dlq", "mode", "redrive", "message.format", "babelqueue");
     if (returnTopic) {
       stage.rest().put(name + "-redrive", redrive);
       assertThat(broker.receive(name, 1, LIMIT).get(0).getBody())
@@ -318,7 +322,16 @@ class RabbitMqRetryIT {
         Stage.settings(Map.of("connector.class", "ReinjectSinkConnector"));
     stage
         .rest()
-        .put(name + "-redrive", with(reinjector, "topics", name + ".dlq", "mode", "redrive"));
+        .put(
+            name + "-redrive",
+            with(
+                reinjector,
+                "topics",
+                name + ".dlq",
+                "mode",
+                "redrive",
+                "message.format",
+                "babelqueue"));
 
     assertThat(broker.receive(name, 3, LIMIT)).hasSize(3);
     stage.rest().delete(name + "-redrive");
@@ -451,30 +464,59 @@ class RabbitMqRetryIT {
     return more;
   }
 
-  /** Compaction leaves only the returned copy, so a sink that skipped it would lose the key. */
-  @ParameterizedTest
-  @ValueSource(strings = {"compact", "delete"})
-  void aRetryNamesItsSinkOnlyWhereItCannotReplaceTheOriginal(String policy) throws Exception {
-    broker.createQueue(policy, Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
-    stage.kafka().createTopic(policy, 1, Map.of("cleanup.policy", policy));
-    stage.createTopic(policy + ".retry.1");
-    stage.createTopic(policy + ".dlq");
-    fill(policy);
-    stage.feed(policy, new byte[] {1}, Envelopes.of(1), Map.of());
-    stage.rest().put(policy, with(sink(policy), "retry.tiers", "1s"));
-    assertThat(read(policy + ".retry.1", 1).get(0).headers().headers("bq-sink"))
-        .hasSize(policy.equals("compact") ? 0 : 1);
+  @Test
+  void aSinkDoesNotRetryThroughACompactedTopic() throws Exception {
+    broker.createQueue("prices", Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+    stage.kafka().createTopic("prices", 1, Map.of("cleanup.policy", "compact"));
+    for (String ending : List.of(".retry.1", ".dlq", ".return-to.shop")) {
+      stage.createTopic("prices" + ending);
+    }
+    fill("prices");
+    stage.feed("prices", new byte[] {1}, Envelopes.of(1), Map.of());
+    Map<String, String> sink = with(sink("prices"), "retry.tiers", "1s", "fatal.after.ms", "1000");
+    String type = sink.get("connector.class");
+    Map<String, String> byPattern = with(sink, "name", "prices", "topics.regex", "price.");
+    byPattern.remove("topics");
 
-    stage.feed(policy, new byte[] {2}, Envelopes.of(2), Map.of("bq-attempts", "2"));
-    read(policy + ".dlq", 1);
-    Map<String, String> redrive =
-        Stage.settings(Map.of("connector.class", "ReinjectSinkConnector"));
-    stage
-        .rest()
-        .put(policy + "-redrive", with(redrive, "topics", policy + ".dlq", "mode", "redrive"));
-    assertThat(read(policy, 3).get(2).headers().headers("bq-sink"))
-        .hasSize(policy.equals("compact") ? 0 : 1);
-    stage.rest().delete(policy + "-redrive");
-    stage.rest().delete(policy);
+    for (Map<String, String> refused : List.of(with(sink, "name", "prices"), byPattern)) {
+      assertThat(stage.rest().validate(type, refused).toString())
+          .contains("retry.tiers", "prices is compacted", "prices.return-to.");
+    }
+    stage.rest().put("prices", with(sink, "validate.connection", "false"));
+    assertThat(stage.rest().awaitTaskFailed("prices", LIMIT)).contains("prices.return-to.");
+    stage.rest().delete("prices");
+
+    stage.rest().put("prices-shop", with(sink, "topics", "prices,prices.return-to.shop"));
+    assertThat(header(read("prices.retry.1", 1).get(0), "bq-sink"))
+        .startsWith("prices.return-to.shop:");
+    stage.rest().delete("prices-shop");
+  }
+
+  @Test
+  void connectsDeadLetterOfAnOldRecordIsNewAndHasTheConsumedBytes() throws Exception {
+    prepare("old", ".dlq");
+    long began = System.currentTimeMillis();
+    long old = began - Duration.ofDays(30).toMillis();
+    byte[] noText = {(byte) 0xff};
+    stage.feed(List.of(new ProducerRecord<>("old", null, old, noText, noText)));
+    Map<String, String> sink = sink("old");
+    sink.putAll(
+        Map.of(
+            "message.format", "babelqueue",
+            "key.converter", "org.apache.kafka.connect.storage.StringConverter",
+            "errors.tolerance", "all",
+            "errors.deadletterqueue.topic.name", "old.dlq",
+            "errors.deadletterqueue.context.headers.enable", "true"));
+
+    stage.rest().put("old", sink);
+
+    ConsumerRecord<byte[], byte[]> letter = read("old.dlq", 1).get(0);
+    assertThat(letter.timestamp()).isGreaterThanOrEqualTo(began);
+    assertThat(header(letter, "bq-error-timestamp")).isEqualTo(Long.toString(old));
+    assertThat(header(letter, "__connect.errors.offset")).isEqualTo("0");
+    assertThat(letter.key()).isEqualTo(noText);
+    assertThat(letter.value()).isEqualTo(noText);
+    stage.awaitCommitted("old", "old", 1);
+    stage.rest().delete("old");
   }
 }
