@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which retries and redrives may return to a compacted topic. */
 class CompactedReturnsTest {
-  private static final BrokerException OUTAGE = BrokerException.outage("no response", null);
+  private final BrokerException outage = BrokerException.outage("no response", null);
 
   /** The state of the topic prices; null while Kafka is unavailable. */
   private TopicState prices = TopicState.COMPACTED;
@@ -24,7 +24,7 @@ class CompactedReturnsTest {
       new CompactedReturns(
           topic -> {
             if (prices == null) {
-              throw OUTAGE;
+              throw outage;
             }
             return TopicFacts.unseen(topic.equals("prices") ? prices : TopicState.OPEN);
           },
@@ -57,7 +57,7 @@ class CompactedReturnsTest {
   void anOutageDelaysARetryOnlyUntilTheTopicHasBeenSeen() throws Exception {
     ProducerRecord<byte[], byte[]> retry = keyed("prices.retry.1", "prices:shop");
     prices = null;
-    assertThatThrownBy(() -> returns.prepare(retry)).isSameAs(OUTAGE);
+    assertThatThrownBy(() -> returns.prepare(retry)).isSameAs(outage);
 
     prices = TopicState.OPEN;
     assertThat(returns.prepare(retry)).isSameAs(retry);
