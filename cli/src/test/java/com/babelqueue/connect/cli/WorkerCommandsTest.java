@@ -552,11 +552,11 @@ class WorkerCommandsTest {
 
   @Test
   void statusNamesWhatCheckWouldFindInTheSettings() {
-    listSources(1, "redis.uri", "redis://one");
+    listSources(1, "poison.policy", "forward");
     validation = "{\"configs\":[]}";
 
     assertThat(InProcess.piped("status", "in0", "--worker", url, "--timeout", "30s").exits(0).out())
-        .contains("warning: message.format is not set");
+        .contains("warning: message.format must be set");
     assertThat(
             InProcess.piped("status", "--json", "--worker", url, "--timeout", "30s")
                 .json()

@@ -138,7 +138,6 @@ public final class ClusterTopicRules {
       throws BrokerException, InterruptedException {
     if (connector.isSource()) {
       List<Finding> found = new ArrayList<>(ofSource(connector, topic -> facts(connector, topic)));
-      found.addAll(observe(connector, () -> spreadGroups(connector)));
       return found;
     }
     List<Finding> problems = missing(connector);
@@ -214,30 +213,6 @@ public final class ClusterTopicRules {
     Set<String> read = new HashSet<>(sink.topicsRead(existing));
     read.addAll(sink.list(Keys.TOPICS));
     return !read.isEmpty() && written.containsAll(read);
-  }
-
-  private List<Finding> spreadGroups(ConnectorState source)
-      throws BrokerException, InterruptedException {
-    List<Finding> found = new ArrayList<>();
-    for (String topic : GroupRules.topicsWithoutKey(source.view())) {
-      int partitions = partitions(source, topic);
-      if (partitions > 1) {
-        found.add(GroupRules.ofSeveralPartitions(topic, partitions));
-      }
-    }
-    return found;
-  }
-
-  /** Returns the number of partitions that a topic has or will get; 0 if that is unknown. */
-  private int partitions(ConnectorState source, String topic)
-      throws BrokerException, InterruptedException {
-    if (existing.contains(topic)) {
-      return kafka.admin().describe(topic).partitions().size();
-    }
-    if (!topics.isMissing(topic) || staysMissing(source, topic)) {
-      return 0;
-    }
-    return createdPartitions(source, topic);
   }
 
   Set<String> existing() {

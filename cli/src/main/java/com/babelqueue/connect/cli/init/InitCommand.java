@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.GroupRules;
+import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
 import com.babelqueue.connect.broker.rules.SourceTopics;
@@ -294,19 +294,18 @@ public final class InitCommand implements Callable<Integer> {
                 + broker;
     ConnectorSettings view = new ConnectorSettings(config);
     if (view.isSource()
-        && broker.equals(BrokerFacts.REDIS)
-        && broker.readsStreams(view)
+        && (broker.equals(BrokerFacts.PULSAR)
+            || (broker.equals(BrokerFacts.REDIS) && broker.readsStreams(view)))
         && !settings.containsKey(broker.subscriptionKey())) {
-      // Sets the consumer group explicitly: the default group is named after the connector, so a
-      // renamed source would read the whole stream again.
+      // Names the subscription or consumer group, so that the source shares it with no other, and
+      // keeps it if it is renamed.
       config.put(broker.subscriptionKey(), config.getOrDefault("name", connector));
     }
     Map<String, String> worker = worker();
     ProducerOptions.noteForbidden(terminal, "these settings of the file", config.keySet(), worker);
-    write(
-        producer.fit(context, config, settings.keySet(), worker),
-        false,
-        shown -> chosenFormat().write(connector, shown, cluster, ""));
+    Map<String, String> fitted = producer.fit(context, config, settings.keySet(), worker);
+    write(fitted, false, shown -> chosenFormat().write(connector, shown, cluster, ""));
+    DemandRules.of(new ConnectorSettings(fitted)).forEach(missing -> terminal.note(missing.line()));
     noteDefaults(config, topicName);
     // The notes are not wrapped, so that their flags can be copied.
     terminal.note(
@@ -432,20 +431,30 @@ public final class InitCommand implements Callable<Integer> {
       config.put(Keys.BOUNDARY, "connector");
     }
     config.putAll(settings);
-    ConnectorSettings view = new ConnectorSettings(config);
-    // Uses the message group as the default record key. This is harmless, since a message without a
-    // group gets no key. Validation accepts kafka.key only with a key converter.
-    boolean mayLackKey =
-        direction == Direction.source
-            && broker.hasOptionalGroups()
-            && view.has(Keys.KEY_CONVERTER)
-            && !new SourceTopics(view).maySpread();
-    if (!settings.containsKey(Keys.KAFKA_KEY) && (mayLackKey || GroupRules.lacksKey(view))) {
-      config.put(Keys.KAFKA_KEY, Keys.GROUP_AS_KEY);
-    }
+    chooseKey(config);
     decideOnIdenticalMessages(config);
     config.values().removeIf(String::isEmpty);
     return config;
+  }
+
+  /**
+   * Uses the message group as the default record key, which is harmless for a message without a
+   * group. A compacted topic would keep only each group's last message.
+   */
+  private void chooseKey(Map<String, String> config) {
+    ConnectorSettings source = new ConnectorSettings(config);
+    SourceTopics topics = new SourceTopics(source);
+    // Validation accepts kafka.key only with a key converter.
+    boolean mayHaveGroups =
+        broker.readsGroups(source)
+            || (broker.hasOptionalGroups() && source.has(Keys.KEY_CONVERTER));
+    if (direction == Direction.source
+        && !settings.containsKey(Keys.KAFKA_KEY)
+        && mayHaveGroups
+        && !topics.maySpread()
+        && !topics.createsCompactedTarget()) {
+      config.put(Keys.KAFKA_KEY, Keys.GROUP_AS_KEY);
+    }
   }
 
   private void decideOnIdenticalMessages(Map<String, String> config) {

@@ -1,10 +1,12 @@
 package com.babelqueue.connect.cli.init;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConsumerSettings;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.ProducerSettings;
+import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.console.CommandFailure;
@@ -82,6 +84,13 @@ final class ProducerOptions {
     Terminal terminal = context.terminal();
     try (KafkaSession kafka = KafkaOptions.of(servers, file).open(context, timeout)) {
       if (source) {
+        if (!chosen.contains(Keys.KAFKA_KEY)
+            && wouldCompactGroups(kafka, new ConnectorSettings(config))) {
+          effective.remove(Keys.KAFKA_KEY);
+          fitted.remove(Keys.KAFKA_KEY);
+          terminal.note(
+              "The topic is compacted, and keeps only the last record of each key. Choose the key, such as --set kafka.key=id.");
+        }
         ProducerSettings rule = ruleForSource(kafka, effective, chosen, worker);
         Map<String, String> overrides =
             choose(terminal, "source", rule.overrides(), rule.assumptions(), chosen, worker);
@@ -99,6 +108,17 @@ final class ProducerOptions {
       }
     }
     return fitted;
+  }
+
+  private static boolean wouldCompactGroups(KafkaSession kafka, ConnectorSettings source)
+      throws InterruptedException {
+    try {
+      return source.is(Keys.KAFKA_KEY, Keys.GROUP_AS_KEY)
+          && kafka.admin().facts(new SourceTopics(source).targets()).values().stream()
+              .anyMatch(topic -> topic.state() == TopicState.COMPACTED);
+    } catch (BrokerException e) {
+      throw new CommandFailure(kafka.explain(e));
+    }
   }
 
   private static ProducerSettings ruleForSource(

@@ -102,7 +102,7 @@ class ApplyIT {
     for (TestBroker broker : BROKERS) {
       String name = "wrong-" + broker.name();
       Map<String, String> source = source(broker, name + "-in", 5);
-      source.remove("message.format");
+      source.put("message.format", "babelqueue");
       causes.put(source.get("name"), "skipped 5; .*missing_urn");
       Map<String, String> sink = sink(broker, name + "-out", 5);
       causes.put(sink.get("name"), refuseAll(broker, name + "-out", sink));
@@ -150,7 +150,7 @@ class ApplyIT {
   @Test
   void earlierDeadLettersAndAFilterFailNothing() throws Exception {
     Map<String, String> source = source(rabbit, "again", 2);
-    source.remove("message.format");
+    source.put("message.format", "babelqueue");
     site.post(source);
     assertThat(site.records("again.dlq", 2)).hasSize(2);
     deleteConnectors();

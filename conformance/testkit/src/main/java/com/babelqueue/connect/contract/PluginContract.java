@@ -121,17 +121,16 @@ abstract class PluginContract {
   }
 
   /**
-   * An example that lets ordinary messages through runs again without that setting, where they are
+   * The example lets ordinary messages through. It runs again for envelopes only, where they are
    * dead letters.
    */
   @Test
   final void theExampleRuns() throws Exception {
     ConnectorExample example = ConnectorExample.read(example());
     Map<String, String> envelopesOnly = new HashMap<>(example.settings());
-    if (envelopesOnly.remove("message.format") != null) {
-      assertThat(run(example.name(), example.settings(), QUEUE, 2))
-          .containsExactlyInAnyOrder(ORDINARY, Envelopes.of(5));
-    }
+    envelopesOnly.put("message.format", "babelqueue");
+    assertThat(run(example.name(), example.settings(), QUEUE, 2))
+        .containsExactlyInAnyOrder(ORDINARY, Envelopes.of(5));
     envelopesOnly.replaceAll(
         (key, value) -> value.replace(QUEUE, "envelopes").replace(DESTINATION, "envelopes"));
     assertThat(run("envelopes", envelopesOnly, "envelopes", 1)).containsExactly(Envelopes.of(5));

@@ -198,10 +198,14 @@ public final class Stage implements AutoCloseable {
     return settings;
   }
 
-  /** Adds byte-exact converters and one task to a connector's own settings. */
+  /**
+   * Adds byte-exact converters and one task to a connector's own settings. Unless those name a
+   * format, it takes only envelopes.
+   */
   public static Map<String, String> settings(Map<String, String> own) {
     Map<String, String> settings = new HashMap<>(own);
     settings.put("tasks.max", "1");
+    settings.putIfAbsent("message.format", "babelqueue");
     for (String converter : List.of("key", "value", "header")) {
       settings.put(converter + ".converter", BYTES);
     }

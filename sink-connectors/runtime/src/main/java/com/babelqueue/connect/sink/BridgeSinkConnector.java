@@ -114,7 +114,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
 
   @Override
   public final void start(Map<String, String> props) {
-    SettingsValidation.warn(props, config(), new Rules());
+    SettingsValidation.atStart(props, config(), new Rules());
     // Check the destination again: the settings may have been stored by an older release that
     // lacked this check.
     SinkConfig config = configure(props);

@@ -40,11 +40,15 @@ final class TestSinkConfig extends SinkConfig {
     super(DEFINITION, props);
   }
 
-  /** Settings, with pairs of key and value over the defaults; a refusal fails the task at once. */
+  /**
+   * Settings for envelopes, with pairs of key and value over the defaults; a refusal fails the task
+   * at once.
+   */
   static Map<String, String> settings(String... pairs) {
     Map<String, String> props = new HashMap<>();
     props.put("name", "bridge");
     props.put("fatal.after.ms", "0");
+    props.put("message.format", "babelqueue");
     for (String converted : List.of("key", "value", "header")) {
       props.put(converted + ".converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
     }

@@ -10,6 +10,7 @@ import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterRules;
+import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
 import com.babelqueue.connect.broker.settings.PluginFindings;
@@ -181,7 +182,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
   @Override
   public final void start(Map<String, String> props) {
-    SettingsValidation.warn(props, config(), new Rules(props));
+    SettingsValidation.atStart(props, config(), new Rules(props));
 
     settings = Map.copyOf(props);
     config = configure(QueuePatterns.of(props, listing()).withExamples(props));
@@ -430,7 +431,12 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
     private void tryListing(SourceConfig parsed) throws BrokerException {
       if (patterns.any()) {
-        patterns.in(Objects.requireNonNull(listing()), parsed);
+        Set<String> matches = patterns.in(Objects.requireNonNull(listing()), parsed);
+        Finding missing = DemandRules.ofMatches(asPosted(posted), matches).orElse(null);
+        // A running source goes on, so the status command must not call it stalled.
+        if (missing != null && !CheckKey.TASKS.isAskedIn(posted)) {
+          throw BrokerException.misconfigured(missing.setting(), missing.line(), null);
+        }
       }
     }
 

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerBinding;
 import com.babelqueue.connect.broker.metrics.WorkerMetrics;
+import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -119,6 +120,7 @@ public abstract class BridgeSourceTask extends SourceTask {
 
   @Override
   public final void start(Map<String, String> props) {
+    DemandRules.enforce(props);
     BridgeSourceConnector connector = connector();
     QueuePatterns patterns = QueuePatterns.of(props, connector.listing());
     SourceConfig config =

@@ -200,7 +200,7 @@ class BridgeSourceConnectorTest {
   }
 
   @Test
-  void aRefusedConnectionNamesTheWayAroundItAndTheFormat() {
+  void aRefusedConnectionNamesTheWayAroundIt() {
     connector.failure = BrokerException.outage("cannot connect", null);
     assertThat(
             connector
@@ -209,8 +209,7 @@ class BridgeSourceConnectorTest {
         .flatMap(ConfigValue::errorMessages)
         .singleElement()
         .asString()
-        .contains("cannot connect. ", "validate.connection=false")
-        .endsWith("add \"message.format\": \"auto\"");
+        .contains("cannot connect. ", "validate.connection=false");
   }
 
   @Test

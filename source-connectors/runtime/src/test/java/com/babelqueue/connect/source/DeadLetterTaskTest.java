@@ -189,7 +189,15 @@ class DeadLetterTaskTest {
   @CsvSource({"bridge, false", "without-jmx, true"})
   void aTaskWarnsWhenItStarts(String name, boolean lacksJmx) {
     settings.putAll(
-        Map.of("name", name, "transforms", "m", "transforms.m.type", "MaskField$Value"));
+        Map.of(
+            "name",
+            name,
+            "transforms",
+            "m",
+            "transforms.m.type",
+            "MaskField$Value",
+            "poison.policy",
+            "fail"));
     try (LogWarnings log = LogWarnings.collect()) {
       task.start(settings);
 

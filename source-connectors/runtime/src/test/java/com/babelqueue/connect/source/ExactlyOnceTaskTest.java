@@ -128,6 +128,8 @@ class ExactlyOnceTaskTest {
     task.initialize(worker(Map.of()));
     task.start(
         TestSourceConfig.settings(
+            "identical.messages",
+            "may-lose",
             "exactly.once.support",
             "required",
             "transaction.boundary",

@@ -20,13 +20,17 @@ public final class TestSourceConfig extends SourceConfig {
     super(DEFINITION, props);
   }
 
-  /** Settings with a topic, and pairs of key and value over them; a refusal fails the task. */
+  /**
+   * Settings for envelopes with a topic, and pairs of key and value over them; a refusal fails the
+   * task.
+   */
   public static Map<String, String> settings(String... pairs) {
     Map<String, String> props = new HashMap<>();
     props.put("name", "bridge");
     props.put(TOPIC.key(), "orders");
     props.put("value.converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
     props.put("fatal.after.ms", "0");
+    props.put("message.format", "babelqueue");
     for (int i = 0; i < pairs.length; i += 2) {
       props.put(pairs[i], pairs[i + 1]);
     }

@@ -18,17 +18,17 @@ public enum MessageFormat {
   BABELQUEUE,
   /** Opaque bytes. */
   RAW,
-  /** An envelope if the body has a URN and a schema version, otherwise opaque bytes. */
+  /** An envelope if the body claims to be one, otherwise opaque bytes. */
   AUTO;
 
   public static final Setting<MessageFormat> SETTING =
-      Setting.oneOf("message.format", BABELQUEUE)
+      Setting.oneOf("message.format", AUTO)
           .high(
               "Message format",
               "The format of message bodies: raw (any bytes, delivered unchanged with all "
                   + "properties and typed headers), babelqueue (BabelQueue envelopes; anything "
                   + "else is handled according to poison.policy) or auto (babelqueue for "
-                  + "envelopes, otherwise raw). See docs/messages.md.");
+                  + "envelopes, otherwise raw). It must be set beside transforms and settings for envelopes. See docs/messages.md.");
 
   public static final Setting<Boolean> EMPTY_LIST =
       Setting.flag("envelope.accept.empty.list", false)
@@ -129,10 +129,12 @@ public enum MessageFormat {
   }
 
   /**
-   * Whether a body has a URN and a version. A URN is not enough, since plain Laravel jobs also have
-   * a {@code job} field.
+   * Whether a body has a version, and either a URN or an envelope's other members. A URN is not
+   * enough, since plain Laravel jobs also have a {@code job} field.
    */
   private static boolean claimsToBeEnvelope(Envelope scanned) {
-    return scanned.urn() != null && scanned.schemaVersion() != 0;
+    return scanned.schemaVersion() != 0
+        && (scanned.urn() != null
+            || (scanned.queue() != null && scanned.lang() != null && scanned.traceId() != null));
   }
 }

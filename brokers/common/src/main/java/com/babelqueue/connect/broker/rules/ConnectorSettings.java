@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.Collections;
 import java.util.HashMap;
@@ -140,6 +141,11 @@ public final class ConnectorSettings {
   /** Whether {@code kafka.key} gives a source's records a key, before any transform. */
   public boolean hasKey() {
     return has(Keys.KAFKA_KEY) && !is(Keys.KAFKA_KEY, Keys.NO_KEY);
+  }
+
+  /** Whether {@code message.format} is known to be auto, which is the default, or raw. */
+  boolean takesOrdinaryMessages() {
+    return is(MessageFormat.SETTING.key(), "", "auto", "raw");
   }
 
   /** Whether Connect drops a record on which a transform, a converter or Kafka fails. */

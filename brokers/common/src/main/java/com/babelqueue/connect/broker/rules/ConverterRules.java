@@ -3,7 +3,6 @@ package com.babelqueue.connect.broker.rules;
 import static com.babelqueue.connect.broker.rules.Finding.refusal;
 import static com.babelqueue.connect.broker.rules.Finding.warning;
 
-import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.rules.TransformChain.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +20,8 @@ public final class ConverterRules {
   private static final String KEY = Keys.KEY_CONVERTER;
   private static final String VALUE = Keys.VALUE_CONVERTER;
   private static final String HEADERS = Keys.HEADER_CONVERTER;
-  private static final String FORMAT = MessageFormat.SETTING.key();
 
-  private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
+  static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
   /**
    * Converters that produce numbers or booleans; SimpleHeaderConverter does so for any text that
@@ -420,11 +418,9 @@ public final class ConverterRules {
   private static void require(
       List<String> needed, ConnectorSettings settings, List<Finding> problems) {
     String lacking =
-        Stream.concat(
-                Stream.of(KEY, VALUE, HEADERS)
-                    .filter(setting -> !settings.has(setting))
-                    .map(setting -> "\"%s\": \"%s\"".formatted(setting, BYTES)),
-                lackingFormat(settings).stream())
+        Stream.of(KEY, VALUE, HEADERS)
+            .filter(setting -> !settings.has(setting))
+            .map(setting -> "\"%s\": \"%s\"".formatted(setting, BYTES))
             .collect(Collectors.joining(", "));
     needed.stream()
         .filter(setting -> !settings.has(setting))
@@ -437,13 +433,5 @@ public final class ConverterRules {
                         setting
                             + " is not set, and the worker's default converter may change the data",
                         "add " + lacking)));
-  }
-
-  /** Suggests {@code message.format=auto}, as JSON, if a source or sink sets no format. */
-  public static Optional<String> lackingFormat(ConnectorSettings settings) {
-    boolean bridge = settings.has(Keys.CLASS) && !settings.isReinjector();
-    return bridge && !settings.has(FORMAT)
-        ? Optional.of("\"" + FORMAT + "\": \"auto\"")
-        : Optional.empty();
   }
 }

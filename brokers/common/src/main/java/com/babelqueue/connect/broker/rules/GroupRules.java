@@ -4,9 +4,7 @@ import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.envelope.HeaderText;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -42,40 +40,6 @@ public final class GroupRules {
   }
 
   private GroupRules() {}
-
-  /**
-   * Whether a source reads FIFO groups or sessions, but is known to write records without a key.
-   */
-  public static boolean lacksKey(ConnectorSettings source) {
-    return source.broker().readsGroups(source) && !new SourceTopics(source).maySpread();
-  }
-
-  /**
-   * The topics that receive grouped messages without a record key, as far as the settings name
-   * them.
-   */
-  public static Set<String> topicsWithoutKey(ConnectorSettings source) {
-    if (!lacksKey(source)) {
-      return Set.of();
-    }
-    List<String> fifo = source.queues().stream().filter(source.broker()::isFifo).toList();
-    Map<String, String> topics =
-        new SourceTopics(source).named(fifo.isEmpty() ? source.queues() : fifo);
-    topics.values().removeIf(setting -> !setting.equals(Keys.KAFKA_TOPIC));
-    return topics.keySet();
-  }
-
-  /**
-   * Returns the warning for one of the {@link #topicsWithoutKey} that has or will have several
-   * partitions.
-   */
-  public static Finding ofSeveralPartitions(String topic, int partitions) {
-    return Finding.warning(
-        Keys.KAFKA_KEY,
-        "The records have no key, so the messages of one group or session are spread over the %d partitions of topic %s and lose their order"
-            .formatted(partitions, topic),
-        SET_KEY);
-  }
 
   /** Returns the warning for a task that has seen one group go to several partitions. */
   public static Finding ofSpreadGroup(String queue, String topic) {

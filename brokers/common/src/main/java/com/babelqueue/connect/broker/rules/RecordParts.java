@@ -52,8 +52,7 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
    * Explains why only envelopes have a value for a variable; empty if ordinary messages may too.
    */
   Optional<Finding> whyOnlyInEnvelopes(String variable) {
-    return settings.is(MessageFormat.SETTING.key(), "raw", "auto")
-            && variable.startsWith(MessageProperty.VARIABLE)
+    return settings.takesOrdinaryMessages() && variable.startsWith(MessageProperty.VARIABLE)
         ? propertyOf(variable).flatMap(property -> whyNoHeader(property.header()))
         : Optional.empty();
   }
@@ -131,8 +130,7 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
               "set headers.metadata=true");
     }
     String format = MessageFormat.SETTING.key();
-    if (MessageProperty.withHeader(origin) != null
-        && (!settings.has(format) || settings.is(format, "babelqueue"))) {
+    if (MessageProperty.withHeader(origin) != null && settings.is(format, "babelqueue")) {
       return absent(
           format, name, "message.format=babelqueue does not write", "set message.format=auto");
     }

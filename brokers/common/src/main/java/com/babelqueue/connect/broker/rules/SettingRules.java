@@ -3,7 +3,6 @@ package com.babelqueue.connect.broker.rules;
 import static com.babelqueue.connect.broker.rules.BrokerFact.OFFSET_GUARANTEE;
 
 import com.babelqueue.connect.broker.HeaderFilter;
-import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
@@ -34,6 +33,7 @@ public final class SettingRules {
   /** Returns the findings that a starting connector logs. */
   public static List<Finding> ofConnector(ConnectorSettings settings, boolean oldWorker) {
     List<Finding> found = new ArrayList<>(FilterRules.of(settings));
+    found.addAll(DemandRules.of(settings));
     if (settings.isSource()) {
       RequestsInFlight.warning(settings, oldWorker).ifPresent(found::add);
       unusedTasks(settings).ifPresent(found::add);
@@ -49,14 +49,6 @@ public final class SettingRules {
           found.add(Finding.warning(key, key + " has no effect" + why, "remove it"));
         }
       }
-    }
-    if (ConverterRules.lackingFormat(settings).isPresent()) {
-      // Do not reword: the check command de-duplicates this warning by text across releases.
-      found.add(
-          Finding.warning(
-              MessageFormat.SETTING.key(),
-              "message.format is not set, so every message that is no BabelQueue envelope is poison",
-              "Set raw for ordinary messages, babelqueue for envelopes, or auto for both."));
     }
     if (settings.is(Keys.DELIVERY, "effectively-once")
         && settings.broker().get(OFFSET_GUARANTEE).equals("exactly-once")) {
@@ -94,9 +86,7 @@ public final class SettingRules {
         sink.broker().equals(BrokerFacts.REDIS) && sink.is("redis.queue.type", "", "list");
     if (list && (sink.is("redis.laravel", "true") || sink.is("redis.frame.enabled", "false"))) {
       return ": the list's elements are bare bodies, without headers or properties";
-    } else if (list
-        && !sink.has("redis.frame.enabled")
-        && sink.is("message.format", "raw", "auto")) {
+    } else if (list && !sink.has("redis.frame.enabled") && sink.takesOrdinaryMessages()) {
       return " on ordinary messages in a list without redis.frame.enabled=true";
     }
     List<String> included = ConnectorSettings.entries(sink.text(Keys.HEADERS_INCLUDE, "*"));

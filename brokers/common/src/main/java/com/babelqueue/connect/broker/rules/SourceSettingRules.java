@@ -33,10 +33,10 @@ public final class SourceSettingRules {
 
   /** Returns the findings that need only the settings. */
   public static List<Finding> of(ConnectorSettings settings) {
-    List<Finding> warnings = new ArrayList<>(unmasked(settings).stream().toList());
+    List<Finding> found = new ArrayList<>(unmasked(settings).stream().toList());
     Optional<String> compacted = new SourceTopics(settings).compactedBehindRouters();
     if (compacted.isPresent()) {
-      warnings.add(
+      found.add(
           Finding.warning(
               "topic.creation.groups",
               "A router gives dead letters topics such as %s, which Connect would create compacted, so they keep only the last dead letter of each key"
@@ -46,7 +46,7 @@ public final class SourceSettingRules {
     if (settings.isExactlyOnceSource()
         && !settings.is(Keys.BOUNDARY, "connector")
         && !settings.broker().numbersMessages(settings)) {
-      warnings.add(
+      found.add(
           Finding.warning(
               Keys.BOUNDARY,
               "Exactly-once cannot update the offset of a quiet queue without transaction.boundary=connector."
@@ -55,12 +55,12 @@ public final class SourceSettingRules {
     }
     settings.queues().stream()
         .filter(queue -> queue.matches("(?i).*/\\$deadletterqueue"))
-        .forEach(queue -> ofDeadLetterQueue(settings, queue).ifPresent(warnings::add));
+        .forEach(queue -> ofDeadLetterQueue(settings, queue).ifPresent(found::add));
     String withoutLiterals = settings.text("artemis.selector").replaceAll("'[^']*'", " ");
     Stream.of(withoutLiterals.split("[^\\p{javaJavaIdentifierPart}.]+", -1))
         .distinct()
-        .forEach(name -> ofSelectorName(settings, name).ifPresent(warnings::add));
-    return warnings;
+        .forEach(name -> ofSelectorName(settings, name).ifPresent(found::add));
+    return found;
   }
 
   private static Optional<Finding> ofSelectorName(ConnectorSettings settings, String name) {
@@ -121,7 +121,8 @@ public final class SourceSettingRules {
   private static Optional<Finding> unmasked(ConnectorSettings settings) {
     List<Step> steps = settings.transforms().steps();
     List<String> remedies = new ArrayList<>();
-    if (new SourceTopics(settings).mayTakeDeadLetters()) {
+    // Even this policy writes a dead letter rather than lose a message at its delivery limit.
+    if (settings.is(Keys.POISON_POLICY, "fail")) {
       remedies.add("poison.policy=reject (with a dead-letter queue at the broker)");
     }
     steps.stream()
@@ -130,9 +131,9 @@ public final class SourceSettingRules {
     if (remedies.isEmpty()) {
       return Optional.empty();
     }
-    return steps.stream()
-        .filter(SourceSettingRules::masks)
-        .findFirst()
+    return settings
+        .transforms()
+        .firstMasking()
         .map(
             step ->
                 Finding.warning(
@@ -142,15 +143,6 @@ public final class SourceSettingRules {
                         + " masks or removes",
                     "Restrict who may read the dead-letter topic, or keep dead letters out of Kafka with "
                         + String.join(" and ", remedies)));
-  }
-
-  /**
-   * Whether a transform masks or removes data. Third-party transforms are recognized only by name.
-   */
-  private static boolean masks(Step step) {
-    return step.name().matches(".*(Mask|Redact|Encrypt|Cipher|Anonymi[sz]e)[^.]*")
-        || (step.name().equals("ReplaceField$Value")
-            && !step.get("exclude", step.get("blacklist", "")).isEmpty());
   }
 
   /**

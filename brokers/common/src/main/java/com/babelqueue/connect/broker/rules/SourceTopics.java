@@ -203,6 +203,18 @@ public final class SourceTopics {
     return renamed;
   }
 
+  /** Whether Connect would create a topic of the ordinary records as a compacted one. */
+  public boolean createsCompactedTarget() {
+    return targets().stream().anyMatch(this::isCreatedCompacted);
+  }
+
+  /** Returns the {@link #named} topics that receive ordinary records. */
+  public Set<String> targets() {
+    Map<String, String> topics = named(settings.queues());
+    topics.values().removeIf(setting -> !setting.equals(Keys.KAFKA_TOPIC));
+    return topics.keySet();
+  }
+
   public boolean isCreatedCompacted(String topic) {
     return createdWith(topic, "cleanup.policy").contains("compact");
   }

@@ -165,6 +165,11 @@ public final class TransformChain {
     }
   }
 
+  /** Returns the first transform that masks or removes data. */
+  Optional<Step> firstMasking() {
+    return steps.stream().filter(Step::masks).findFirst();
+  }
+
   public boolean setsKey() {
     return steps.stream().anyMatch(step -> step.has(Trait.SETS_KEY) && !step.has("predicate"));
   }
@@ -266,6 +271,21 @@ public final class TransformChain {
 
     boolean alwaysRuns(String transform) {
       return name().equals(transform) && !has("predicate");
+    }
+
+    /** Whether this transform or predicate of ours reads or writes envelopes. */
+    boolean isForEnvelopes() {
+      return name()
+          .matches(
+              "AnnotateDeadLetter|(Extract|Validate|Wrap)Payload|MeshEvent|(Normalize|Validate)Envelope|ProjectHeaders"
+                  + "|ReconcileAttempts|RouteByUrn|SchemaVersionGate|IsAcceptable|IsDeadLettered|UrnMatches");
+    }
+
+    /** Whether this transform masks or removes data. Third-party ones are recognized by name. */
+    boolean masks() {
+      return name().matches(".*(Mask|Redact|Encrypt|Cipher|Anonymi[sz]e)[^.]*")
+          || (name().equals("ReplaceField$Value")
+              && !get("exclude", get("blacklist", "")).isEmpty());
     }
 
     boolean mayRoute() {

@@ -3,8 +3,6 @@ package com.babelqueue.connect.broker.validation;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import java.util.List;
 import java.util.Map;
@@ -35,26 +33,13 @@ final class RestErrors {
   private RestErrors() {}
 
   /**
-   * Adds a hint on {@code message.format}, and moves each error of an undefined key to a defined
-   * key. Does nothing if the command line requested the validation: the command line shows the
-   * errors of any key, and has its own warning about {@code message.format}.
+   * Moves each error of an undefined key to a defined key. Does nothing if the command line
+   * requested the validation: the command line shows the errors of any key.
    */
   static void complete(Config checked, Map<String, String> props, ConfigDef def) {
     List<ConfigValue> wrong = ConfigErrors.in(checked);
     if (wrong.isEmpty() || props.keySet().stream().anyMatch(CheckKey::isOne)) {
       return;
-    }
-    if (wrong.stream()
-        .noneMatch(value -> value.errorMessages().toString().contains("message.format"))) {
-      List<String> errors = wrong.get(0).errorMessages();
-      ConverterRules.lackingFormat(new ConnectorSettings(props))
-          .ifPresent(
-              json ->
-                  errors.set(
-                      0,
-                      joined(
-                          errors.get(0),
-                          "Unless all messages are BabelQueue envelopes, also add " + json)));
     }
     Pattern ofType =
         def.names().contains(Keys.KAFKA_TOPIC) ? CONNECT_SOURCE_KEYS : CONNECT_SINK_KEYS;

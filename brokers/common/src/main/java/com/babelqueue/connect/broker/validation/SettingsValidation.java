@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SettingRules;
 import com.babelqueue.connect.broker.settings.PluginFindings;
@@ -100,15 +101,18 @@ public final class SettingsValidation {
     UnknownSettings.in(props, def, prefixes(rules)).stream()
         .filter(UnknownSettings.Unknown::isMistake)
         .forEach(unknown -> problems.add(unknown.key(), unknown.message()));
-    Finding.refuse(findings, problems);
     TransformRules.check(settings, problems);
     if (settings.is(AUTO_COMMIT, "true")) {
       problems.add(
           AUTO_COMMIT, "would commit offsets of records that are still in flight; set it to false");
     }
-    // A converter error does not prevent parsing, so one response can list all errors.
+    // The following errors do not prevent parsing, so one response can list all errors.
     boolean parsable = !problems.any();
     Finding.refuse(rules.checkRaw(settings), problems);
+    // The status command prints these findings itself, and still needs the connection test.
+    if (!CheckKey.TASKS.isAskedIn(props)) {
+      Finding.refuse(findings, problems);
+    }
     if (!parsable) {
       return byKey;
     }
@@ -182,10 +186,13 @@ public final class SettingsValidation {
 
   /**
    * Logs a starting connector's unknown, misread and ignored settings, and the findings of {@link
-   * SettingRules}. Validation's other checks are not repeated. Even errors are only logged, since
-   * the settings may predate a rule.
+   * SettingRules}. Validation's other checks are not repeated, and their errors do not stop the
+   * connector.
+   *
+   * @throws ConfigException if a setting that {@link DemandRules} demands is missing
    */
-  public static void warn(Map<String, String> props, ConfigDef def, Rules<?> rules) {
+  public static void atStart(Map<String, String> props, ConfigDef def, Rules<?> rules) {
+    DemandRules.enforce(props);
     warnings(props, def, prefixes(rules)).forEach(warning -> LOG.warn("{}", warning));
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,10 +44,20 @@ class MessageFormatTest {
         "{\"a\":\"_versio",
         "{\"a\":\"\\",
         "{\"job\":\"urn:a\",\"meta\":{}}",
+        "{\"trace_id\":\"t\",\"meta\":{\"schema_version\":1,\"queue\":\"q\"}}",
+        "{\"meta\":{\"schema_version\":1,\"queue\":\"q\",\"lang\":\"en\"}}",
         "{\"job\":\"urn:a\",\"schema_version\":1}"
       })
   void autoTakesAllElseForOrdinary(String body) {
     assertThat(auto(body)).isNull();
+  }
+
+  @Test
+  void autoRefusesAnEnvelopeThatLacksItsUrn() {
+    String body =
+        "{\"trace_id\":\"t\",\"data\":{},\"meta\":{\"queue\":\"q\",\"lang\":\"php\",\"schema_version\":1}}";
+
+    assertThat(auto(body).refusal().code()).isEqualTo("missing_urn");
   }
 
   private static Envelope auto(String body) {

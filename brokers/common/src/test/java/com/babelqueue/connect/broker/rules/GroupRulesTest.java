@@ -9,23 +9,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** When groups and sessions get a finding, and when a sound set-up gets none. */
 class GroupRulesTest {
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-    SqsSource sqs.queues=a.fifo,b kafka.topic=${queue} | a.fifo
-    SqsSource sqs.queues=a-*.fifo kafka.topic=t | t
-    ServiceBusSource servicebus.queues=a servicebus.sessions.enabled=TRUE kafka.topic=t | t
-    SqsSource sqs.queues=a.fifo kafka.topic=t kafka.key=queue | ''
-    SqsSource sqs.queues=a.fifo kafka.topic=t transforms=x transforms.x.type=a.Mine | ''
-    SqsSource sqs.queues=a.fifo kafka.topic=t producer.override.partitioner.class=a.Mine | ''
-    ServiceBusSource servicebus.queues=a kafka.topic=t | ''
-    """)
-  void namesTheTopicsThatGetGroupsWithoutAKey(String settings, String topics) {
-    assertThat(String.join(",", GroupRules.topicsWithoutKey(parse(settings)))).isEqualTo(topics);
-  }
-
   /** The numbers count ten records: without a group, of those without a key, with a binary key. */
   @ParameterizedTest
   @CsvSource(

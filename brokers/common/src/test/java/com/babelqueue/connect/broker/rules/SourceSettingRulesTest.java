@@ -19,10 +19,7 @@ class SourceSettingRulesTest {
       delimiter = '|',
       textBlock =
           """
-          a.type=MaskField$Value | out of Kafka with poison.policy=reject
-          a.type=ReplaceField$Value a.exclude=card | poison.policy=reject
-          a.type=com.example.CipherField$Value | poison.policy=reject
-          a.type=ReplaceField$Value a.renames=x:y |
+          a.type=MaskField$Value poison.policy=dead-letter-topic |
           a.type=MaskField$Value poison.policy=reject |
           a.type=MaskField$Value poison.policy=fail | out of Kafka with poison.policy=reject
           a.type=ParseJson a.behavior=route b.type=MaskField$Value poison.policy=reject | with transforms.a.behavior=fail

@@ -51,7 +51,7 @@ class SettingsValidationTest {
     "template, ${QUEUE}, write ${env:NAME}",
     "template, amqp://me:$RABBIT_PASSWORD@host, write ${env:NAME}",
     "template, $(QUEUE), write ${env:NAME}",
-    "connector.class, RedisSink, message.format is not set",
+    "connector.class, PulsarSource, pulsar.subscription.name must be set",
     "topics, ${TOPIC}, write ${env:NAME}",
     "transforms.x.field, a, add x to transforms",
     "owner, me, Unknown setting owner",

@@ -97,6 +97,7 @@ class TransformRulesTest {
   private static List<String> blamed(String type, Map<String, String> settings) {
     Map<String, String> props = new HashMap<>(Map.of("transforms", " x , y"));
     props.put("predicates.content.type", ContentMatches.class.getName());
+    props.put("message.format", "auto");
     props.put("transforms.x.type", type);
     settings.forEach((key, value) -> props.put("transforms.x." + key, value));
     return blamed(new ConnectorSettings(props));

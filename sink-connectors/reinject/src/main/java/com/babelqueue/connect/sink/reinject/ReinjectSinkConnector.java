@@ -37,7 +37,7 @@ public final class ReinjectSinkConnector extends SinkConnector {
 
   @Override
   public void start(Map<String, String> props) {
-    SettingsValidation.warn(props, config(), new ReinjectRules());
+    SettingsValidation.atStart(props, config(), new ReinjectRules());
     ReinjectConfig config = new ReinjectConfig(props);
     if (config.mode() == ReinjectConfig.Mode.RETRY) {
       RetryTopicSetup.run(config);

@@ -49,7 +49,6 @@ final class PulsarSession implements PushReceiver.Session {
   private static final Duration RECONNECT_GRACE_PERIOD = Duration.ofSeconds(5);
 
   private final PulsarSourceConfig config;
-  private final boolean compacted;
   private final PulsarClients clients;
   private final PulsarClient client;
   private final WakeupSignal wakeup = new WakeupSignal();
@@ -114,7 +113,6 @@ final class PulsarSession implements PushReceiver.Session {
     this.staleCopies = staleCopies;
     this.ticker = ticker;
     this.config = config;
-    this.compacted = config.readsCompacted();
     this.clients = clients;
     this.client = client;
     this.deadLetters = new DeadLetterProducers(client, config.deadLetters());
@@ -243,7 +241,7 @@ final class PulsarSession implements PushReceiver.Session {
       leave();
     }
     for (TopicSubscription subscription : subscriptions) {
-      if (subscription.resume(compacted) && unsettled == 0) {
+      if (subscription.resume() && unsettled == 0) {
         replace(subscription);
         credit.budget().consumersReplaced();
       }

@@ -8,8 +8,6 @@ import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarSettings;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.pulsar.TopicStats;
-import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.Setting;
@@ -72,7 +70,9 @@ public final class PulsarSourceConfig extends SourceConfig {
 
   private static final Setting<String> SUBSCRIPTION_NAME =
       Setting.text("pulsar.subscription.name", DEFAULT_SUBSCRIPTION, new ConfigDef.NonEmptyString())
-          .high("Subscription", "The subscription's name. The subscription is created if missing.");
+          .high(
+              "Subscription",
+              "The subscription's name. It must be set, since sources with the same name each get only some of the messages. The subscription is created if missing.");
 
   private static final Setting<String> SUBSCRIPTION_TYPE =
       Setting.text("pulsar.subscription.type", SubscriptionType.Shared.name(), TYPES)
@@ -115,8 +115,6 @@ public final class PulsarSourceConfig extends SourceConfig {
 
   static final String CHUNK_EXPIRY =
       PassThrough.CONSUMER.prefix() + "expireTimeOfIncompleteChunkedMessageMillis";
-
-  private static final String READ_COMPACTED = PassThrough.CONSUMER.prefix() + "readCompacted";
 
   private static final Duration DEFAULT_CHUNK_EXPIRY = Duration.ofMinutes(10);
 
@@ -187,14 +185,6 @@ public final class PulsarSourceConfig extends SourceConfig {
       problems.accept(
           EncryptionKeys.PRIVATE.key(),
           "cannot be combined with a policy that rejects messages: their dead-letter copies in Pulsar would not be encrypted");
-    }
-    if (readsCompacted()) {
-      PluginFindings.report(
-          this,
-          Finding.warning(
-              READ_COMPACTED,
-              "Messages that compaction removed are never acknowledged, so the backlog does not fall, and after a restart a key can end on an old value",
-              "Remove " + READ_COMPACTED));
     }
     deadLetters().check(queueNames(), problems);
     TopicPattern.check(this, problems);
@@ -284,10 +274,6 @@ public final class PulsarSourceConfig extends SourceConfig {
 
   Map<String, Object> consumerSettings() {
     return PassThrough.CONSUMER.of(this);
-  }
-
-  boolean readsCompacted() {
-    return Boolean.parseBoolean(String.valueOf(originals().get(READ_COMPACTED)).strip());
   }
 
   /**

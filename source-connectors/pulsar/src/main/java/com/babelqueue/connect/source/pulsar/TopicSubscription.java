@@ -214,14 +214,12 @@ final class TopicSubscription {
    * consumer. Requesting a redelivery would cover both, but a client that is reconnecting then
    * discards all further messages (apache/pulsar#20032).
    *
-   * @param compacted whether topics are read compacted, which also delivers messages below that
-   *     position
    * @return whether the consumer holds messages from before a disconnect, and so should be replaced
    */
-  boolean resume(boolean compacted) {
+  boolean resume() {
     boolean holdsMessages = suspended && hasArrived();
     suspended = false;
-    if (holdsMessages && !compacted) {
+    if (holdsMessages) {
       marks.putAll(queue.acknowledgedUpTo());
     }
     return holdsMessages && !isOpenSince(disconnectBeforePause);

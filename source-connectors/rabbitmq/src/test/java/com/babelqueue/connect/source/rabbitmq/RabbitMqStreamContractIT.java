@@ -21,7 +21,7 @@ class RabbitMqStreamContractIT extends RabbitMqSourceContractIT {
   protected TestBroker startBroker() throws Exception {
     example = ConnectorExample.read("rabbitmq-stream-source.json").settings();
     // The contract expects dead letters for what is no envelope.
-    example.remove("message.format");
+    example.put("message.format", "babelqueue");
     return RabbitMqStreamBroker.start();
   }
 

@@ -189,7 +189,11 @@ public final class PulsarTestBroker implements TestBroker {
 
   @Override
   public Map<String, String> source(String queues, InetSocketAddress at) {
-    return connector("source.pulsar.PulsarSourceConnector", "pulsar.topics", queues, at);
+    Map<String, String> settings =
+        new HashMap<>(
+            connector("source.pulsar.PulsarSourceConnector", "pulsar.topics", queues, at));
+    settings.put("pulsar.subscription.name", SUBSCRIPTION);
+    return settings;
   }
 
   @Override

@@ -1,0 +1,156 @@
+package com.babelqueue.connect.broker.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DemandRulesTest {
+  private static final String PARSE = "RedisSource t=ParseJson t.schema.file=order.json";
+
+  /** Reads a connector's class, and then its settings; {@code t} is its one transform. */
+  private static Map<String, String> connector(String words) {
+    String[] split = words.split(" +", -1);
+    Map<String, String> settings = new HashMap<>(Map.of(Keys.CLASS, split[0] + "Connector"));
+    for (int i = 1; i < split.length; i++) {
+      String[] entry = split[i].split("=", 2);
+      if (entry[0].equals("t")) {
+        settings.put("transforms", "t");
+        settings.put("transforms.t.type", entry[1]);
+      } else {
+        settings.put(entry[0].replaceFirst("^t\\.", "transforms.t."), entry[1]);
+      }
+    }
+    return settings;
+  }
+
+  private static List<Finding> refusals(String words) {
+    return SettingRules.of(new ConnectorSettings(connector(words)), false).stream()
+        .filter(finding -> finding.severity() == Finding.Severity.REFUSAL)
+        .toList();
+  }
+
+  private static String error(String words) {
+    assertThat(refusals(words)).hasSize(1);
+    return refusals(words).get(0).line();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SqsSource t=com.babelqueue.connect.transforms.ExtractPayload | message.format | auto
+          RabbitMqSink t=com.babelqueue.connect.transforms.RouteByUrn | message.format | babelqueue
+          RedisSink t=InsertHeader t.predicate=p predicates.p.type=UrnMatches | message.format | auto
+          RedisSource envelope.accept.empty.list=true | message.format | babelqueue
+          SqsSink envelope.accept.nonconforming=true | message.format | babelqueue
+          ArtemisSource poison.sdk.format=true | message.format | babelqueue
+          PulsarSink poison.policy=forward | message.format | raw
+          RedisSource kafka.key=data.customer | message.format | babelqueue
+          RedisSource kafka.key=group kafka.key.fallback=data.customer | message.format | auto
+          ReinjectSink mode=redrive | message.format | babelqueue
+          SqsSource sqs.queues=bills,orders.fifo | kafka.key | none
+          SqsSource sqs.queues=*.fifo t=org.example.MaySetKeys | kafka.key | group
+          ServiceBusSource servicebus.sessions.enabled=true | kafka.key | group
+          PulsarSource pulsar.subscription.name=s pulsar.subscription.type=Key_Shared | kafka.key | group
+          RabbitMqSource exactly.once.support=required | identical.messages | may-duplicate
+          RedisSource exactly.once.support=required message.format=raw | identical.messages | may-lose
+          ArtemisSource exactly.once.support=required message.format=auto | identical.messages | may-lose
+          SqsSource t=ParseJson t.schema.file=order.avsc | transforms.t.unknown.members | drop
+          SqsSource t=ParseJson t.schema.json={} | transforms.t.unknown.members | fail
+          SqsSource message.format=auto t=ExtractPayload t.format=struct | transforms.t.unknown.members | fail
+          RabbitMqSource t=org.apache.kafka.connect.transforms.MaskField$Value | poison.policy | reject
+          RedisSource t=ReplaceField$Value t.exclude=card | poison.policy | dead-letter-topic
+          SqsSource t=org.example.EncryptField | poison.policy | fail
+          """)
+  void demandsAChoiceInValidationAndAtTheStart(String words, String setting, String choice) {
+    assertThat(refusals(words)).extracting(Finding::setting).containsExactly(setting);
+    assertThat(error(words)).startsWith(setting + " must be set").containsPattern(choice + "[ ,]");
+    assertThatThrownBy(() -> DemandRules.enforce(connector(words)))
+        .isInstanceOf(ConfigException.class)
+        .hasMessage(error(words));
+
+    String chosen = words + " " + setting + "=" + choice;
+    assertThat(refusals(chosen)).isEmpty();
+    assertThatCode(() -> DemandRules.enforce(connector(chosen))).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SqsSource sqs.queues=orders,bills*",
+        "SqsSource sqs.queues=orders.fifo t=ValueToKey",
+        "SqsSink sqs.queue=orders.fifo t=MaskField$Value",
+        "SqsSource exactly.once.support=required",
+        "RabbitMqSource exactly.once.support=required message.format=babelqueue",
+        "RabbitMqSource exactly.once.support=required message.format=${env:FORMAT}",
+        "RabbitMqSource exactly.once.support=required rabbitmq.stream.offset=first",
+        "RedisSource exactly.once.support=required redis.queue.type=stream",
+        "RedisSource exactly.once.support=required redis.queue.type=${env:TYPE}",
+        "ArtemisSource envelope.accept.empty.list=false poison.sdk.format=false",
+        "RedisSource t=ParseJson",
+        "RedisSink t=ParseJson t.schema.file=order.json t.behavior=drop t.unknown.members=fail",
+        "RedisSource t=ReplaceField$Value t.renames=a:b",
+        "ReinjectSink t=ProjectHeaders",
+        "PulsarSink pulsar.topic=orders"
+      })
+  void demandsNothingWhereOneValueIsRight(String words) {
+    assertThat(refusals(words)).isEmpty();
+  }
+
+  @Test
+  void listsAllThatIsMissingInOneError() {
+    assertThat(error("SqsSource sqs.queues=a.fifo poison.sdk.format=true t=MaskField$Value"))
+        .startsWith("message.format and kafka.key and poison.policy must be set")
+        .contains("Choose message.format: ", "Choose kafka.key: ", "Choose poison.policy: ")
+        .contains("also needs key.converter", "reject, which is recommended");
+  }
+
+  @Test
+  void demandsAPulsarSubscriptionOnlyInValidation() {
+    assertThat(error("PulsarSource")).contains("babelqueue continues its subscription");
+    assertThatCode(() -> DemandRules.enforce(connector("PulsarSource"))).doesNotThrowAnyException();
+  }
+
+  @Test
+  void doesNotOfferTheGroupAsKeyOfACompactedTopic() {
+    assertThat(
+            error(
+                "SqsSource sqs.queues=a.fifo kafka.topic=a topic.creation.default.cleanup.policy=compact"))
+        .contains("The topic is compacted")
+        .doesNotContain("group keeps");
+  }
+
+  @Test
+  void demandsAKeyOnceAWildcardMatchesAFifoQueue() {
+    ConnectorSettings source = new ConnectorSettings(connector("SqsSource sqs.queues=a*"));
+
+    assertThat(DemandRules.ofMatches(source, List.of("a1"))).isEmpty();
+    assertThat(DemandRules.ofMatches(source, List.of("a1", "a2.fifo")).map(Finding::setting))
+        .contains("kafka.key");
+  }
+
+  @Test
+  void saysThatFailingRoutesTheOmittedMembers() {
+    assertThat(error(PARSE + " t.behavior=route")).contains("omits on purpose");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        PARSE + " t.behavior=drop t.unknown.members=fail",
+        "PulsarSource pulsar.subscription.name=s pulsar.consumer.readCompacted=true"
+      })
+  void refusesAChoiceThatIsNeverRight(String words) {
+    assertThatThrownBy(() -> DemandRules.enforce(connector(words))).hasMessage(error(words));
+  }
+}
