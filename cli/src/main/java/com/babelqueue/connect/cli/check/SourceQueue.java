@@ -7,9 +7,11 @@ import static com.babelqueue.connect.broker.rules.BrokerFact.SELECTOR_KEY;
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.rules.ParkedQueues;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.config.WildcardPattern;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
@@ -91,17 +93,32 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
     boolean rejects =
         Stream.of(Keys.POISON_POLICY, "oversize.policy", Keys.DROPPED_RECORDS)
             .anyMatch(key -> view.is(key, "reject"));
+    boolean skipsDeadLetters = !view.is("queues.include.dead.letters", "true");
     boolean byName =
         switch (address.broker()) {
           case "redis" ->
-              !view.is("queues.include.dead.letters", "true")
-                  && (queue.name().endsWith(".dlq") || isDeadLetterQueue(queue));
+              skipsDeadLetters && (queue.name().endsWith(".dlq") || isDeadLetterQueue(queue));
           case "pulsar" -> rejects && isDeadLetterQueue(queue);
           case "servicebus" -> queue.name().matches(".*/(\\$deadletterqueue|subscriptions/.*)");
           default -> false;
         };
-    return byName
-        || source.list("queues.exclude").stream().anyMatch(entry -> excludes(entry, queue));
+    return byName || isExcluded(queue) || (skipsDeadLetters && isParked(queue));
+  }
+
+  private boolean isExcluded(QueueAddress queue) {
+    return source.list("queues.exclude").stream().anyMatch(entry -> excludes(entry, queue));
+  }
+
+  /** Whether the wildcard skips a queue of parked failures, provided that its origin exists. */
+  private boolean isParked(QueueAddress queue) {
+    Predicate<String> excluded = origin -> isExcluded(QueueAddress.of(source, origin));
+    Predicate<String> matched =
+        origin -> !setting.equals(REGEX) && matchesName(QueueAddress.of(source, origin));
+    return ParkedQueues.isParked(
+        queue.name(),
+        ParkedQueues.areWantedBy(shortName(address)),
+        matched.and(excluded.negate()),
+        excluded);
   }
 
   private boolean isDeadLetterQueue(QueueAddress queue) {

@@ -115,7 +115,12 @@ class TopologyTest {
           Redis | .queues=jobs:dead | .queues=jobs* .dead.letter.list=${queue}:dead | false
           Redis | .queues=jobs:dead | .queues=jobs* | true
           Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* poison.policy=reject | false
-          Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* | true
+          Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* | false
+          Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* queues.exclude=jobs | true
+          RabbitMq | .queues=bills_error | .queues=bills* | false
+          RabbitMq | .queues=bills_error | .queues=bills* queues.exclude=bills | true
+          Sqs | .queues=orders-dlq | .queues=orders* | false
+          Sqs | .queues=orders-dlq | .queues=*-dlq | true
           ServiceBus | .queues=jobs/$DeadLetterQueue | .queues=jobs* | false
           ServiceBus | .queues=jobs/subscriptions/a | .queues=jobs* | false
           ServiceBus | .queues=jobs-1 | .queues=jobs* | true

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;
@@ -15,8 +16,10 @@ import com.babelqueue.connect.source.engine.EngineWalk;
 import com.babelqueue.connect.source.engine.SourceMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigValue;
 import org.junit.jupiter.api.AfterEach;
@@ -64,6 +67,56 @@ class QueueSearchTest {
 
     listing.awaitLooks(6);
     awaitRead("bills-us_error", "bills-eu", "pay");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      orders*          |       | orders orders-dlq orders.DLQ orders-dead-letter | orders
+      orders*          |       | orders.fifo orders-dlq.fifo                     | orders.fifo
+      orders-*         |       | orders-eu orders-dlq                            | orders-eu
+      bills*           |       | bills bills_error bills_skipped                 | bills
+      bills,bills_*    |       | bills bills_error bills_eu                      | bills_eu
+      bills*,bills_error |     | bills bills_error                               | bills
+      bills*           | bills | bills bills-dlq bills_error                     | bills-dlq bills_error
+      *-dlq,*_error    |       | bills bills-dlq bills_error                     | bills-dlq bills_error
+      logs*            |       | logs_error logs_info                            | logs_error logs_info
+      """)
+  void skipsParkedFailuresUnlessTheyAreAskedFor(
+      String queues, String exclude, String existing, String matched) throws Exception {
+    listing.queues = List.of(existing.split(" "));
+    Map<String, SkipReason> skipped = new HashMap<>();
+
+    assertThat(matches(queues, skipped, "queues.exclude", exclude == null ? "" : exclude))
+        .containsExactly(matched.split(" "));
+    assertThat(skipped)
+        .allSatisfy(
+            (queue, reason) ->
+                assertThat(reason)
+                    .isEqualTo(
+                        queue.equals(exclude) ? SkipReason.EXCLUDED : SkipReason.DEAD_LETTERS));
+  }
+
+  @Test
+  void skipsParkedFailuresWhileAnEmptyOriginIsNotListed() throws Exception {
+    listing.showsEmptyQueues = false;
+    listing.queues = List.of("bills_error");
+    Map<String, SkipReason> skipped = new HashMap<>();
+
+    assertThat(matches("bills*", skipped)).isEmpty();
+    assertThat(skipped).isEqualTo(Map.of("bills_error", SkipReason.DEAD_LETTERS));
+    assertThat(matches("bills*", skipped, "queues.include.dead.letters", "true"))
+        .containsExactly("bills_error");
+  }
+
+  private Set<String> matches(String queues, Map<String, SkipReason> skipped, String... pairs)
+      throws BrokerException {
+    Map<String, String> settings = settings(pairs);
+    settings.put("scripted.queues", queues);
+    QueuePatterns patterns = QueuePatterns.of(settings, listing);
+    return patterns.in(listing, connector.configure(patterns.withExamples(settings)), skipped);
   }
 
   @Test

@@ -19,6 +19,8 @@ public enum SkipReason {
   EXCLUDED("excluded by queues.exclude"),
   INTERNAL(
       "named like a delay queue or a job worker's internal list; if it is an ordinary queue, list it by name"),
+  JOB_IDS(
+      "named like a list of BullMQ, RQ or Dramatiq, which holds only job ids; if it is an ordinary queue, list it by name"),
   TEMPORARY("exclusive or auto-delete, so it belongs to another consumer"),
   SUBSCRIPTION("a subscription of a multicast address; to read it, list it by name"),
   SESSIONS(

@@ -54,10 +54,17 @@ public final class JobIdLists {
   }
 
   /**
-   * Returns the warning for a source that reads this key; empty unless it looks like a job-id list.
+   * Returns the warning for a source that lists this key; empty unless it looks like a job-id list.
+   * A wildcard needs none, since it skips such lists.
    */
   public static Optional<Finding> warningOfKey(String key) {
-    return frameworkOf(key).map(framework -> warning(key, framework));
+    return key.contains("*")
+        ? Optional.empty()
+        : frameworkOf(key).map(framework -> warning(key, framework));
+  }
+
+  public static boolean looksLikeOne(String key) {
+    return frameworkOf(key).isPresent();
   }
 
   private static Optional<String> frameworkOf(String key) {

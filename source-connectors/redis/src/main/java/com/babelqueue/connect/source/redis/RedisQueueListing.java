@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.broker.redis.RedisQueueType;
 import com.babelqueue.connect.broker.redis.RedisSurvey;
+import com.babelqueue.connect.broker.rules.JobIdLists;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.WildcardPattern;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,6 +32,10 @@ final class RedisQueueListing implements SelectiveListing {
   /** Matches the default name of dead-letter lists, which other consumers may use. */
   private static final Pattern DEAD_LETTERS = Pattern.compile(".+\\.dlq", Pattern.DOTALL);
 
+  /** Matches BullMQ's other lists of job ids, whose names an ordinary list may have too. */
+  private static final Pattern BULLMQ_STATE = Pattern.compile("(.+):(active|paused)");
+
+  private static final String EVENTS = ":events";
   private static final String ANY = "*";
   private static final String NUMBER = "[0-9]+";
 
@@ -70,6 +76,8 @@ final class RedisQueueListing implements SelectiveListing {
     Pattern own = lists(template, Pattern.quote(redis.connectorName()));
     Pattern others = lists(template, ".+");
     Pattern deadLetters = lists(RedisSourceConfig.DEAD_LETTER_LIST.of(redis), ".+");
+    Predicate<String> holdsJobIds =
+        redis.readsStreams() ? key -> false : jobIdLists(connections, keys);
     Set<String> queues = new HashSet<>();
     for (String key : keys) {
       Matcher received = own.matcher(key);
@@ -80,6 +88,8 @@ final class RedisQueueListing implements SelectiveListing {
       String queue = isOwn ? received.group(1) : key;
       if (!isOwn && SIDE_LISTS.matcher(key).matches()) {
         skipped.accept(key, SkipReason.INTERNAL);
+      } else if (holdsJobIds.test(queue)) {
+        skipped.accept(queue, SkipReason.JOB_IDS);
       } else if (DEAD_LETTERS.matcher(queue).matches() || deadLetters.matcher(queue).matches()) {
         skipped.accept(queue, SkipReason.DEAD_LETTERS);
       } else {
@@ -87,6 +97,23 @@ final class RedisQueueListing implements SelectiveListing {
       }
     }
     return queues;
+  }
+
+  /**
+   * Returns a test for lists of job ids. Under a prefix of the user's, only a BullMQ queue's event
+   * stream tells its lists from others.
+   */
+  private static Predicate<String> jobIdLists(RedisConnections connections, Set<String> keys)
+      throws BrokerException {
+    Set<String> streams =
+        keys.stream().anyMatch(BULLMQ_STATE.asMatchPredicate())
+            ? connections.queues(ANY + EVENTS, RedisQueueType.STREAM, Long.MAX_VALUE)
+            : Set.of();
+    return key -> {
+      Matcher state = BULLMQ_STATE.matcher(key);
+      return JobIdLists.looksLikeOne(key)
+          || (state.matches() && streams.contains(state.group(1) + EVENTS));
+    };
   }
 
   /**

@@ -34,7 +34,6 @@ class FrameworkListsTest {
   @CsvSource({
     "bull:mail:wait, false, 'BullMQ, which holds only job ids'",
     "shop:mail:wait, false, 'BullMQ, which holds only job ids'",
-    "bull:*, false, 'BullMQ, which holds only job ids'",
     "rq:queue:default, false, 'RQ, which holds only job ids'",
     "dramatiq:default, false, 'Dramatiq, which holds only job ids'",
     "celery, false, redis.list.push=left",

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
@@ -10,6 +11,7 @@ import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestCluster;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,6 +65,32 @@ class RedisQueueListingTest {
       assertThat(matched(broker, "queues.exclude", "asked.retry")).containsExactly("asked");
       assertThat(matched(broker, "queues.include.dead.letters", "true"))
           .containsExactly("asked", "asked.dlq", "asked.retry");
+    }
+  }
+
+  @Test
+  void skipsListsOfJobIds() throws Exception {
+    try (RedisTestBroker broker = RedisTestBroker.start()) {
+      List<String> ids =
+          List.of(
+              "bull:ids:wait",
+              "bull:ids:active",
+              "shop:ids:wait",
+              "shop:ids:active",
+              "rq:queue:ids",
+              "dramatiq:ids");
+      ids.forEach(key -> broker.run(Command.RPUSH, key, "1"));
+      broker.run(Command.XADD, "shop:ids:events", "*", "event", "added");
+      broker.run(Command.RPUSH, "users:ids:active", "{}");
+      Map<String, String> settings = ConnectFixture.sourceSettings(broker, "any", "any");
+      settings.put("name", "bridge");
+      RedisSourceConfig config = new RedisSourceConfig(ClientTimeouts.generous(settings));
+      Map<String, SkipReason> skipped = new HashMap<>();
+
+      assertThat(new RedisQueueListing().list(config, "*:ids*", skipped::put))
+          .containsExactly("users:ids:active");
+      assertThat(skipped).containsOnlyKeys(ids);
+      assertThat(skipped.values()).containsOnly(SkipReason.JOB_IDS);
     }
   }
 

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.assignment;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.rules.ParkedQueues;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
@@ -94,11 +95,18 @@ public record QueuePatterns(
     }
     found.addAll(reasons.keySet());
     Predicate<String> matches = anyOf(patterns, pattern -> new WildcardPattern(pattern)::matches);
-    found.removeIf(matches.negate().or(anyOf(named(config), listing::matcher)));
+    Predicate<String> named = anyOf(named(config), listing::matcher);
+    Predicate<String> excluded = anyOf(WildcardSettings.EXCLUDE.of(config), listing::matcher);
+    found.removeIf(matches.negate().or(named));
     if (includesDeadLetters(config)) {
       reasons.values().removeIf(SkipReason.DEAD_LETTERS::equals);
+    } else {
+      // A Redis list is not listed while it is empty, so any matching name may be a queue.
+      boolean listsAll = listing.showsEmptyQueues() || listing.dropsMissingQueuesLater(config);
+      Predicate<String> isMatch = listsAll ? found::contains : matches;
+      parked(found, named.or(isMatch.and(excluded.negate())), excluded)
+          .forEach(queue -> reasons.putIfAbsent(queue, SkipReason.DEAD_LETTERS));
     }
-    Predicate<String> excluded = anyOf(WildcardSettings.EXCLUDE.of(config), listing::matcher);
     for (String queue : found) {
       if (excluded.test(queue)) {
         reasons.put(queue, SkipReason.EXCLUDED);
@@ -111,6 +119,17 @@ public record QueuePatterns(
     found.removeAll(reasons.keySet());
     skipped.putAll(reasons);
     return found;
+  }
+
+  private List<String> parked(
+      Set<String> found, Predicate<String> selected, Predicate<String> excluded) {
+    Predicate<String> wanted =
+        anyOf(
+            patterns.stream().filter(ParkedQueues::areWantedBy).toList(),
+            pattern -> new WildcardPattern(pattern)::matches);
+    return found.stream()
+        .filter(queue -> ParkedQueues.isParked(queue, wanted.test(queue), selected, excluded))
+        .toList();
   }
 
   /**
@@ -162,7 +181,7 @@ public record QueuePatterns(
    * Whether dead-letter queues are read. False if a policy is reject, since the source would reject
    * the same messages for ever; validation reports that conflict.
    */
-  private static boolean includesDeadLetters(SourceConfig config) {
+  public static boolean includesDeadLetters(SourceConfig config) {
     return WildcardSettings.INCLUDE_DEAD_LETTERS.of(config) && !config.rejects();
   }
 

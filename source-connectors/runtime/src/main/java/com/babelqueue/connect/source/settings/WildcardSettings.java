@@ -9,7 +9,7 @@ public final class WildcardSettings {
       Setting.list("queues.exclude", List.of())
           .medium(
               "Excluded queues",
-              "Queues that a wildcard or pulsar.topics.pattern skips, such as *_error,*.retry;"
+              "Queues that a wildcard or pulsar.topics.pattern skips, such as *-failed,*.retry;"
                   + " * matches any text. A queue listed by name is still read.");
 
   public static final Setting<Boolean> INCLUDE_DEAD_LETTERS =
@@ -17,7 +17,7 @@ public final class WildcardSettings {
           .low(
               "Include dead-letter queues",
               "Whether a wildcard also reads dead-letter queues."
-                  + " Any queue that another queue dead-letters into counts as a dead-letter queue, even your work queue."
+                  + " A queue counts as one if it is named like one, or if another queue dead-letters into it, even your work queue."
                   + " If you enable this, list unwanted dead-letter queues in queues.exclude."
                   + " Not allowed if poison.policy, oversize.policy or dropped.records is reject.");
 
