@@ -16,7 +16,8 @@ public final class ParkedQueues {
   private static final Pattern NAME =
       Pattern.compile("(?s)(.+?)(?:(" + DEAD_LETTER_SUFFIX + ")|_error|_skipped)(\\.fifo|)");
 
-  private static final Pattern DEAD_LETTER_WORD = Pattern.compile("(?i)dlq|deadletter|dead(?![a-z])");
+  private static final Pattern DEAD_LETTER_WORD =
+      Pattern.compile("(?i)dlq|deadletter|dead(?![a-z])");
 
   private ParkedQueues() {}
 
