@@ -108,9 +108,10 @@ class DescriptionsIT {
               """
           Reads and removes
            shop-eu 120 waiting, no consumer
-           shop-eu_error 10 waiting, no consumer
-           shop-log skipped: it is a stream, which needs rabbitmq.stream.offset
-           shop-us skipped: it gets the dead letters of waiting;""");
+           shop-eu_error skipped: taken for a dead-letter queue""")
+          .contains(
+              " shop-log skipped: it is a stream, which needs rabbitmq.stream.offset\n",
+              " shop-us skipped: it gets the dead letters of waiting;");
       assertThat(site.describe(site.init("sink", rabbit, "shop-eu", "orders")))
           .contains("Writes\n shop-eu 120 waiting, no consumer\n");
       Map<String, String> declaring =

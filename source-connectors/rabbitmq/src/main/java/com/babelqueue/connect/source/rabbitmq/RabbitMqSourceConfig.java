@@ -58,7 +58,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
                   + OVERSIZE_POLICY
                   + " or "
                   + DROPPED_RECORDS
-                  + " is reject, each queue needs the argument x-dead-letter-exchange. True also silences the warning about quorum queues' delivery limit.");
+                  + " is reject, each queue needs the argument x-dead-letter-exchange. True also leaves messages at a quorum queue's delivery limit to RabbitMQ.");
 
   static final Setting<String> DELIVERY_LIMIT_BY_POLICY =
       Setting.text("rabbitmq.delivery.limit.by.policy", "", DeliveryLimit.VALIDATOR)
