@@ -7,7 +7,7 @@ import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,27 +18,25 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 
 /**
- * The attributes of an outgoing message: envelope fields, then the trace context, then other
- * headers by name, up to SQS's limit of ten (SQS-1, SQS-2). Not modified once built.
+ * The attributes of an outgoing message: envelope fields, then headers, up to SQS's limit of ten
+ * (SQS-1, SQS-2). If there are more headers, {@link AttributeRank} and then the name decide. Not
+ * modified once built.
  *
- * @param attributes by name, in that order, as {@link AttributeValues} writes them
+ * @param attributes by name, as {@link AttributeValues} writes them
  * @param dropped the headers that are not sent, which never include envelope fields
+ * @param packed the names of the headers in the {@link PackedAttribute}
  * @param illegal the name of an envelope attribute with a character that SQS refuses; null for none
  */
 public record SqsProjection(
     Map<String, MessageAttributeValue> attributes,
     List<Dropped> dropped,
+    List<String> packed,
     @Nullable String illegal) {
   /** SQS's limit on the attributes of a message. */
   private static final int MAX_ATTRIBUTES = 10;
 
   private static final Set<String> NUMBERS =
       Set.of(ContractHeaders.SCHEMA_VERSION, ContractHeaders.CREATED_AT);
-
-  /** The headers that take precedence over others within the limit of ten (SQS-2). */
-  private static final Set<String> FIRST =
-      Set.of(
-          ContractHeaders.TRACEPARENT, ContractHeaders.TRACESTATE, ContractHeaders.REPLAY_BYPASS);
 
   /**
    * Builds a message's attributes.
@@ -59,17 +57,15 @@ public record SqsProjection(
   public static SqsProjection packed(
       @Nullable Envelope envelope, List<NativeHeader> headers, byte @Nullable [] encoded) {
     SqsProjection all = of(envelope, headers);
-    return encoded == null && all.dropped().isEmpty()
+    // A header with a reserved name is never packed, so it alone must not cost an attribute.
+    return encoded == null && all.dropped().stream().allMatch(header -> isReserved(header.name()))
         ? all
         : of(envelope, headers, SqsProjection::isReserved, MAX_ATTRIBUTES - 1)
             .packing(
                 headers.stream().filter(header -> !isReserved(header.name())).toList(), encoded);
   }
 
-  /**
-   * Builds a raw-format message's attributes. Within the limit of ten, its own headers take
-   * precedence over the {@link CarrierHeaders}, which carry its properties.
-   */
+  /** Builds a raw-format message's attributes. */
   public static SqsProjection ofRaw(List<NativeHeader> headers) {
     return ofRaw(headers, MAX_ATTRIBUTES);
   }
@@ -105,13 +101,11 @@ public record SqsProjection(
     }
     List<Dropped> more = new ArrayList<>(dropped);
     more.add(new Dropped(MessageProperty.ID.header(), "would make the message too large"));
-    return new SqsProjection(rest, more, illegal);
+    return new SqsProjection(rest, more, packed, illegal);
   }
 
   private static SqsProjection ofRaw(List<NativeHeader> headers, int capacity) {
-    List<NativeHeader> ownFirst = new ArrayList<>(headers);
-    ownFirst.sort(Comparator.comparing(header -> CarrierHeaders.isCarrier(header.name())));
-    return of(null, ownFirst, PackedAttribute.NAME::equals, capacity);
+    return of(null, headers, PackedAttribute.NAME::equals, capacity);
   }
 
   private SqsProjection packing(List<NativeHeader> headers, byte @Nullable [] encoded) {
@@ -119,7 +113,8 @@ public record SqsProjection(
         headers.stream().filter(header -> !attributes.containsKey(header.name())).toList();
     Map<String, MessageAttributeValue> all = new LinkedHashMap<>(attributes);
     all.put(PackedAttribute.NAME, PackedAttribute.of(rest, encoded));
-    return new SqsProjection(all, List.of(), illegal);
+    return new SqsProjection(
+        all, List.of(), rest.stream().map(NativeHeader::name).toList(), illegal);
   }
 
   private static SqsProjection of(
@@ -131,14 +126,18 @@ public record SqsProjection(
     if (envelope != null) {
       builder.contract(envelope);
     }
-    for (boolean first : new boolean[] {true, false}) {
+    if (builder.attributes.size() + headers.size() <= capacity) {
+      headers.forEach(builder::carry);
+    } else {
+      Map<AttributeRank, List<NativeHeader>> ranked = new EnumMap<>(AttributeRank.class);
       for (NativeHeader header : headers) {
-        if (FIRST.contains(header.name()) == first) {
-          builder.carry(header);
-        }
+        ranked
+            .computeIfAbsent(AttributeRank.of(header.name()), rank -> new ArrayList<>())
+            .add(header);
       }
+      ranked.values().forEach(rank -> rank.forEach(builder::carry));
     }
-    return new SqsProjection(builder.attributes, builder.dropped, builder.illegal);
+    return new SqsProjection(builder.attributes, builder.dropped, List.of(), builder.illegal);
   }
 
   /** Whether a name is reserved for an envelope field or the packed attribute. */

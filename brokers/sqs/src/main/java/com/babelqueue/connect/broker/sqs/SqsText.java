@@ -1,6 +1,8 @@
 package com.babelqueue.connect.broker.sqs;
 
+import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.HeaderText;
+import com.babelqueue.connect.envelope.Refusal;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SqsText {
   private static final int LAST_BEFORE_NONCHARACTERS = 0xFFFD;
+  private static final EnvelopeScanner SCANNER = new EnvelopeScanner();
 
   private SqsText() {}
 
@@ -22,6 +25,22 @@ public final class SqsText {
   public static @Nullable String ofBody(byte[] body) {
     String text = HeaderText.of(body);
     return text != null && isLegal(text) ? text : null;
+  }
+
+  /**
+   * Converts a JSON body to equal JSON that SQS accepts. The only characters that JSON allows and
+   * SQS refuses are U+FFFE and U+FFFF. They occur only in strings, where escapes can replace them.
+   *
+   * @return null if the body is not JSON
+   */
+  public static @Nullable String ofEscapedJson(byte[] body) {
+    Refusal refusal = SCANNER.scan(body).refusal();
+    if (refusal != null && refusal.compareTo(Refusal.NOT_AN_OBJECT) < 0) {
+      return null;
+    }
+    return new String(body, StandardCharsets.UTF_8)
+        .replace("\ufffe", "\\ufffe")
+        .replace("\uffff", "\\uffff");
   }
 
   /** Whether SQS accepts every character of a text. */
@@ -46,7 +65,7 @@ public final class SqsText {
   }
 
   /** Returns a text's UTF-8 size, which counts against SQS's limits. */
-  static int size(String text) {
+  public static int size(String text) {
     return text.getBytes(StandardCharsets.UTF_8).length;
   }
 }

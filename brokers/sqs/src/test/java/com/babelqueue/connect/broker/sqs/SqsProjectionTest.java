@@ -52,7 +52,7 @@ class SqsProjectionTest {
   }
 
   @Test
-  void traceContextComesBeforeOtherHeadersAndTheRestIsDropped() {
+  void anEnvelopeKeepsTheReplayMarkerAndItsOwnHeadersBeforeTraceContext() {
     SqsProjection projection =
         SqsProjection.of(
             FULL,
@@ -60,7 +60,6 @@ class SqsProjectionTest {
                 new NativeHeader("a", "1"),
                 new NativeHeader("b", "2"),
                 new NativeHeader("bq-replay-bypass", "1"),
-                new NativeHeader("c", "3"),
                 new NativeHeader("traceparent", "00-1-2-01"),
                 new NativeHeader("tracestate", "x=y")));
 
@@ -73,12 +72,12 @@ class SqsProjectionTest {
             "bq-source-lang",
             "bq-created-at",
             "bq-replay-bypass",
-            "traceparent",
-            "tracestate",
-            "a");
+            "a",
+            "b",
+            "traceparent");
     assertThat(projection.dropped())
         .extracting(SqsProjection.Dropped::name)
-        .containsExactly("b", "c");
+        .containsExactly("tracestate");
   }
 
   @Test
@@ -121,6 +120,48 @@ class SqsProjectionTest {
         .filteredOn(header -> !header.name().startsWith("bq-"))
         .usingRecursiveFieldByFieldElementComparator()
         .containsExactlyElementsOf(headers);
+  }
+
+  @Test
+  void ownHeadersStayReadableBeforeTracingAndThenCarriers() {
+    List<NativeHeader> headers =
+        Stream.of(
+                "X-B3-ParentSpanId",
+                "X-B3-Sampled",
+                "X-B3-SpanId",
+                "X-B3-TraceId",
+                "__TypeId__",
+                "__debezium.context.connectorLogicalName",
+                "__debezium.context.connectorName",
+                "__debezium.context.runId",
+                "__debezium.context.taskId",
+                "mq_id",
+                "tenant",
+                "traceparent",
+                "version")
+            .map(name -> new NativeHeader(name, "v"))
+            .toList();
+
+    SqsProjection projection = SqsProjection.packedRaw(headers, null);
+
+    assertThat(projection.attributes())
+        .containsKeys("__TypeId__", "tenant", "version", "traceparent", "X-B3-TraceId");
+    assertThat(projection.packed())
+        .containsExactly(
+            "__debezium.context.connectorName",
+            "__debezium.context.runId",
+            "__debezium.context.taskId",
+            "mq_id");
+    assertThat(SqsProjection.packed(FULL, headers, null).attributes())
+        .containsKeys("__TypeId__", "tenant", "version");
+  }
+
+  @Test
+  void aReservedNameAloneDoesNotPackAnEnvelope() {
+    List<NativeHeader> headers = List.of(new NativeHeader("bq-created-at", "1"));
+
+    assertThat(SqsProjection.packed(FULL, headers, null).attributes())
+        .doesNotContainKey(PackedAttribute.NAME);
   }
 
   @Test

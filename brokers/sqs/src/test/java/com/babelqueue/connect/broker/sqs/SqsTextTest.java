@@ -37,4 +37,20 @@ class SqsTextTest {
     assertThat(SqsText.ofBody(new byte[] {(byte) 0xed, (byte) 0xa0, (byte) 0x80})).isNull();
     assertThat(SqsText.isLegal("\ud83d")).isFalse();
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "text \uffff",
+        "{\"a\":\"\uffff\"",
+        "\"\\\uffff\"",
+        "\"\uffff\u0001\"",
+        "{}\uffff",
+        "{}\u0000",
+        "\f{}"
+      })
+  void onlyJsonIsEscaped(String text) {
+    assertThat(SqsText.ofEscapedJson(text.getBytes(UTF_8))).isNull();
+  }
 }

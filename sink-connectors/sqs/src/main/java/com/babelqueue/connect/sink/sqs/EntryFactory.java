@@ -13,6 +13,7 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,7 @@ final class EntryFactory {
 
   private final SqsSinkConfig config;
   private long droppedHeaders;
+  private boolean packingLogged;
 
   EntryFactory(SqsSinkConfig config) {
     this.config = config;
@@ -47,12 +49,17 @@ final class EntryFactory {
    */
   @Nullable BatchEntry entry(Send send, ResolvedQueue queue) {
     OutboundMessage message = send.message();
-    boolean packs =
-        SqsSinkConfig.PACK.of(config) || (message.isRaw() && config.packsRawByDefault());
+    boolean packs = SqsSinkConfig.PACK.of(config);
     String body = SqsText.ofBody(message.body());
+    int bodyBytes = message.body().length;
+    if (body == null) {
+      body = SqsText.ofEscapedJson(message.body());
+      bodyBytes = body == null ? 0 : SqsText.size(body);
+    }
     boolean encoded = packs && (body == null || (body.isEmpty() && message.isRaw()));
     if (encoded) {
       body = PackedAttribute.encode(message.body());
+      bodyBytes = body.length();
     }
     if (body == null) {
       return reject(
@@ -70,9 +77,8 @@ final class EntryFactory {
       return reject(
           send, "illegal_characters", projection.illegal() + " holds a character that SQS refuses");
     }
-    int bodyBytes = encoded ? body.length() : message.body().length;
     int bytes = bodyBytes + projection.size();
-    if (bytes > queue.maxMessageBytes() && message.isRaw() && config.packsRawByDefault()) {
+    if (bytes > queue.maxMessageBytes() && message.isRaw() && packs) {
       // Drop the id attribute, so that a message from an SQS queue with the same size limit still
       // fits. SQS assigns a new id.
       projection = projection.withoutId();
@@ -100,6 +106,7 @@ final class EntryFactory {
             : unordered(send, queue, request, bytes);
     if (entry != null) {
       count(message, projection);
+      warnOfPacking(message, projection.packed(), encoded);
     }
     return entry;
   }
@@ -130,8 +137,7 @@ final class EntryFactory {
     SqsProjection plain = SqsProjection.ofRaw(headers);
     // Do not pack if only the original message id was dropped: SQS allows ten attributes, so
     // bq-packed would displace an attribute that the consumer needs.
-    boolean suffices =
-        plain.dropped().isEmpty() || (config.packsRawByDefault() && plain.dropsOnlyTheId());
+    boolean suffices = plain.dropped().isEmpty() || plain.dropsOnlyTheId();
     return !packs || (suffices && encoded == null)
         ? plain
         : SqsProjection.packedRaw(headers, encoded);
@@ -207,13 +213,33 @@ final class EntryFactory {
     if (droppedHeaders == 0 && !projection.dropped().isEmpty()) {
       SqsProjection.Dropped first = projection.dropped().get(0);
       LOG.warn(
-          "Header {} of record {} is dropped because it {}. Further dropped headers are only counted. With {}=true only headers with reserved names are dropped",
+          "Header {} of record {} is dropped because it {}. Further dropped headers are only counted{}",
           first.name(),
           message.location(),
           first.reason(),
-          SqsSinkConfig.PACK.key());
+          SqsSinkConfig.PACK.of(config)
+              ? ""
+              : "; set " + SqsSinkConfig.PACK + "=true to keep them");
     }
     droppedHeaders += projection.dropped().size();
+  }
+
+  private void warnOfPacking(OutboundMessage message, List<String> headers, boolean encoded) {
+    if (packingLogged || (headers.isEmpty() && !encoded)) {
+      return;
+    }
+    packingLogged = true;
+    List<String> parts = new ArrayList<>();
+    if (encoded) {
+      parts.add(message.body().length == 0 ? "the empty body as -" : "the body as Base64");
+    }
+    if (!headers.isEmpty()) {
+      parts.add("the headers " + headers + " in the attribute " + PackedAttribute.NAME);
+    }
+    LOG.warn(
+        "SQS cannot carry record {} unchanged, so the sink sends {}. Only this project's SQS source restores such messages, and further ones are not logged. Leave out unneeded headers with headers.exclude",
+        message.location(),
+        String.join(", and ", parts));
   }
 
   long droppedHeaders() {

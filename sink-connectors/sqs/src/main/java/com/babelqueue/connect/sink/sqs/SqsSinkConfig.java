@@ -68,16 +68,13 @@ public final class SqsSinkConfig extends SinkConfig {
                   + " within five minutes. The queue must have content-based deduplication enabled. If false, sqs.message.deduplication.id applies.");
 
   static final Setting<Boolean> PACK =
-      Setting.flag("sqs.pack", false)
+      Setting.flag("sqs.pack", true)
           .low(
               "Pack what does not fit",
               "Whether to encode what SQS would refuse. True sends binary bodies as "
                   + "Base64, and packs excess or illegal headers into the attribute bq-packed. "
                   + "Only this project's SQS source decodes such messages. False drops those "
-                  + "headers and dead-letters those bodies. Leaving it out is not the same as "
-                  + "setting false: if unset,"
-                  + " ordinary messages (message.format raw or auto) are packed where needed, and"
-                  + " envelopes are not.");
+                  + "headers and dead-letters those bodies.");
 
   /** The batch size limit. Its maximum is SQS's limit for all messages of a batch together. */
   static final Setting<Integer> BATCH_BYTES =
@@ -100,7 +97,6 @@ public final class SqsSinkConfig extends SinkConfig {
   public static final ConfigDef CONFIG_DEF = define();
 
   private final SqsSettings settings;
-  private final boolean packsRawByDefault;
   private final NameTemplate destination;
   private final @Nullable NameTemplate groupId;
   private final @Nullable NameTemplate deduplicationId;
@@ -111,7 +107,6 @@ public final class SqsSinkConfig extends SinkConfig {
   SqsSinkConfig(Map<String, String> props) {
     super(CONFIG_DEF, props);
     this.settings = new SqsSettings(this);
-    this.packsRawByDefault = props.get(PACK.key()) == null;
     this.destination = NameTemplate.parse(QUEUE.key(), QUEUE.of(this), VARIABLES);
     this.groupId = TemplateVariables.in(this, GROUP_ID.key());
     this.deduplicationId = TemplateVariables.in(this, DEDUPLICATION_ID.key());
@@ -145,14 +140,6 @@ public final class SqsSinkConfig extends SinkConfig {
   @Override
   public NativeFields nativeFields() {
     return SqsBinding.FIELDS;
-  }
-
-  /**
-   * Whether {@code sqs.pack} is unset, so that raw messages are packed where needed, but envelopes
-   * are not.
-   */
-  boolean packsRawByDefault() {
-    return packsRawByDefault;
   }
 
   @Override

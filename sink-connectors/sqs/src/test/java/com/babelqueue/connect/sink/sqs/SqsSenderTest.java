@@ -5,6 +5,7 @@ import static com.babelqueue.connect.sink.sqs.OpenSender.envelope;
 import static com.babelqueue.connect.sink.sqs.OpenSender.message;
 import static com.babelqueue.connect.sink.sqs.OpenSender.probe;
 import static com.babelqueue.connect.sink.sqs.OpenSender.probes;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
@@ -13,6 +14,7 @@ import static software.amazon.awssdk.services.sqs.model.QueueAttributeName.APPRO
 import com.babelqueue.connect.broker.DigestedId;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.LabeledValue;
+import com.babelqueue.connect.broker.sqs.PackedAttribute;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
@@ -29,9 +31,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
 
@@ -52,10 +57,10 @@ class SqsSenderTest {
   }
 
   @Test
-  void headersFillTheTenAttributesTraceContextFirst() throws Exception {
+  void withoutPackingTheHeadersBeyondTenAttributesAreDropped() throws Exception {
     broker.createQueue("budget");
     try (LogCapture log = LogCapture.of("is dropped because");
-        OpenSender sender = OpenSender.to(broker, "budget")) {
+        OpenSender sender = OpenSender.to(broker, "budget", "sqs.pack", "false")) {
       OutboundMessage.Builder message =
           message(
               "budget",
@@ -74,9 +79,65 @@ class SqsSenderTest {
           .containsOnly(
               entry("a", new byte[] {0, (byte) 0xff}),
               entry("b", "2"),
-              entry("traceparent", TRACE),
-              entry("tracestate", "x=y"));
+              entry("c", "3"),
+              entry("traceparent", TRACE));
       assertThat(log.lines()).as("said once").singleElement().asString().contains("AWS.x");
+    }
+  }
+
+  @Test
+  void anEnvelopesExcessHeadersArePackedByDefaultAndNamedOnce() throws Exception {
+    broker.createQueue("seven");
+    NativeHeader[] seven =
+        Stream.of("a", "b", "c", "d", "e", "f", "tenant")
+            .map(name -> new NativeHeader(name, "v"))
+            .toArray(NativeHeader[]::new);
+    try (LogCapture log = LogCapture.of("SQS cannot carry record");
+        OpenSender sender = OpenSender.to(broker, "seven")) {
+      sender.outcome(message("seven", seven));
+      sender.outcome(message("seven", seven));
+
+      Message taken = broker.consumer("seven").take(1, LIMIT).get(0);
+      assertThat(taken.messageAttributes()).containsKeys("a", "b", "c", "bq-packed");
+      assertThat(PackedAttribute.unpack(taken).orElseThrow().headers())
+          .extracting(NativeHeader::name)
+          .contains("d", "e", "f", "tenant");
+      assertThat(log.lines()).singleElement().asString().contains("[d, e, f, tenant]");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "false"})
+  void jsonWithNoncharactersArrivesAsJsonWithEscapes(String packs) throws Exception {
+    String queue = "escaped-" + packs;
+    broker.createQueue(queue);
+    try (OpenSender sender = OpenSender.to(broker, queue, "sqs.pack", packs)) {
+      sender.outcome(message(queue, envelope(1, "\uffff")));
+      sender.outcome(
+          OutboundMessage.to(queue, "[\"é\\\\\ufffe\"]".getBytes(UTF_8), "here").raw(null));
+
+      assertThat(broker.consumer(queue).take(2, LIMIT))
+          .noneMatch(message -> message.messageAttributes().containsKey("bq-packed"))
+          .extracting(Message::body)
+          .containsExactlyInAnyOrder(envelope(1, "\\uffff"), "[\"é\\\\\\ufffe\"]");
+    }
+  }
+
+  @Test
+  void escapesCountTowardsTheSizeAndLeaveTheDeduplicationIdAlone() throws Exception {
+    String queue = "escaped.fifo";
+    broker.createQueue(queue);
+    try (OpenSender sender = OpenSender.to(broker, queue)) {
+      byte[] large = ("\"" + "\uffff".repeat(50_000) + "\"").getBytes(UTF_8);
+      byte[] body = "{\"text\":\"\uffff\"}".getBytes(UTF_8);
+
+      assertThat(sender.outcome(OutboundMessage.to(queue, large, "t-0@0").raw(null)).detail())
+          .contains("300002 bytes");
+      sender.outcome(OutboundMessage.to(queue, body, "t-0@1").raw(null));
+
+      assertThat(broker.consumer(queue).take(1, LIMIT).get(0).attributesAsStrings())
+          .containsEntry(
+              "MessageDeduplicationId", DigestedId.of("t-0@1 " + new String(body, ISO_8859_1)));
     }
   }
 
@@ -181,7 +242,9 @@ class SqsSenderTest {
     try (OpenSender sender = OpenSender.to(broker, "untakable")) {
       List<SendProbe> probes = probes("untakable", 0, 2);
       probes.add(SendProbe.of(message("untakable", envelope(2, "n".repeat(256 * 1024))).build()));
-      probes.add(SendProbe.of(message("untakable", envelope(3, "\uffff")).build()));
+      probes.add(
+          SendProbe.of(
+              message("untakable", Envelopes.of(3).replace("6f1c2a52", "\\u0001")).build()));
       probes.add(SendProbe.of(message("untakable", Envelopes.of(4)).delay(seconds(901)).build()));
       probes.add(SendProbe.of(OutboundMessage.to("untakable", new byte[0], "t-0@5").build()));
       probes.addAll(probes("untakable", 6, 8));
@@ -312,9 +375,9 @@ class SqsSenderTest {
             .raw(null)
             .headers(List.of(new NativeHeader("mq_id", "old")));
     try (OpenSender usual = OpenSender.to(broker, "full");
-        OpenSender keeping = OpenSender.to(broker, "full", "sqs.pack", "true")) {
+        OpenSender explicit = OpenSender.to(broker, "full", "sqs.pack", "true")) {
       assertThat(usual.outcome(message).kind()).isEqualTo(Kind.SENT);
-      assertThat(keeping.outcome(message).reason()).isEqualTo("too_large");
+      assertThat(explicit.outcome(message).kind()).isEqualTo(Kind.SENT);
     }
   }
 }

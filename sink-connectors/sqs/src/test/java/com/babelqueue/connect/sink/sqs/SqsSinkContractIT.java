@@ -19,10 +19,11 @@ class SqsSinkContractIT extends SinkContract {
     return true;
   }
 
-  /** A character that SQS refuses. */
+  /** A trace id with a character that SQS refuses in an attribute. */
   @Override
   protected Untakable untakable() {
-    return new Untakable(Envelopes.of(1).replace('ğ', '\uffff'), Map.of(), "illegal_characters");
+    return new Untakable(
+        Envelopes.of(1).replace("6f1c2a52", "\\u0001"), Map.of(), "illegal_characters");
   }
 
   /** It keeps duplicates. */
