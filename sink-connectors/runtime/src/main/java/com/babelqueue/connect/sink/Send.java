@@ -34,6 +34,17 @@ public interface Send {
   void retry(String reason);
 
   /**
+   * Reports that the broker throttled a message that the sender could resend by itself, so that the
+   * engine keeps fewer messages in flight. This is not an outcome, and may be called repeatedly.
+   *
+   * @return whether the sender may resend the message. If not, too many earlier messages were in
+   *     flight, and the sender must report {@link #retry}, so that the oldest are sent first
+   */
+  default boolean throttled() {
+    return true;
+  }
+
+  /**
    * Reports that the message was not sent because the connector is paused; see {@link
    * Sender#returnUnsent}.
    */

@@ -181,6 +181,10 @@ final class DestinationQueue {
     }
   }
 
+  boolean isRefusing() {
+    return blocked;
+  }
+
   /** Records a refusal, and returns for how many ns the destination has accepted nothing. */
   long blockedFor(long now) {
     if (!blocked) {

@@ -97,6 +97,12 @@ final class DestinationQueues {
     return queue != null && queue.isBlocked(now) && !queue.isIdle();
   }
 
+  /** Whether a message's destination has confirmed nothing since its last refusal. */
+  boolean isRefusing(PendingMessage pending) {
+    DestinationQueue queue = queues.get(pending.message.queue());
+    return queue != null && queue.isRefusing();
+  }
+
   DestinationHistory history(PendingMessage pending) {
     return queue(pending).history;
   }

@@ -128,6 +128,15 @@ final class InFlightSends {
     return all;
   }
 
+  int size() {
+    return attempts.size();
+  }
+
+  /** Returns how many attempts have been made since the oldest one in flight, including it. */
+  long lead(long nextNumber) {
+    return attempts.isEmpty() ? 0 : nextNumber - attempts.iterator().next().number;
+  }
+
   boolean isEmpty() {
     return attempts.isEmpty();
   }

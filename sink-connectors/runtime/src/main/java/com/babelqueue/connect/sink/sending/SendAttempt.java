@@ -17,15 +17,29 @@ final class SendAttempt implements Send {
   /** The monotonic time in ns when the message was passed to the sender. */
   final long sentAt;
 
+  /** The attempt's position among all of the task's attempts. */
+  final long number;
+
+  /** Whether more messages were in flight before this one than a throttled broker takes soon. */
+  private final boolean farAhead;
+
   private final SendPipeline pipeline;
   private final OutcomeQueue outcomes;
 
   /** Whether an outcome was reported. Set by the first reporting thread. */
   private final AtomicBoolean reported = new AtomicBoolean();
 
-  SendAttempt(PendingMessage pending, long sentAt, SendPipeline pipeline, OutcomeQueue outcomes) {
+  SendAttempt(
+      PendingMessage pending,
+      long sentAt,
+      long number,
+      boolean farAhead,
+      SendPipeline pipeline,
+      OutcomeQueue outcomes) {
     this.pending = pending;
     this.sentAt = sentAt;
+    this.number = number;
+    this.farAhead = farAhead;
     this.pipeline = pipeline;
     this.outcomes = outcomes;
   }
@@ -58,6 +72,12 @@ final class SendAttempt implements Send {
   @Override
   public void retry(String reason) {
     report(() -> pipeline.retry(this, reason));
+  }
+
+  @Override
+  public boolean throttled() {
+    outcomes.add(() -> pipeline.throttled(this));
+    return !farAhead;
   }
 
   @Override

@@ -38,6 +38,7 @@ public final class SendPipeline {
   private final DestinationQueues queues;
   private final InFlightSends inFlight;
   private final RateLimit rate;
+  private final ThrottledLead lead;
   private final Suspects suspects;
   private final boolean exactlyOnce;
   private final SenderConnection connection;
@@ -55,6 +56,7 @@ public final class SendPipeline {
   private final List<PendingMessage> awaitingKafka = new ArrayList<>();
 
   private long sequence;
+  private long attemptCount;
 
   /**
    * Whether an unexpected exception from the broker's client caused the current connection loss.
@@ -83,6 +85,7 @@ public final class SendPipeline {
             !config.destination().isFixed(),
             metrics);
     this.rate = new RateLimit(SinkConfig.MAX_RATE.of(config), ticker.getAsLong());
+    this.lead = new ThrottledLead(config);
     this.exactlyOnce = config.delivery() == SinkConfig.Delivery.EXACTLY_ONCE;
     boolean atLeastOnce = config.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE;
     this.suspects =
@@ -131,11 +134,13 @@ public final class SendPipeline {
     List<Send> sends = new ArrayList<>();
     queues.take(
         now,
-        rate.available(now),
+        (int) Math.min(rate.available(now), lead.limit(now) - inFlight.lead(attemptCount)),
         inFlight,
         pending -> {
           pending.entry.waitsItsTurn(false);
-          SendAttempt attempt = new SendAttempt(pending, now, this, outcomes);
+          SendAttempt attempt =
+              new SendAttempt(
+                  pending, now, attemptCount++, lead.isFarAhead(inFlight.size()), this, outcomes);
           inFlight.add(attempt);
           sends.add(attempt);
         });
@@ -314,6 +319,14 @@ public final class SendPipeline {
   void retry(SendAttempt attempt, String reason) {
     if (endFailedAttempt(attempt)) {
       refused.busy(attempt.pending, reason);
+    }
+  }
+
+  void throttled(SendAttempt attempt) {
+    // A destination that accepts nothing is probed with single messages, which must not slow down
+    // the other destinations.
+    if (!queues.isRefusing(attempt.pending)) {
+      lead.throttled(ticker.getAsLong());
     }
   }
 

@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;
 import com.babelqueue.connect.broker.servicebus.internal.SdkInternals;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.GroupedSends;
+import com.babelqueue.connect.sink.Send;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,10 +79,11 @@ final class BatchSend {
       session.done(this);
       return;
     }
+    Send newest = messages.get(messages.size() - 1).send();
     Mono.defer(() -> entity.client.sendMessages(batch))
         .retryWhen(
             Retry.fixedDelay(THROTTLED_REPEATS, THROTTLED_PAUSE)
-                .filter(ServiceBusFailures::isThrottling))
+                .filter(failure -> ServiceBusFailures.isThrottling(failure) && newest.throttled()))
         .subscribe(
             nothing -> {},
             failure -> session.run(() -> session.failed(this, failure)),

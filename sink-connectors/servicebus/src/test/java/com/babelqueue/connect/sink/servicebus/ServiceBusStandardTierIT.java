@@ -17,20 +17,18 @@ import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.harness.WorkerSettings;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sink and source in one worker, on a Standard namespace with its quota and its partitions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -141,9 +139,10 @@ class ServiceBusStandardTierIT {
     stage.rest().delete("quota-back");
   }
 
-  @Test
-  void restartsInABacklogAtTheQuotaRepeatLittleWithTheGuidesSessionSettings() throws Exception {
-    String name = "restarted";
+  /** A template's destination has no slow start, so the task begins with a burst. */
+  @ParameterizedTest
+  @CsvSource({"restarted, restarted", "burst, ${topic}"})
+  void restartsInABacklogAtTheQuotaRepeatLittle(String name, String entity) throws Exception {
     int count = 20_000;
     broker.createQueue(name, EntityOptions.standard().withSessions());
     stage.createTopic(name);
@@ -156,7 +155,8 @@ class ServiceBusStandardTierIT {
             .toList());
     Map<String, String> sink = Stage.settings(broker.sink(name, broker.address()));
     sink.put("topics", name);
-    sink.putAll(sessionSettingsOfTheGuide());
+    sink.put("servicebus.entity", entity);
+    sink.put("servicebus.session.id", "${key}");
 
     // The stage's worker commits so often that a task never commits by count.
     try (ConnectWorker worker =
@@ -178,15 +178,6 @@ class ServiceBusStandardTierIT {
     System.out.printf("[quota] %d duplicates after three restarts%n", duplicates);
     // Normally there is none, but a busy machine can exceed a stop's wait for confirmations.
     assertThat(duplicates).isBetween(0L, count / 20L);
-  }
-
-  private static Map<String, String> sessionSettingsOfTheGuide() throws IOException {
-    Path guide = Path.of(System.getProperty("babelqueue.root"), "docs/brokers/servicebus.md");
-    return Files.readAllLines(guide).stream()
-        .dropWhile(line -> !line.startsWith("servicebus.session.id="))
-        .takeWhile(line -> !line.startsWith("```"))
-        .map(line -> line.split("=", 2))
-        .collect(Collectors.toMap(setting -> setting[0], setting -> setting[1]));
   }
 
   /** Validation would open connections of its own. */

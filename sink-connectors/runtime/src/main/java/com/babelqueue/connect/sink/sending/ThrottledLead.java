@@ -1,0 +1,52 @@
+package com.babelqueue.connect.sink.sending;
+
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.sink.SinkConfig;
+import java.time.Duration;
+
+/**
+ * Limits how far a task sends beyond its oldest message in flight while the broker throttles it. A
+ * throttled broker confirms groups out of order, and a stop waits only briefly. The next task then
+ * repeats everything after the oldest unconfirmed message (SINK-5). Owned by the task thread.
+ */
+final class ThrottledLead {
+  /**
+   * The lead of all tasks together, in messages. Service Bus' Standard tier takes that many in half
+   * a second.
+   */
+  private static final int SHARED_LEAD = 500;
+
+  private static final int MIN_LEAD = 50;
+
+  /** How many times its lead a throttled task gets confirmed while a stop waits. */
+  private static final int LEADS_PER_STOP = 4;
+
+  /** How long the limit applies after the last throttled send, in ns. */
+  private static final long DURATION = Duration.ofSeconds(10).toNanos();
+
+  private final long lead;
+  private boolean active;
+  private long throttledAt;
+
+  ThrottledLead(SinkConfig config) {
+    long tasks = ConnectorSettings.of(config).number(Keys.TASKS_MAX, 1).orElse(1);
+    this.lead = Math.max(MIN_LEAD, SHARED_LEAD / Math.max(1, tasks));
+  }
+
+  void throttled(long now) {
+    active = true;
+    throttledAt = now;
+  }
+
+  /** Returns how many messages may be sent, counted from the oldest one in flight. */
+  long limit(long now) {
+    active &= now - throttledAt < DURATION;
+    return active ? lead : Long.MAX_VALUE;
+  }
+
+  /** Whether a stop could not wait for this many messages if the broker began to throttle. */
+  boolean isFarAhead(int inFlight) {
+    return inFlight > LEADS_PER_STOP * lead;
+  }
+}
