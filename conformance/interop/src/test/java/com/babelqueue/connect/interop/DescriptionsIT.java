@@ -108,8 +108,9 @@ class DescriptionsIT {
               """
           Reads and removes
            shop-eu 120 waiting, no consumer
-           shop-eu_error skipped: taken for a dead-letter queue""")
+          """)
           .contains(
+              " shop-eu_error skipped: taken for a dead-letter queue",
               " shop-log skipped: it is a stream, which needs rabbitmq.stream.offset\n",
               " shop-us skipped: it gets the dead letters of waiting;");
       assertThat(site.describe(site.init("sink", rabbit, "shop-eu", "orders")))

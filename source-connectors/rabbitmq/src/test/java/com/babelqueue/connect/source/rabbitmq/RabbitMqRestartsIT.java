@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.harness.TopicReader;
@@ -16,15 +17,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.header.Headers;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts of a failed task empty no default quorum queue (SOURCE-14). */
 @SystemTest
 class RabbitMqRestartsIT {
   private static final int MESSAGES = 51;
+  private static final int TOPIC_LIMIT = 50_000;
 
   @AutoClose private static ConnectFixture<RabbitMqTestBroker> fixture;
 
@@ -43,26 +47,49 @@ class RabbitMqRestartsIT {
     List<String> sent = new ArrayList<>();
     IntStream.range(failing, MESSAGES).forEach(i -> sent.add("{\"n\":" + i + "}"));
     sent.addAll(ahead, bad);
-    fixture.broker().createQueue(name);
-    fixture.broker().send(name, sent);
-    fixture.kafka().createTopic(name, 1, Map.of());
-    fixture.kafka().createTopic(name + ".dlq", 1, Map.of());
-    Map<String, String> settings = ConnectFixture.sourceSettings(fixture.broker(), name, name);
-    settings.put("message.format", "raw");
+    Map<String, String> settings = prepare(name, sent, exactlyOnce);
     settings.put("transforms", "parse");
     settings.put("transforms.parse.type", "com.babelqueue.connect.transforms.ParseJson");
     settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
     settings.put("value.converter.schemas.enable", "false");
-    if (exactlyOnce.equals("required")) {
-      settings.put("exactly.once.support", exactlyOnce);
-      settings.put("transaction.boundary", "connector");
-      settings.put("identical.messages", "may-lose");
-    }
 
     restartUntilEmpty(name, settings);
 
     assertThat(values(name)).hasSize(MESSAGES - failing);
     assertThat(values(name + ".dlq")).hasSize(failing);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"requested", "required"})
+  void aMessageAboveTheTopicsLimitBecomesADeadLetter(String exactlyOnce) throws Exception {
+    String name = exactlyOnce + "-large";
+    List<String> sent = new ArrayList<>(List.of("x".repeat(2 * TOPIC_LIMIT)));
+    sent.addAll(ReceiverFixture.numbers(2, MESSAGES));
+
+    restartUntilEmpty(name, prepare(name, sent, exactlyOnce));
+
+    assertThat(values(name)).containsAll(sent.subList(1, MESSAGES));
+    assertThat(values(name + ".dlq")).containsExactly(sent.get(0));
+    Headers headers = fixture.records(name + ".dlq", 1).get(0).headers();
+    assertThat(new String(headers.lastHeader(DeadLetterHeaders.DETAIL).value(), UTF_8))
+        .contains("rabbitmq.delivery.limit.by.policy");
+  }
+
+  /** Fills a queue, creates its topics and returns its source's settings. */
+  private static Map<String, String> prepare(String name, List<String> sent, String exactlyOnce)
+      throws Exception {
+    fixture.broker().createQueue(name);
+    fixture.broker().send(name, sent);
+    fixture.kafka().createTopic(name, 1, Map.of("max.message.bytes", "" + TOPIC_LIMIT));
+    fixture.kafka().createTopic(name + ".dlq", 1, Map.of());
+    Map<String, String> settings =
+        ConnectFixture.sourceSettings(fixture.broker(), name, name, "message.format", "raw");
+    if (exactlyOnce.equals("required")) {
+      settings.put("exactly.once.support", exactlyOnce);
+      settings.put("transaction.boundary", "connector");
+      settings.put("identical.messages", "may-lose");
+    }
+    return settings;
   }
 
   private static void restartUntilEmpty(String name, Map<String, String> settings) {
