@@ -1,27 +1,36 @@
 package com.babelqueue.connect.broker.servicebus;
 
 import com.azure.messaging.servicebus.administration.ServiceBusAdministrationAsyncClient;
-import com.azure.messaging.servicebus.administration.models.QueueProperties;
-import com.azure.messaging.servicebus.administration.models.SubscriptionProperties;
 import com.babelqueue.connect.logging.EscapingLogger;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Caches each entity's maximum delivery count, after which Service Bus dead-letters a message. The
- * entity's first message starts a background lookup, which needs the Manage permission. Until the
- * lookup succeeds, Service Bus's default is assumed. Thread-safe.
+ * Caches each entity's maximum delivery count, after which Service Bus dead-letters a message, and
+ * its default time to live. The entity's first message starts a background lookup, which needs the
+ * Manage permission. Until the lookup succeeds, Service Bus's defaults are assumed. Thread-safe.
  */
 public final class DeliveryLimits {
-  private static final int DEFAULT = 10;
+  private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
+
+  private static final Limits DEFAULT = new Limits(10, FOREVER);
+
+  /** How long after its start a caller may wait for a lookup. */
+  private static final long MAX_WAIT_SECONDS = 10;
 
   private static final EscapingLogger LOG = EscapingLogger.of(DeliveryLimits.class);
 
   private final ServiceBusSettings settings;
-  private final Map<EntityPath, Integer> limits = new ConcurrentHashMap<>();
+  private final Map<EntityPath, Limits> limits = new ConcurrentHashMap<>();
+
+  /** For each entity, completes normally once its lookup has ended or is overdue. */
+  private final Map<EntityPath, CompletableFuture<?>> waits = new ConcurrentHashMap<>();
 
   /**
    * The chain of lookups, which run one at a time and end at the first failure. Guarded by this.
@@ -40,41 +49,76 @@ public final class DeliveryLimits {
     if (entity.deadLetters()) {
       return 0;
     }
-    Integer known = limits.putIfAbsent(entity, DEFAULT);
-    if (known == null && settings.hasManagement()) {
-      lookUp(entity);
-    }
-    return known == null ? DEFAULT : known;
+    CompletableFuture<?> unused = waits.computeIfAbsent(entity, this::lookUp);
+    return limits.getOrDefault(entity, DEFAULT).deliveries();
   }
 
-  private synchronized void lookUp(EntityPath entity) {
+  /**
+   * Whether a time to live is the one that the entity gives to messages without a shorter one.
+   * Waits for the lookup, since the answer also matters for the entity's first messages.
+   */
+  public boolean isDefaultTimeToLive(EntityPath entity, long millis) {
+    waits.computeIfAbsent(entity, this::lookUp).join();
+    return limits.getOrDefault(entity, DEFAULT).timeToLive().toMillis() == millis;
+  }
+
+  private synchronized CompletableFuture<?> lookUp(EntityPath entity) {
+    if (!settings.hasManagement()) {
+      return lookups;
+    }
     lookups =
         lookups.thenCompose(
             previous ->
-                Mono.defer(() -> fetchLimit(entity))
+                Mono.defer(() -> fetchLimits(entity))
                     .subscribeOn(Schedulers.boundedElastic())
                     .timeout(ServiceBusClients.longestCall(settings))
-                    .doOnNext(limit -> limits.put(entity, limit))
+                    .doOnNext(found -> limits.put(entity, found))
                     .doOnError(
                         failure ->
                             LOG.info(
                                 "The maximum delivery count of {} cannot be read ({}), so "
                                     + "{} is assumed for this entity and for all entities not "
                                     + "yet looked up. Grant the Manage permission if an entity's "
-                                    + "real maximum is lower",
+                                    + "real maximum is lower, or if it has a default time to live",
                                 entity,
                                 failure.getClass().getSimpleName(),
-                                DEFAULT))
+                                DEFAULT.deliveries()))
                     .toFuture());
+    return lookups
+        .handle((found, failure) -> true)
+        .completeOnTimeout(false, MAX_WAIT_SECONDS, TimeUnit.SECONDS);
   }
 
-  private Mono<Integer> fetchLimit(EntityPath entity) {
+  private Mono<Limits> fetchLimits(EntityPath entity) {
     ServiceBusAdministrationAsyncClient client =
         ServiceBusClients.management(settings).buildAsyncClient();
-    return entity.subscription() == null
-        ? client.getQueue(entity.name()).map(QueueProperties::getMaxDeliveryCount)
-        : client
-            .getSubscription(entity.name(), entity.subscription())
-            .map(SubscriptionProperties::getMaxDeliveryCount);
+    if (entity.subscription() == null) {
+      return client
+          .getQueue(entity.name())
+          .map(
+              queue ->
+                  new Limits(queue.getMaxDeliveryCount(), FOREVER)
+                      .atMost(queue.getDefaultMessageTimeToLive()));
+    }
+    return client
+        .getSubscription(entity.name(), entity.subscription())
+        .map(
+            own ->
+                new Limits(own.getMaxDeliveryCount(), FOREVER)
+                    .atMost(own.getDefaultMessageTimeToLive()))
+        .flatMap(
+            own ->
+                client
+                    .getTopic(entity.name())
+                    .map(topic -> own.atMost(topic.getDefaultMessageTimeToLive()))
+                    .onErrorReturn(own));
+  }
+
+  private record Limits(int deliveries, Duration timeToLive) {
+    Limits atMost(@Nullable Duration other) {
+      return other != null && other.compareTo(timeToLive) < 0
+          ? new Limits(deliveries, other)
+          : this;
+    }
   }
 }

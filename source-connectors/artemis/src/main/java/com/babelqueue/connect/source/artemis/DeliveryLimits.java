@@ -55,7 +55,9 @@ final class DeliveryLimits {
       limits.putAll(
           BrokerManagement.ask(config, management -> ask(management, queues, attachment)));
     } catch (BrokerException e) {
-      queues.forEach(queue -> limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false, true, false)));
+      queues.forEach(
+          queue ->
+              limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false, true, false, ExpiryDelay.NONE)));
       LOG.info(
           "Cannot look up max-delivery-attempts of {} through {}, so {} is assumed, and no dead-letter-address",
           named(queues),
@@ -95,7 +97,8 @@ final class DeliveryLimits {
               Stream.of("exclusive", "purgeOnNoConsumers", "autoDelete")
                   .map(described.get(i)::path)
                   .anyMatch(JsonNode::asBoolean),
-              described.get(i).path("exclusive").asBoolean()));
+              described.get(i).path("exclusive").asBoolean(),
+              ExpiryDelay.of(settings.get(i))));
     }
     return found;
   }
@@ -115,8 +118,13 @@ final class DeliveryLimits {
    *     standby consumer, or purge or delete the queue; true if the queue cannot be looked up
    * @param exclusive whether the queue is known to give all messages to one consumer
    */
-  record Limit(int attempts, boolean kept, boolean steadyConsumer, boolean exclusive) {
-    static final Limit NONE = new Limit(0, false, false, false);
+  record Limit(
+      int attempts,
+      boolean kept,
+      boolean steadyConsumer,
+      boolean exclusive,
+      ExpiryDelay expiryDelay) {
+    static final Limit NONE = new Limit(0, false, false, false, ExpiryDelay.NONE);
 
     boolean drops() {
       return attempts > 0 && !kept;

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.artemis.ArtemisHeaders;
 import com.babelqueue.connect.broker.artemis.ArtemisMetadata;
 import com.babelqueue.connect.broker.artemis.ArtemisProperties;
 import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
@@ -42,10 +43,11 @@ final class DeliveryReader {
    */
   Delivery read(String queue, Message message) {
     DeliveryLimits.Limit limit = limits.of(queue);
-    return Delivery.read(queue, message, epoch, reading -> read(message, limit.addTo(reading)));
+    return Delivery.read(
+        queue, message, epoch, reading -> read(message, limit.expiryDelay(), limit.addTo(reading)));
   }
 
-  private void read(Message message, DeliveryBuilder reading) {
+  private void read(Message message, ExpiryDelay expiryDelay, DeliveryBuilder reading) {
     List<NativeHeader> metadata = ArtemisMetadata.of(message);
     Object count = NativeHeader.valueOf(metadata, AttemptsRule.ARTEMIS_JMS.countHeader());
     boolean redelivered =
@@ -71,7 +73,11 @@ final class DeliveryReader {
     } else {
       reading.body(body.bytes());
     }
-    MessageProperties.Builder properties = ArtemisProperties.read(message, Clock.systemUTC());
+    Clock clock = Clock.systemUTC();
+    MessageProperties.Builder properties = ArtemisProperties.read(message, clock);
+    if (expiryDelay.explains(message, clock)) {
+      properties.set(MessageProperty.TTL_MS, null);
+    }
     List<NativeHeader> headers = ArtemisHeaders.read(message);
     if (body.type() != null && !tooLarge) {
       headers.add(new NativeHeader(ArtemisBody.TYPE_HEADER, body.type()));

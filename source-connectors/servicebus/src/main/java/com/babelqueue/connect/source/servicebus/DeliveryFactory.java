@@ -3,6 +3,9 @@ package com.babelqueue.connect.source.servicebus;
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageHead;
+import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.servicebus.DeliveryLimits;
 import com.babelqueue.connect.broker.servicebus.ServiceBusBinding;
 import com.babelqueue.connect.broker.servicebus.ServiceBusProperties;
 import com.babelqueue.connect.source.Delivery;
@@ -19,16 +22,17 @@ final class DeliveryFactory {
    * Creates the delivery for a received message. Its handle is valid only in the given connection
    * epoch.
    */
-  static Delivery of(Arrival arrival, long epoch, int deliveryLimit) {
+  static Delivery of(Arrival arrival, long epoch, DeliveryLimits limits) {
+    int deliveryLimit = limits.of(arrival.stream().entity());
     ServiceBusReceivedMessage message = arrival.message();
     return Delivery.read(
         arrival.stream().entity().toString(),
         new LockedMessage(message, arrival.stream()),
         epoch,
-        reading -> read(arrival, reading.deliveryLimit(deliveryLimit).keptAtLimit(true)));
+        reading -> read(arrival, limits, reading.deliveryLimit(deliveryLimit).keptAtLimit(true)));
   }
 
-  private static void read(Arrival arrival, DeliveryBuilder reading) {
+  private static void read(Arrival arrival, DeliveryLimits limits, DeliveryBuilder reading) {
     ServiceBusReceivedMessage message = arrival.message();
     int deliveryCount = ServiceBusBinding.deliveryCount(message);
     reading
@@ -47,7 +51,7 @@ final class DeliveryFactory {
     List<NativeHeader> headers = ServiceBusBinding.headers(message);
     MessageHead head = ServiceBusProperties.read(message);
     reading
-        .properties(head.properties())
+        .properties(ofProducer(head.properties(), arrival, limits))
         .typedHeaders(head.headers())
         .headers(headers)
         .metadata(ServiceBusBinding.metadata(message))
@@ -55,6 +59,20 @@ final class DeliveryFactory {
         .versionField(ServiceBusBinding.versionField(message))
         .attemptsField(deliveryCount)
         .overhead(NativeHeader.sizeOf(headers));
+  }
+
+  /**
+   * Removes a time to live that is the entity's default, or that has already run out. It would make
+   * the message expire on a queue that has no limit.
+   */
+  private static MessageProperties ofProducer(
+      MessageProperties properties, Arrival arrival, DeliveryLimits limits) {
+    Long ttl = properties.ttlMillis();
+    return ttl != null
+            && ("TTLExpiredException".equals(arrival.message().getDeadLetterReason())
+                || limits.isDefaultTimeToLive(arrival.stream().entity(), ttl))
+        ? properties.without(MessageProperty.TTL_MS::equals)
+        : properties;
   }
 
   /**

@@ -116,7 +116,7 @@ final class ServiceBusReceiver
       MessageStream stream = arrival.stream();
       locks.observe(stream.entity(), arrival.message().getLockedUntil());
       stream.countDelivered(now);
-      Delivery delivery = DeliveryFactory.of(arrival, epoch(), limits.of(stream.entity()));
+      Delivery delivery = DeliveryFactory.of(arrival, epoch(), limits);
       // The SDK also loads an oversized body, so its full size must count against the credit.
       windows.received(
           stream.link(),

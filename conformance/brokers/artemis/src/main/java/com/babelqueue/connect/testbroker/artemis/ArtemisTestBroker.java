@@ -273,6 +273,19 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
    */
   public void sendWithCore(String queue, byte type, Consumer<ActiveMQBuffer> body)
       throws Exception {
+    sendCoreMessage(queue, type, message -> body.accept(message.getBodyBuffer()));
+  }
+
+  /** Sends an empty message as a Core client does, with a time to live unless that is 0. */
+  public void sendExpiringWithCore(String queue, long ttlMillis) throws Exception {
+    sendCoreMessage(
+        queue,
+        ClientMessage.BYTES_TYPE,
+        message -> message.setExpiration(ttlMillis == 0 ? 0 : message.getTimestamp() + ttlMillis));
+  }
+
+  private void sendCoreMessage(String queue, byte type, Consumer<ClientMessage> fill)
+      throws Exception {
     try (ServerLocator locator =
             ActiveMQClient.createServerLocator("tcp://" + hostAndPort(address()));
         ClientSessionFactory factory =
@@ -280,7 +293,7 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
         ClientSession core =
             factory.createSession(server.user(), server.password(), false, true, true, false, 0)) {
       ClientMessage message = core.createMessage(type, true);
-      body.accept(message.getBodyBuffer());
+      fill.accept(message);
       core.createProducer(queue).send(message);
     }
   }

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.emulator.servicebus;
 
+import java.util.Objects;
+
 /**
  * Writes the management API's responses with the elements of Azure's, in their order, as of API
  * version 2021-05. What the emulator does not model has a constant value. Stateless.
@@ -28,7 +30,7 @@ final class AtomDocuments {
         element("MaxSizeInMegabytes", 1024),
         element("RequiresDuplicateDetection", options.duplicateDetection()),
         element("RequiresSession", options.sessions()),
-        element("DefaultMessageTimeToLive", FOREVER),
+        element("DefaultMessageTimeToLive", Objects.toString(options.timeToLive(), FOREVER)),
         element("DeadLetteringOnMessageExpiration", false),
         element("DuplicateDetectionHistoryTimeWindow", "PT10M"),
         element("MaxDeliveryCount", options.maxDeliveryCount()),
@@ -81,7 +83,7 @@ final class AtomDocuments {
         "Subscription",
         element("LockDuration", options.lockDuration()),
         element("RequiresSession", options.sessions()),
-        element("DefaultMessageTimeToLive", FOREVER),
+        element("DefaultMessageTimeToLive", Objects.toString(options.timeToLive(), FOREVER)),
         element("DeadLetteringOnMessageExpiration", false),
         element("DeadLetteringOnFilterEvaluationExceptions", true),
         element("MessageCount", active(subscription) + subscription.deadLetterCount()),

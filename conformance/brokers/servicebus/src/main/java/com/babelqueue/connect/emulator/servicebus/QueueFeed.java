@@ -88,7 +88,8 @@ final class QueueFeed implements AutoCloseable {
               Boolean.parseBoolean(element(request, "RequiresSession")),
               EntityOptions.standard().maxMessageBytes(),
               Boolean.parseBoolean(element(request, "RequiresDuplicateDetection")),
-              Boolean.parseBoolean(element(request, "EnablePartitioning"))));
+              Boolean.parseBoolean(element(request, "EnablePartitioning")),
+              null));
     } else if (call.getRequestMethod().equals("DELETE")) {
       namespace.deleteQueue(name);
     }
