@@ -83,6 +83,9 @@ final class MessageReader {
         SqsBinding.TRACE.addTo(
             packed.isPresent() ? packed.get().headers() : SqsBinding.typedHeaders(message),
             writesMetadata ? null : SqsBinding.trace(received));
+    if (notification.isPresent()) {
+      typed = notification.get().withExtras(typed);
+    }
     List<NativeHeader> headers = SqsBinding.withoutTypes(typed);
     reading
         .headers(headers)

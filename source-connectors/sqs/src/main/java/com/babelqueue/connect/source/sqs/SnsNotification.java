@@ -1,17 +1,22 @@
 package com.babelqueue.connect.source.sqs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toCollection;
 
 import com.babelqueue.connect.broker.ExactText;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.envelope.JsonMembers;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.sqs.model.Message;
@@ -23,8 +28,9 @@ import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
  *
  * @param message the message as it was published, with the receipt and metadata of SQS
  * @param metadata SNS's metadata, under names that begin with {@code sns.}
+ * @param extras the members that SNS does not write, such as those that a forwarder added
  */
-record SnsNotification(Message message, List<NativeHeader> metadata) {
+record SnsNotification(Message message, List<NativeHeader> metadata, List<NativeHeader> extras) {
   /** The only metadata header whose value the publisher chooses. */
   static final String SUBJECT = "sns.subject";
 
@@ -42,6 +48,14 @@ record SnsNotification(Message message, List<NativeHeader> metadata) {
               SUBJECT,
               "Timestamp",
               "sns.timestamp"));
+
+  /**
+   * Matches the members that SNS writes. Its events for Lambda spell {@code URL} as {@code Url}.
+   */
+  private static final Pattern OWN_MEMBERS =
+      Pattern.compile(
+          "Type|MessageId|SequenceNumber|TopicArn|Subject|Message|MessageAttributes|Timestamp"
+              + "|Signature|SignatureVersion|(SigningCert|Unsubscribe)(URL|Url)");
 
   /** Unwraps a message; empty if it is not a notification. */
   static Optional<SnsNotification> in(Message received) {
@@ -83,7 +97,46 @@ record SnsNotification(Message message, List<NativeHeader> metadata) {
             .body(text(notification, "Message"))
             .messageAttributes(attributes)
             .build(),
-        metadata);
+        metadata,
+        extras(notification));
+  }
+
+  /** Returns strings as their text, and what text cannot hold as its JSON. */
+  private static List<NativeHeader> extras(JsonMembers notification) {
+    List<NativeHeader> extras = new ArrayList<>();
+    for (String name : notification.names()) {
+      if (!OWN_MEMBERS.matcher(name).matches()) {
+        String text = notification.text(name);
+        extras.add(
+            new NativeHeader(
+                name,
+                text != null && ExactText.isWellFormed(text)
+                    ? text
+                    : new String(Objects.requireNonNull(notification.bytes(name)), UTF_8)));
+      }
+    }
+    return extras;
+  }
+
+  /**
+   * Returns the message's headers and the {@link #extras}. A member whose name is taken gets the
+   * prefix {@code sns.}, so that it hides no attribute.
+   */
+  List<NativeHeader> withExtras(List<NativeHeader> headers) {
+    if (extras.isEmpty()) {
+      return headers;
+    }
+    List<NativeHeader> all = new ArrayList<>(headers);
+    Set<String> taken =
+        headers.stream().map(NativeHeader::name).collect(toCollection(HashSet::new));
+    for (NativeHeader extra : extras) {
+      String name = extra.name();
+      while (!taken.add(name)) {
+        name = "sns." + name;
+      }
+      all.add(new NativeHeader(name, extra.value()));
+    }
+    return all;
   }
 
   private static MessageAttributeValue attribute(@Nullable JsonMembers published) {
