@@ -2,6 +2,7 @@ package com.babelqueue.connect.transforms;
 
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.PutAsideHeaders;
+import com.babelqueue.connect.envelope.RecentTime;
 import com.babelqueue.connect.logging.PrintableText;
 import java.time.Clock;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -12,12 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates copies of a record with the parts that a transform changes. Stateless. */
 final class ChangedRecord {
-  /**
-   * How far in the future a timestamp may be: Kafka 4's default limit of one hour, minus a minute
-   * for clock skew.
-   */
-  private static final long MAX_AHEAD_MILLIS = 3_540_000;
-
   private ChangedRecord() {}
 
   /**
@@ -28,7 +23,9 @@ final class ChangedRecord {
    *     future. Kafka would refuse such a record, and a source task would fail at every restart.
    */
   static Long timestamp(ConnectRecord<?> record, long millis, Clock clock) {
-    return millis - clock.millis() > MAX_AHEAD_MILLIS ? record.timestamp() : (Long) millis;
+    return millis - clock.millis() > RecentTime.MAX_AHEAD_MILLIS
+        ? record.timestamp()
+        : (Long) millis;
   }
 
   static <R extends ConnectRecord<R>> R value(

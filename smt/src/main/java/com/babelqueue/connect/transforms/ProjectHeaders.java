@@ -6,13 +6,17 @@ import com.babelqueue.connect.envelope.AttemptsRule;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.HeaderText;
+import com.babelqueue.connect.envelope.RecentTime;
 import com.babelqueue.connect.envelope.RecordBody;
+import com.babelqueue.connect.envelope.RecordStamps;
 import java.time.Clock;
 import java.util.Locale;
+import java.util.Objects;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.header.Headers;
+import org.apache.kafka.connect.source.SourceRecord;
 
 /**
  * Writes the contract's six Kafka headers from the envelope in the value, and makes {@code
@@ -32,6 +36,7 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
       EnumSetting.of(RecordTimestamp.class, choice -> choice.name().toLowerCase(Locale.ROOT));
 
   private enum RecordTimestamp {
+    AUTO,
     CREATED_AT,
     KEEP
   }
@@ -42,12 +47,13 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
   }
 
   private static final Setting<String> TIMESTAMP =
-      Setting.text("timestamp", "created_at", TIMESTAMP_SETTING)
+      Setting.text("timestamp", "auto", TIMESTAMP_SETTING)
           .medium(
               "The record's timestamp. created_at uses the envelope's meta.created_at, if"
                   + " present. A time over 59 minutes in the future is ignored, since Kafka 4 by"
-                  + " default refuses timestamps over an hour ahead. keep leaves the timestamp"
-                  + " unchanged.");
+                  + " default refuses timestamps over an hour ahead. auto does the same in a sink."
+                  + " In a source, it puts a time that is not within an hour of now into the header"
+                  + " mq_timestamp instead. keep leaves the timestamp unchanged.");
 
   private static final Setting<AttemptsFrom> ATTEMPTS =
       Setting.oneOf("attempts", AttemptsFrom.BODY)
@@ -58,14 +64,16 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
   public static final ConfigDef CONFIG_DEF = Setting.define(baseConfig(), TIMESTAMP, ATTEMPTS);
 
   private final Clock clock;
-  private RecordTimestamp timestamp = RecordTimestamp.CREATED_AT;
+  private final RecordStamps stamps = new RecordStamps(RecentTime.MAX_AHEAD_MILLIS);
+  private RecordTimestamp timestamp = RecordTimestamp.AUTO;
   private AttemptsRule attemptsRule = AttemptsRule.NONE;
 
   public ProjectHeaders() {
     this(Clock.systemUTC());
   }
 
-  ProjectHeaders(Clock clock) {
+  /** Creates a transform that takes the current time from this clock. */
+  public ProjectHeaders(Clock clock) {
     this.clock = clock;
   }
 
@@ -85,12 +93,20 @@ public final class ProjectHeaders<R extends ConnectRecord<R>> extends EnvelopeTr
     ContractHeaders.PROJECTED.forEach(headers::remove);
     ContractHeaders.project(
         envelope, attempts, (name, text) -> headerType().add(headers, name, text));
-    boolean stamp = timestamp == RecordTimestamp.CREATED_AT && envelope.createdAt() >= 0;
-    return copy(
-        record,
-        record.value(),
-        stamp ? ChangedRecord.timestamp(record, envelope.createdAt(), clock) : record.timestamp(),
-        headers);
+    long created = envelope.createdAt();
+    if (timestamp == RecordTimestamp.KEEP || created < 0) {
+      return copy(record, record.value(), record.timestamp(), headers);
+    }
+    if (timestamp == RecordTimestamp.CREATED_AT
+        || !(record instanceof SourceRecord)
+        || stamps.next(created, clock.millis()) == created) {
+      return copy(record, record.value(), ChangedRecord.timestamp(record, created, clock), headers);
+    }
+    if (!Objects.equals(record.timestamp(), created)
+        && headers.lastWithName(RecordStamps.HEADER) == null) {
+      headerType().add(headers, RecordStamps.HEADER, RecordStamps.text(created));
+    }
+    return copy(record, record.value(), record.timestamp(), headers);
   }
 
   @Override

@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Collections;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Headers;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,5 +138,41 @@ class ProjectHeadersTest extends EnvelopeTransformContract {
       assertThat(transform.apply(sink(ValueKind.TEXT, body, headers())).timestamp())
           .isEqualTo(ahead > 3_540_000 ? 7L : createdAt);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"auto,7,1", "created_at,1749132727000,0"})
+  void keepsASourceRecordsTimestampInsteadOfAnOldTime(String setting, long expected, int added) {
+    ProjectHeaders<SourceRecord> transform = at(1749132727000L + 3_600_001, setting);
+
+    SourceRecord record = transform.apply(transform.apply(source(1749132727000L)));
+
+    assertThat(record.timestamp()).isEqualTo(expected);
+    assertThat(values(record, "mq_timestamp"))
+        .isEqualTo(Collections.nCopies(added, "2025-06-05T14:12:07Z"));
+  }
+
+  @Test
+  void stampsASourceRecordWithARecentTimeButNeverJumpsBack() {
+    long now = 1749132727000L;
+    ProjectHeaders<SourceRecord> transform = at(now, "auto");
+
+    assertThat(transform.apply(source(now - 9)).timestamp()).isEqualTo(now - 9);
+    assertThat(transform.apply(source(now - 3_600_001)).timestamp()).isEqualTo(7L);
+    assertThat(transform.apply(source(now - 3_599_000)).timestamp()).isEqualTo(7L);
+    assertThat(transform.apply(source(now + 1)).timestamp()).isEqualTo(now + 1);
+  }
+
+  private static ProjectHeaders<SourceRecord> at(long now, String timestamp) {
+    ProjectHeaders<SourceRecord> transform =
+        new ProjectHeaders<>(Clock.fixed(Instant.ofEpochMilli(now), ZoneOffset.UTC));
+    transform.configure(timestamp.equals("auto") ? Map.of() : Map.of("timestamp", timestamp));
+    return transform;
+  }
+
+  private static SourceRecord source(long createdAt) {
+    String body = (String) ValueKind.TEXT.envelope(0, 1);
+    String value = body.replace("1749132727000", Long.toString(createdAt));
+    return new SourceRecord(null, null, "t", null, null, null, Schema.STRING_SCHEMA, value, 7L);
   }
 }

@@ -84,7 +84,7 @@ final class TopicSamples {
     }
     if (connector.isSource()) {
       unknown.accept(
-          "A dead letter has the broker's metadata, such as a routing key, only if that metadata chose the topic or key, or the source had headers.metadata=true.");
+          "A dead letter has the broker's metadata, apart from its exchange, routing key or SNS topic, only if that metadata chose the topic or key, or the source had headers.metadata=true.");
     }
     List<Sample> samples = lines.stream().map(line -> SampleFile.sample(line, defaults)).toList();
     if (file != null) {

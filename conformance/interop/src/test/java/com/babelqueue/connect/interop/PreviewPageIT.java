@@ -84,7 +84,9 @@ class PreviewPageIT {
             .path("results");
 
     assertThat(results.at("/0/records/0/value").asText()).isEqualTo(Envelopes.of(1));
-    assertThat(results.at("/1/reason").asText()).isEqualTo("timestamp_out_of_range");
+    assertThat(results.at("/0/records/0").toString()).doesNotContain("mq_timestamp");
+    assertThat(results.at("/1/records/0").toString()).contains("mq_timestamp");
+    assertThat(results.at("/1/records/0/timestamp").asText()).isEqualTo("2000-01-01T00:00:00Z");
   }
 
   @ParameterizedTest
@@ -92,9 +94,9 @@ class PreviewPageIT {
       delimiter = '|',
       textBlock =
           """
-          ${header.rabbitmq.routing.key} | order.* | {}                             | --key order.created                              | 1 | dropped
+          ${header.rabbitmq.routing.key} | order.* | {}                             | --key order.created                              | 0 | written
           ${header.rabbitmq.routing.key} | order.* | {}                             | --key order.created --set headers.metadata=true  | 0 | written
-          ${header.rabbitmq.routing.key} | order.* | {}                             | --header rabbitmq.routing.key=order.created      | 1 | dropped
+          ${header.rabbitmq.routing.key} | order.* | {}                             | --key order.created --set headers.include=region | 1 | dropped
           ${header.region}               | eu      | {}                             | --header region=eu --set headers.exclude=region  | 1 | dropped
           ${body.status}                 | paid    | {"order":{"status":"paid"}}    | --set predicates.unwanted.missing=               | 0 | dropped
           ${body.status}                 | paid    | {"order":{"status":"paid"}}    | --set predicates.unwanted.missing=fail           | 0 | failed

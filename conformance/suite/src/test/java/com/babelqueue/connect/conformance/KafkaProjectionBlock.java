@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.transforms.ProjectHeaders;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.connect.header.Header;
@@ -19,8 +22,11 @@ final class KafkaProjectionBlock {
     c.fields().object("headers").properties().stream()
         .forEach(header -> expected.put(header.getKey(), header.getValue().textValue()));
 
+    long createdAt = Suite.parse(body).at("/meta/created_at").longValue();
+    Clock atCreation = Clock.fixed(Instant.ofEpochMilli(createdAt), ZoneOffset.UTC);
+
     for (String type : new String[] {"string", "bytes"}) {
-      try (ProjectHeaders<SourceRecord> projection = new ProjectHeaders<>()) {
+      try (ProjectHeaders<SourceRecord> projection = new ProjectHeaders<>(atCreation)) {
         projection.configure(Map.of("header.type", type));
         SourceRecord projected = projection.apply(Records.of(body));
 
@@ -34,8 +40,7 @@ final class KafkaProjectionBlock {
           assertThat(HeaderText.of(header.value())).isEqualTo(expected.get(header.key()));
         }
         assertThat(projected.value()).as("the value is left alone").isSameAs(body);
-        assertThat(projected.timestamp())
-            .isEqualTo(Suite.parse(body).at("/meta/created_at").longValue());
+        assertThat(projected.timestamp()).isEqualTo(createdAt);
       }
     }
   }

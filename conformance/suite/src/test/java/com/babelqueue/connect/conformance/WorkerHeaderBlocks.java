@@ -47,8 +47,9 @@ final class WorkerHeaderBlocks {
   }
 
   private void projection(Case c) throws IOException {
+    // A worker's clock cannot be set to the fixture's time.
     List<Map<String, String>> chain =
-        List.of(transform("ProjectHeaders", "header.type", form.type()));
+        List.of(transform("ProjectHeaders", "header.type", form.type(), "timestamp", "created_at"));
     ConsumerRecord<byte[], byte[]> record =
         worker.record(suite, c, form, chain, WorkerHeaderBlocks::plain);
 

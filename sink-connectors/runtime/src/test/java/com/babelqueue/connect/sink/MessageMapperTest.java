@@ -286,6 +286,8 @@ class MessageMapperTest {
         "servicebus.delivery.count",
         "sqs.sent.timestamp",
         "sns.topic.arn",
+        "rabbitmq.exchange",
+        "rabbitmq.routing.key",
         "rabbitmq.redelivered",
         "redis.stream.id",
         "pulsar.redelivery.count",
@@ -302,6 +304,21 @@ class MessageMapperTest {
     assertThat(message(map(record, "headers.include", "*," + name)).headers())
         .hasSize(2)
         .contains(new NativeHeader(name, "3"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"babelqueue", "auto"})
+  void aCopyOfCreatedAtIsNotSentBesideItsEnvelope(String format) {
+    SinkRecord record = withHeaders("mq_timestamp", bytes("2025-06-05T14:12:07Z"));
+
+    assertThat(message(map(record, "message.format", format)).headers()).isEmpty();
+  }
+
+  @Test
+  void anotherTimeIsSentLikeAnyHeader() {
+    SinkRecord record = withHeaders("mq_timestamp", bytes("2020-01-01T00:00:00Z"));
+
+    assertThat(message(map(record, "message.format", "babelqueue")).headers()).hasSize(1);
   }
 
   @Test

@@ -16,6 +16,7 @@ import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.TopicTemplate;
+import com.babelqueue.connect.envelope.RecentTime;
 import com.babelqueue.connect.source.mapping.HeaderFormat;
 import com.babelqueue.connect.source.mapping.KeySource;
 import com.babelqueue.connect.source.settings.ExactlyOnceSettings;
@@ -119,14 +120,14 @@ public abstract class SourceConfig extends BridgeConfig {
                   + " 0 for never. See docs/monitoring.md.");
 
   public static final Setting<String> TIMESTAMP =
-      Setting.text("kafka.timestamp", "created_at", TIMESTAMPS)
+      Setting.text("kafka.timestamp", "auto", TIMESTAMPS)
           .low(
               "Record timestamp",
-              "Where the record timestamp comes from. created_at uses an envelope's "
-                  + "meta.created_at, or else the current time. message does the same, but "
-                  + "prefers the producer's or broker's timestamp to the current time. received "
-                  + "always uses the current time, which suits backlogs older than the topic's "
-                  + "retention.");
+              "Where the record timestamp comes from. auto uses an envelope's "
+                  + "meta.created_at if it is within an hour of now, and otherwise the current time. "
+                  + "created_at uses it however old it is, so retention may delete the record at once. "
+                  + "message is like created_at, and gives other messages their producer's or broker's "
+                  + "timestamp. received always uses the current time.");
 
   public static final Setting<Boolean> TOPIC_SANITIZE =
       Setting.flag(Keys.TOPIC_SANITIZE, false)
@@ -136,18 +137,14 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "so queue Shop:Placed goes to topic Shop_Placed. kafka.topic.allowed and "
                   + "kafka.topic.denied apply to the result.");
 
-  /**
-   * The limit on future timestamps. By default a Kafka 4 topic refuses timestamps over an hour
-   * ahead, and the brokers' clocks may be behind this machine's.
-   */
   public static final Setting<Long> TIMESTAMP_MAX_AHEAD =
-      Setting.number("kafka.timestamp.max.ahead.ms", 3_540_000, Range.atLeast(0))
+      Setting.number("kafka.timestamp.max.ahead.ms", RecentTime.MAX_AHEAD_MILLIS, Range.atLeast(0))
           .low(
               "Timestamp limit",
               "How far in the future, in ms, a record timestamp may be. Keep it below the "
-                  + "topic's message.timestamp.after.max.ms. An envelope whose meta.created_at "
-                  + "exceeds the limit is handled according to poison.policy. A producer's or "
-                  + "broker's timestamp that exceeds the limit is replaced by the current time.");
+                  + "topic's message.timestamp.after.max.ms. A later time is replaced by the current time. "
+                  + "With kafka.timestamp=created_at or message, an envelope with a later meta.created_at "
+                  + "is instead handled according to poison.policy.");
 
   /** The record size limit. Its default is that of the producer's {@code max.request.size}. */
   public static final Setting<Integer> MAX_RECORD_BYTES =
@@ -264,7 +261,8 @@ public abstract class SourceConfig extends BridgeConfig {
           .low(
               "Metadata headers",
               "Whether the broker's own metadata (message id, sent time, group, exchange, sequence"
-                  + " number) is added as record headers, prefixed with the broker's name.");
+                  + " number) is added as record headers, prefixed with the broker's name. The SNS topic, and a named"
+                  + " RabbitMQ exchange with its routing key, are added even without it, subject to headers.include.");
 
   static final Setting<HeaderFormat> HEADERS_FORMAT =
       Setting.oneOf(Keys.HEADERS_FORMAT, HeaderFormat.AUTO)
@@ -571,6 +569,7 @@ public abstract class SourceConfig extends BridgeConfig {
   }
 
   public enum TimestampSource {
+    AUTO,
     CREATED_AT,
     RECEIVED,
     MESSAGE

@@ -44,7 +44,23 @@ public final class MetadataHeaders {
           .flatMap(names -> names)
           .collect(Collectors.toUnmodifiableSet());
 
+  private static final String EXCHANGE = "rabbitmq.exchange";
+
+  /**
+   * The metadata that says by which route a message reached its queue. Sources add it even without
+   * {@code headers.metadata}, since nothing else may tell two messages apart.
+   */
+  public static final Set<String> ROUTE = Set.of(EXCHANGE, "rabbitmq.routing.key", "sns.topic.arn");
+
   private MetadataHeaders() {}
+
+  /**
+   * Whether an entry of a message's metadata is part of its {@link #ROUTE}. RabbitMQ's default
+   * exchange is no route, since its routing key is just the queue's name.
+   */
+  public static boolean isOfRoute(String name, List<NativeHeader> metadata) {
+    return ROUTE.contains(name) && !"".equals(NativeHeader.valueOf(metadata, EXCHANGE));
+  }
 
   /** Adds an entry to a message's metadata, unless the message has no value for it. */
   public static void add(List<NativeHeader> metadata, String name, @Nullable Object value) {

@@ -119,15 +119,20 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
             "sqs.unwrap.sns",
             name,
             "only an unwrapped notification has",
-            "set sqs.unwrap.sns=true and headers.metadata=true");
+            MetadataHeaders.ROUTE.contains(origin)
+                ? "set sqs.unwrap.sns=true"
+                : "set sqs.unwrap.sns=true and headers.metadata=true");
       }
-      return settings.is(Keys.HEADERS_METADATA, "true")
-          ? Optional.empty()
-          : absent(
-              Keys.HEADERS_METADATA,
-              name,
-              "records have only with the broker's metadata",
-              "set headers.metadata=true");
+      if (settings.is(Keys.HEADERS_METADATA, "true")) {
+        return Optional.empty();
+      }
+      if (!MetadataHeaders.ROUTE.contains(origin)) {
+        return absent(
+            Keys.HEADERS_METADATA,
+            name,
+            "records have only with the broker's metadata",
+            "set headers.metadata=true");
+      }
     }
     String format = MessageFormat.SETTING.key();
     if (MessageProperty.withHeader(origin) != null && settings.is(format, "babelqueue")) {

@@ -21,10 +21,10 @@ class FilterRulesTest {
       delimiter = '|',
       textBlock =
           """
-      p.content=${header.rabbitmq.routing.key} | headers.metadata
-      p.content=${header.rabbitmq.routing.key} p.missing=fail | headers.metadata
-      p.content=${header.rabbitmq.routing.key} p.missing=match p.invert=false | headers.metadata
-      p.content=${body.a}/${header.rabbitmq.exchange} p.values=* | headers.metadata
+      p.content=${header.rabbitmq.user.id} | headers.metadata
+      p.content=${header.rabbitmq.user.id} p.missing=fail | headers.metadata
+      p.content=${header.rabbitmq.user.id} p.missing=match p.invert=false | headers.metadata
+      p.content=${body.a}/${header.rabbitmq.user.id} p.values=* | headers.metadata
       p.content=${header.sns.subject} connector.class=SqsSource | headers.metadata
       p.content=${header.sns.subject} connector.class=SqsSource headers.metadata=true sqs.unwrap.sns=false | sqs.unwrap.sns
       p.content=${header.servicebus.subject} connector.class=ServiceBusSource | headers.metadata
@@ -34,6 +34,8 @@ class FilterRulesTest {
       p.content=${header.rabbitmq.exchange} headers.metadata=true headers.exclude=rabbitmq.* | headers.exclude
       headers.exclude=x,reg* | headers.exclude
       headers.include=tenant | headers.include
+      p.content=${header.rabbitmq.routing.key} headers.include=tenant | headers.include
+      p.content=${header.sns.topic.arn} connector.class=SqsSource sqs.unwrap.sns=false | sqs.unwrap.sns
       headers.rename=region=zone | headers.rename
       headers.rename=zone=region headers.exclude=zone,region | headers.exclude
       p.content=${property.priority} headers.exclude=mq_* | headers.exclude
@@ -45,7 +47,7 @@ class FilterRulesTest {
       p.content=x${header.region} p.values=e*,us | predicates.p.values
       p.values=* p.invert=false p.missing=match | predicates.p.values
       f.predicate= predicates=p | transforms.f.predicate
-      p.type=~HasHeaderKey p.name=rabbitmq.exchange f.negate=true | headers.metadata
+      p.type=~HasHeaderKey p.name=rabbitmq.user.id f.negate=true | headers.metadata
       p.type=~TopicNameMatches p.pattern=order f.negate=true connector.class=RedisSink topics=orders | predicates.p.pattern
       """)
   void refusesAFilterThatPassesNothing(String changes, String setting) {
@@ -63,8 +65,8 @@ class FilterRulesTest {
       delimiter = '|',
       textBlock =
           """
-      p.content=${header.rabbitmq.routing.key} p.invert=false | headers.metadata | no
-      p.content=${header.rabbitmq.routing.key} p.missing=match | headers.metadata | no
+      p.content=${header.rabbitmq.user.id} p.invert=false | headers.metadata | no
+      p.content=${header.rabbitmq.user.id} p.missing=match | headers.metadata | no
       p.content=${key} p.invert=false | kafka.key | no
       p.content=x${header.region} p.invert=false | predicates.p.values | no
       p.values=* p.missing=match | predicates.p.values | no
@@ -99,6 +101,8 @@ class FilterRulesTest {
   @ValueSource(
       strings = {
         "p.missing=fail",
+        "p.content=${header.rabbitmq.routing.key}",
+        "p.content=${header.sns.topic.arn} connector.class=SqsSource",
         "p.content=${header.rabbitmq.routing.key} headers.metadata=true headers.include=tenant",
         "p.content=${header.rabbitmq.routing.key} headers.metadata=${env:METADATA}",
         "p.content=${header.rabbitmq.routing.key} connector.class=SqsSource",

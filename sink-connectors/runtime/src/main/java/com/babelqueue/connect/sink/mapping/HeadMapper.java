@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.config.NameTemplate;
+import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.List;
@@ -57,6 +58,7 @@ final class HeadMapper {
       OutboundMessage.Builder message,
       SinkRecord record,
       byte[] body,
+      @Nullable Envelope envelope,
       boolean raw,
       UnaryOperator<String> variables,
       Consumer<NameTemplate> noGroup) {
@@ -69,7 +71,7 @@ final class HeadMapper {
       own =
           typed
               ? headers.typed(record, raw)
-              : new MessageHead(MessageProperties.NONE, headers.of(record));
+              : new MessageHead(MessageProperties.NONE, headers.of(record, envelope));
       properties =
           overrides.apply(
               raw ? RawBody.describe(own.properties(), record.value(), body) : own.properties(),

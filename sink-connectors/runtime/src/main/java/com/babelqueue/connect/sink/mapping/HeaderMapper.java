@@ -11,8 +11,10 @@ import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.ContractHeaders;
+import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.PlainData;
+import com.babelqueue.connect.envelope.RecordStamps;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,7 +72,7 @@ public final class HeaderMapper {
   }
 
   /** Returns a record's headers as text or bytes, for {@code message.format=babelqueue}. */
-  List<NativeHeader> of(SinkRecord record) {
+  List<NativeHeader> of(SinkRecord record, @Nullable Envelope envelope) {
     Map<String, NativeHeader> last = new TreeMap<>();
     for (Header header : record.headers()) {
       String name = header.key();
@@ -79,6 +81,10 @@ public final class HeaderMapper {
       }
     }
     List<NativeHeader> usable = renamed(last);
+    if (envelope != null && last.containsKey(RecordStamps.HEADER)) {
+      // A source's copy of meta.created_at would only use up one of SQS's few attributes.
+      usable.remove(new NativeHeader(RecordStamps.HEADER, RecordStamps.text(envelope.createdAt())));
+    }
     usable.removeIf(NativeHeader::isBlank);
     return usable;
   }

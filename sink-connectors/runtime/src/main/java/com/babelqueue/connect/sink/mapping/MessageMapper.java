@@ -266,7 +266,7 @@ public final class MessageMapper {
             .delay(delay == 0 ? null : Duration.ofMillis(delay))
             .variables(variables)
             .onMissingGroup(noGroup);
-    RecordError unfit = head.addTo(message, record, body, raw, variables, noGroup);
+    RecordError unfit = head.addTo(message, record, body, envelope, raw, variables, noGroup);
     if (unfit != null) {
       return new MessageMappingResult.Errant(unfit, envelope, attempts);
     }

@@ -18,9 +18,12 @@ public final class RabbitMqSourcePreview extends SourcePreview {
 
     AMQP.BasicProperties headers =
         new AMQP.BasicProperties.Builder().headers(RabbitMqHeaders.write(sample.headers())).build();
+    String routingKey = Objects.requireNonNullElse(sample.key(), sample.queue());
+    // The default exchange delivers only to the queue that the routing key names.
+    String exchange = routingKey.equals(sample.queue()) ? "" : "amq.topic";
     QueueConsumer.read(
         reading,
-        new Envelope(1, false, "", Objects.requireNonNullElse(sample.key(), sample.queue())),
+        new Envelope(1, false, exchange, routingKey),
         RabbitMqProperties.write(headers, sample.properties()),
         sample.bytes(),
         Preview.ID);
@@ -28,6 +31,6 @@ public final class RabbitMqSourcePreview extends SourcePreview {
 
   @Override
   protected String unknown() {
-    return "The preview assumes the default exchange, and uses the sample's key, or else its queue name, as the routing key. RabbitMQ chooses the consumer tag, and may add headers such as x-death.";
+    return "The preview uses the sample's key as the routing key and assumes the exchange amq.topic, or without a key the default exchange. RabbitMQ chooses the consumer tag, and may add headers such as x-death.";
   }
 }

@@ -201,7 +201,7 @@ final class DeadLetters {
         letterKey.value(),
         value.schema(),
         value.value(),
-        Objects.requireNonNullElseGet(refused.timestamp(), clock::millis),
+        refused.timestamp(),
         explained);
   }
 

@@ -12,6 +12,7 @@ import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.ContractHeaders;
@@ -19,6 +20,7 @@ import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.PutAsideHeaders;
+import com.babelqueue.connect.envelope.RecordStamps;
 import com.babelqueue.connect.logging.PrintableText;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
@@ -112,17 +114,23 @@ final class RecordHeaders {
     owned.add(ContractHeaders.SINK);
   }
 
-  ConnectHeaders of(InboundMessage message, Envelope envelope, int attempts) {
+  /**
+   * Returns the headers for an envelope.
+   *
+   * @param replacedTime its {@code meta.created_at}, if the record got another timestamp instead
+   */
+  ConnectHeaders of(
+      InboundMessage message, Envelope envelope, int attempts, @Nullable Long replacedTime) {
     ConnectHeaders headers = new ConnectHeaders();
     ContractHeaders.project(envelope, attempts, (name, text) -> add(headers, name, text));
-    outOfBand(headers, message);
+    outOfBand(headers, message, replacedTime);
     return headers;
   }
 
   /** Returns the headers for a message that is not an envelope (PRJ-3). */
   ConnectHeaders ofRaw(InboundMessage message) {
     ConnectHeaders headers = new ConnectHeaders();
-    outOfBand(headers, message);
+    outOfBand(headers, message, null);
     return headers;
   }
 
@@ -180,8 +188,7 @@ final class RecordHeaders {
     addOrigin(headers, delivery);
     for (NativeHeader header : delivery.metadata()) {
       String name = header.name();
-      if (!routingNames.contains(name)
-          && ((metadata && notExcluded.carries(name)) || aboutBody.contains(name))) {
+      if (!routingNames.contains(name) && (isAdded(name, delivery) || aboutBody.contains(name))) {
         add(headers, name, header.value());
       }
     }
@@ -261,7 +268,8 @@ final class RecordHeaders {
     return ("[" + String.join(",", packed) + "]").getBytes(StandardCharsets.UTF_8);
   }
 
-  private void outOfBand(ConnectHeaders headers, InboundMessage message) {
+  private void outOfBand(
+      ConnectHeaders headers, InboundMessage message, @Nullable Long replacedTime) {
     Delivery delivery = message.delivery();
     List<NativeHeader> own = typed ? message.head().headers() : delivery.headers();
     List<NativeHeader> carried = new ArrayList<>(own.size());
@@ -281,13 +289,25 @@ final class RecordHeaders {
               bytes,
               true);
     }
-    if (metadata) {
-      carried.addAll(delivery.metadata());
+    if (replacedTime != null) {
+      carried.add(new NativeHeader(RecordStamps.HEADER, RecordStamps.text(replacedTime)));
+    }
+    for (NativeHeader header : delivery.metadata()) {
+      if (isAdded(header.name(), delivery)) {
+        carried.add(header);
+      }
     }
     carried.removeIf(header -> !notExcluded.carries(header.name()));
     for (NativeHeader header : renames.apply(carried)) {
       add(headers, header.name(), header.value());
     }
+  }
+
+  /** Whether the settings add this entry of a delivery's metadata to records and dead letters. */
+  private boolean isAdded(String name, Delivery delivery) {
+    return metadata
+        ? notExcluded.carries(name)
+        : MetadataHeaders.isOfRoute(name, delivery.metadata()) && filter.carries(name);
   }
 
   /**

@@ -18,7 +18,6 @@ import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.AttemptsWrite;
 import com.babelqueue.connect.source.SourceConfig.OversizePolicy;
 import com.babelqueue.connect.source.SourceConfig.PoisonPolicy;
-import com.babelqueue.connect.source.SourceConfig.TimestampSource;
 import com.babelqueue.connect.source.watch.MessageRecord;
 import com.babelqueue.connect.source.watch.RecordOrigin;
 import java.time.Clock;
@@ -49,7 +48,6 @@ public final class RecordMapper implements RecordOrigin {
 
   private final BrokerBinding binding;
   private final Clock clock;
-  private final Clock timestampClock;
   private final MessageFormat format;
   private final EnvelopeScanner scanner;
   private final RecordValues values;
@@ -60,8 +58,7 @@ public final class RecordMapper implements RecordOrigin {
   private final TopicChoice topics;
   private final KeySource key;
   private final HeaderFormat keyFormat;
-  private final TimestampSource timestamp;
-  private final long maxAheadMillis;
+  private final RecordTimes times;
   private final int maxRecordBytes;
   private final long largestMessage;
   private final int maxDeliveries;
@@ -91,15 +88,13 @@ public final class RecordMapper implements RecordOrigin {
       @Nullable TopicStates states,
       Clock clock,
       Clock timestampClock) {
-    this.timestampClock = timestampClock;
     this.binding = binding;
     this.clock = clock;
     this.headers = new RecordHeaders(config, binding);
     this.topics = new TopicChoice(config, states);
     this.key = config.key();
     this.keyFormat = config.keyFormat();
-    this.timestamp = config.timestamp();
-    this.maxAheadMillis = SourceConfig.TIMESTAMP_MAX_AHEAD.of(config);
+    this.times = new RecordTimes(config, clock, timestampClock);
     this.maxRecordBytes = SourceConfig.MAX_RECORD_BYTES.of(config);
     this.largestMessage = config.largestMessage();
     this.maxDeliveries = SourceConfig.MAX_DELIVERIES.of(config);
@@ -319,8 +314,8 @@ public final class RecordMapper implements RecordOrigin {
   @Override
   public List<SourceRecord> transformed(Delivery delivery, SourceRecord before, SourceRecord copy) {
     return PutAsideHeaders.areOf(copy)
-        ? deadLetters.routed(ordinary(delivery), before.topic(), copy)
-        : List.of(values.withoutBase64(before.value(), copy));
+        ? deadLetters.routed(ordinary(delivery), before.topic(), times.withRecentTime(copy))
+        : List.of(values.withoutBase64(before.value(), times.afterTransform(copy)));
   }
 
   @Override
@@ -345,15 +340,9 @@ public final class RecordMapper implements RecordOrigin {
     if (refusal != null) {
       return poison(delivery, refusal);
     }
-    Long time = timestamp == TimestampSource.RECEIVED ? null : createdAt(envelope);
-    if (time != null && time - clock.millis() > maxAheadMillis) {
-      return poison(
-          delivery,
-          new Poison(
-              Poison.TIMESTAMP,
-              "meta.created_at is further in the future than the kafka.timestamp.max.ahead.ms of "
-                  + maxAheadMillis
-                  + " ms"));
+    RecordTimes.Stamp stamp = times.ofEnvelope(delivery, envelope);
+    if (stamp == null) {
+      return poison(delivery, times.tooFarAhead());
     }
     int attempts = binding.attemptsRule().reconcile(envelope.attempts(), delivery.attemptsField());
     byte[] value =
@@ -365,8 +354,8 @@ public final class RecordMapper implements RecordOrigin {
             destination,
             keyFormat.encode(key.of(message)),
             Objects.requireNonNull(values.of(value), "internal error: an envelope is not UTF-8"),
-            time == null ? timeOf(delivery) : time,
-            headers.of(message, envelope, attempts));
+            stamp.millis(),
+            headers.of(message, envelope, attempts, stamp.replaced()));
     refusal = topics.refusalByKafka(destination, record.key() == null);
     if (refusal != null) {
       return poison(delivery, refusal);
@@ -449,7 +438,7 @@ public final class RecordMapper implements RecordOrigin {
             destination,
             keyFormat.encode(key.of(message)),
             value,
-            timeOf(delivery),
+            times.ofMessage(delivery),
             headers.ofRaw(message));
     refusal = topics.refusalByKafka(destination, record.key() == null);
     if (refusal != null) {
@@ -496,27 +485,9 @@ public final class RecordMapper implements RecordOrigin {
     };
   }
 
-  /** Returns {@code meta.created_at}, or null if it is missing or negative (KFK-1). */
-  private static @Nullable Long createdAt(Envelope envelope) {
-    return envelope.createdAt() < 0 ? null : envelope.createdAt();
-  }
-
   /** How many seconds ago a message was sent; -1 if it has no broker timestamp. */
   public double ageOf(Delivery delivery) {
     Long sent = MessageTime.sent(delivery);
     return sent == null ? -1 : Math.max(0, clock.millis() - sent) / 1e3;
-  }
-
-  /**
-   * Returns the timestamp for a record without {@code meta.created_at}; null lets the producer set
-   * the timestamp.
-   */
-  private @Nullable Long timeOf(Delivery delivery) {
-    Long own = timestamp == TimestampSource.MESSAGE ? MessageTime.own(delivery) : null;
-    if (own != null && own - clock.millis() <= maxAheadMillis) {
-      return own;
-    }
-    // A transform may need a timestamp, as InsertField and TimestampRouter do.
-    return hasTransforms ? timestampClock.millis() : null;
   }
 }

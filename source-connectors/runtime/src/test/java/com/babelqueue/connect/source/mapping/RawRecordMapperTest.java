@@ -18,6 +18,8 @@ import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestSourceConfig;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -379,6 +381,6 @@ class RawRecordMapperTest {
         new TestSourceConfig(TestSourceConfig.settings(settings)),
         BINDING,
         null,
-        Clock.systemUTC());
+        Clock.fixed(Instant.ofEpochMilli(TestEnvelopes.CREATED_AT), ZoneOffset.UTC));
   }
 }

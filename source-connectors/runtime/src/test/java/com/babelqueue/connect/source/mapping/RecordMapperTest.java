@@ -286,7 +286,7 @@ class RecordMapperTest {
 
   @Test
   void insertFieldGetsTheRecordsTime() {
-    for (String source : List.of("created_at", "received", "message")) {
+    for (String source : List.of("auto", "created_at", "received", "message")) {
       assertThat(insertedTime("plain", source)).isEqualTo(Instant.ofEpochMilli(NOW));
     }
     assertThat(insertedTime(TestEnvelopes.createdAt(NOW - 9_000), "received"))
@@ -336,7 +336,13 @@ class RecordMapperTest {
   void aTimestampTheTopicWouldRefuseIsPoison() {
     long late = NOW + 3_540_001;
 
-    assertThat(headers(produced(map(delivery(TestEnvelopes.createdAt(late)).build()))))
+    assertThat(
+            headers(
+                produced(
+                    map(
+                        delivery(TestEnvelopes.createdAt(late)).build(),
+                        "kafka.timestamp",
+                        "created_at"))))
         .contains("bq-error-reason=timestamp_out_of_range");
     assertThat(produced(map(delivery(TestEnvelopes.createdAt(late - 1)).build())).topic())
         .isEqualTo("orders");

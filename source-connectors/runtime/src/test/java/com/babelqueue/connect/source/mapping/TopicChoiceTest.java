@@ -122,7 +122,7 @@ class TopicChoiceTest {
   }
 
   @Test
-  void anOrdinaryRecordGetsNoMetadataForChoosingItsTopic() {
+  void anOrdinaryRecordGetsOnlyItsRouteOfTheMetadata() {
     SourceRecord record =
         produced(
             map(
@@ -137,7 +137,8 @@ class TopicChoiceTest {
                 "rabbitmq.app.id"));
 
     assertThat(record.topic()).isEqualTo("shop.user.gone");
-    assertThat(headers(record)).isEmpty();
+    assertThat(headers(record))
+        .containsExactly("rabbitmq.exchange=events", "rabbitmq.routing.key=user.gone");
   }
 
   @Test
