@@ -32,8 +32,10 @@ import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -194,7 +196,8 @@ class StatusIT {
                 .withProperty("scheduled.rebalance.max.delay.ms", "0")
                 .withPlugin(
                     PluginJar.of("source-connectors/redis"),
-                    PluginJar.of("sink-connectors/redis")));
+                    PluginJar.of("sink-connectors/redis"),
+                    PluginJar.of("sink-connectors/reinject")));
     redis = RedisTestBroker.startServer();
     smallRedis = RedisTestBroker.startServer();
     Map<String, String> environment = new HashMap<>();
@@ -462,10 +465,7 @@ class StatusIT {
 
   @Test
   void abortedRecordsAndMarkersAreNoLag() throws Exception {
-    Bridge sink =
-        new Bridge("aborted-sink")
-            .with("consumer.override.isolation.level", "read_committed")
-            .start();
+    Bridge sink = new Bridge("aborted-sink").start();
     try (KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(
             Map.of("bootstrap.servers", kafka.bootstrapServers(), "transactional.id", "lull"),
@@ -507,9 +507,7 @@ class StatusIT {
   void namesWhatKafkaKeepsFromASink() throws Exception {
     Bridge robbed = new Bridge("robbed-sink").start();
     Bridge twin = new Bridge("twin-sink").start();
-    Bridge held = new Bridge("held-sink");
-    held.settings.put("consumer.override.isolation.level", "read_committed");
-    held.start();
+    Bridge held = new Bridge("held-sink").start();
     Map<String, String> expected =
         Map.of(
             robbed.name, "stalledconsumer a-console at .* group connect-robbed-sink .*group.id.",
@@ -543,6 +541,18 @@ class StatusIT {
             return expected.keySet().stream()
                 .allMatch(name -> said.getOrDefault(name, "").matches(expected.get(name)));
           });
+      Await.until(
+          "the open transaction is a stall",
+          LIMIT.plusSeconds(90),
+          () -> {
+            console.poll(PAUSE.dividedBy(4));
+            other.poll(PAUSE.dividedBy(4));
+            return held.metric("Stall").equals("blocked");
+          });
+      Run stalled = cli.run("status held-sink --json").exits(1);
+      assertThat(said(stalled).get(held.name))
+          .matches("stalled.*open transaction blocks partition held-sink-0 from offset 0;.*");
+      assertThat(stalled.json().at("/connectors/0/lag").asLong()).isEqualTo(2);
       producer.abortTransaction();
     }
 
@@ -550,20 +560,91 @@ class StatusIT {
     held.assertNothingIsLost();
   }
 
+  @Test
+  void failsWhileNoGroupReadsTheRecordsOfARetryTopic() throws Exception {
+    Bridge sink = new Bridge("parking-sink").with("retry.tiers", "1s,2s");
+    // The pattern matches the retry topics too, whose records the sink reads and skips.
+    sink.settings.remove("topics");
+    sink.settings.put("topics.regex", "parking-sink.*");
+    String first = sink.name + ".retry.1";
+    String second = sink.name + ".retry.2";
+    kafka.createTopic(first, 1, Map.of());
+    kafka.createTopic(second, 1, Map.of());
+    sink.start();
+    awaitSink(sink, 0, HEALTHY);
+
+    try (KafkaProducer<byte[], byte[]> producer = Installation.producer(kafka, "none")) {
+      for (String topic : List.of(first, second, second)) {
+        producer.send(Installation.record(topic, ENVELOPE.getBytes(UTF_8))).get();
+      }
+    }
+    awaitSink(sink, 1, "stalledno consumer group reads the 3 records in " + first + ", .*");
+
+    Map<String, String> reinjector = new HashMap<>(sink.settings);
+    reinjector.keySet().removeIf(key -> !key.matches(".*converter|kafka.bootstrap.servers"));
+    reinjector.put("connector.class", "com.babelqueue.connect.sink.reinject.ReinjectSinkConnector");
+    reinjector.putAll(Map.of("topics", first, "retry.tiers", "1h"));
+    worker.rest().put("one-tier", reinjector);
+    try {
+      String unread = "no consumer group reads the 2 records in " + second + "\\. .*";
+      awaitSink(sink, 1, "stalled" + unread);
+      worker.rest().pause(sink.name);
+      awaitSink(sink, 1, "paused" + unread);
+
+      // A reader outside this worker counts while it is assigned, and for what it has committed.
+      try (KafkaConsumer<byte[], byte[]> reader = join("elsewhere", "an-sdk", second)) {
+        Await.until("it has read", LIMIT, () -> !reader.poll(PAUSE).isEmpty());
+        awaitSink(sink, 0, "paused");
+        reader.commitSync(Map.of(new TopicPartition(second, 0), new OffsetAndMetadata(1)));
+      }
+      awaitSink(sink, 1, "pausedno consumer group reads the 1 record in .*");
+      admin
+          .alterConsumerGroupOffsets(
+              "elsewhere", Map.of(new TopicPartition(second, 0), new OffsetAndMetadata(2)))
+          .all()
+          .get();
+      awaitSink(sink, 0, "paused");
+    } finally {
+      worker.rest().delete("one-tier");
+    }
+  }
+
+  private static void awaitSink(Bridge sink, int exit, String expected) {
+    Await.until(
+        "status says " + expected,
+        LIMIT,
+        () -> {
+          Run run = cli.run("status --json " + sink.name);
+          if (!said(run).get(sink.name).matches(expected)) {
+            throw new IOException("seen: " + said(run));
+          }
+          run.exits(exit);
+          return true;
+        });
+  }
+
   /** Kafka's default assignor gives a topic's only partition to the first client id. */
   private static KafkaConsumer<byte[], byte[]> join(Bridge sink, String clientId) {
+    return join("connect-" + sink.name, clientId, sink.name);
+  }
+
+  private static KafkaConsumer<byte[], byte[]> join(String group, String clientId, String topic) {
     KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(
             Map.of(
                 "bootstrap.servers",
                 kafka.bootstrapServers(),
                 "group.id",
-                "connect-" + sink.name,
+                group,
                 "client.id",
-                clientId),
+                clientId,
+                "auto.offset.reset",
+                "earliest",
+                "enable.auto.commit",
+                "false"),
             new ByteArrayDeserializer(),
             new ByteArrayDeserializer());
-    consumer.subscribe(List.of(sink.name));
+    consumer.subscribe(List.of(topic));
     return consumer;
   }
 

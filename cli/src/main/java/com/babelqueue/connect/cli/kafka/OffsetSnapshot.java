@@ -291,6 +291,40 @@ public final class OffsetSnapshot {
         .min(Comparator.comparing(TopicPartition::toString));
   }
 
+  /** Counts the offsets from each partition's first open transaction to its end. */
+  public long heldByTransactions(Set<String> topics) {
+    return partitions(topics)
+        .mapToLong(at -> Math.max(0, highWatermarks.getOrDefault(at, 0L) - end(at)))
+        .sum();
+  }
+
+  /** Whether any of the snapshot's partitions holds a record. */
+  public boolean hasRecords() {
+    return ends.keySet().stream().anyMatch(partition -> start(partition) < end(partition));
+  }
+
+  /**
+   * Returns the partitions that are assigned to none of these groups, and have records that none of
+   * them has read, each with the offset of the first such record.
+   */
+  public Map<TopicPartition, Long> withoutReader(Set<String> groups, Set<String> topics) {
+    Map<TopicPartition, Long> first = new HashMap<>();
+    partitions(topics)
+        .filter(partition -> start(partition) < end(partition))
+        .forEach(partition -> first.put(partition, start(partition)));
+    for (String group : groups) {
+      Map<TopicPartition, Long> unread = new HashMap<>();
+      for (TopicPartition partition : first.keySet()) {
+        if (lag(group, partition) > 0 && !isAssigned(group, List.of(partition))) {
+          unread.put(partition, end(partition) - lag(group, partition));
+        }
+      }
+      first.keySet().retainAll(unread.keySet());
+      unread.forEach((partition, offset) -> first.merge(partition, offset, Math::max));
+    }
+    return first;
+  }
+
   /** Returns the latest stall report in a sink's committed offset metadata. */
   public Optional<StallReport> stall(String group, Set<String> topics) {
     return offsets(group, topics)

@@ -68,6 +68,10 @@ public final class BridgeStatus {
   private final Map<String, Flow> movements = new HashMap<>();
 
   private final Map<String, List<Finding>> topicProblems = new HashMap<>();
+
+  /** For each sink whose retry topics hold records that no group reads, the cause and remedy. */
+  private final Map<String, String> unreadRetries = new HashMap<>();
+
   private final Map<String, Flow> flows = new HashMap<>();
   private final Map<String, TaskReports.Responses> reports = new HashMap<>();
 
@@ -124,7 +128,9 @@ public final class BridgeStatus {
       if (mismatch.isPresent()) {
         errors.add(mismatch.get());
       } else {
-        readOffsets(worker, kafka, clock);
+        Set<String> existing = kafka.topics();
+        readOffsets(worker, kafka, existing, clock);
+        unreadRetries.putAll(UnreadRetries.find(kafka, existing, connectors, all));
       }
     } catch (BrokerException e) {
       errors.add(kafka.explain(e));
@@ -147,9 +153,8 @@ public final class BridgeStatus {
     return kafkaUnreachable && workerStuck;
   }
 
-  private void readOffsets(Worker worker, KafkaSession kafka, Clock clock)
+  private void readOffsets(Worker worker, KafkaSession kafka, Set<String> existing, Clock clock)
       throws BrokerException, InterruptedException {
-    Set<String> existing = kafka.topics();
     Map<ConnectorState, Set<String>> topicsOf = new LinkedHashMap<>();
     Set<String> topics = new TreeSet<>();
     Set<String> groups = new TreeSet<>();
@@ -187,7 +192,7 @@ public final class BridgeStatus {
       topicProblems.put(name, rules.missing(connector));
       if (connector.hasLag()) {
         movement.discountAborted(kafka, connector, own);
-        Long lag = after.lag(connector.group(), own);
+        Long lag = movement.lag(connector, own);
         if (lag != null) {
           lags.put(name, lag);
           if (!after.isAssigned(connector.group(), after.behind(connector.group(), own))) {
@@ -280,6 +285,10 @@ public final class BridgeStatus {
     TaskProgress progress = progress(connector);
     if (progress.undelivered() > TaskProgress.MAX_STRAYS && !flow.isStalled()) {
       flow = flow.adding(Remedy.after("task " + progress.text()));
+    }
+    String unread = unreadRetries.get(connector.name());
+    if (unread != null && !flow.isStalled()) {
+      flow = new Flow(connector.isPaused() ? Flow.Kind.PAUSED : Flow.Kind.STALLED, unread);
     }
     flows.put(connector.name(), flow);
   }
@@ -419,7 +428,9 @@ public final class BridgeStatus {
   }
 
   boolean isHealthy() {
-    return errors.isEmpty() && flows.values().stream().noneMatch(Flow::isStalled);
+    return errors.isEmpty()
+        && unreadRetries.isEmpty()
+        && flows.values().stream().noneMatch(Flow::isStalled);
   }
 
   private void addLag(ConnectorState source, long depth, List<TaskReport> reports) {

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** Derives a running connector's flow from two snapshots of Kafka, taken a moment apart. */
 record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
@@ -42,17 +43,33 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
     return hidden(topics).orElse(source.isOurs() ? Flow.IDLE : foreign());
   }
 
-  /**
-   * Removes aborted records from the lag of a sink whose offsets have not moved. Also applies if
-   * the sink sets no isolation level, since the worker may set read_committed.
-   */
+  /** Removes aborted records from the lag of a sink whose offsets have not moved. */
   void discountAborted(KafkaSession kafka, ConnectorState sink, Set<String> topics)
       throws InterruptedException {
     String group = sink.group();
-    if (after.read(group, topics) == before.read(group, topics)
-        && !sink.view().is(Keys.ISOLATION, "read_uncommitted")) {
+    if (after.read(group, topics) == before.read(group, topics) && mayReadCommitted(sink)) {
       after.discountAborted(kafka, group, topics);
     }
+  }
+
+  /** Returns a sink's lag, including what open transactions hold back; null if it is unknown. */
+  @Nullable Long lag(ConnectorState sink, Set<String> topics) {
+    Long lag = after.lag(sink.group(), topics);
+    if (lag == null || !readsCommitted(sink)) {
+      return lag;
+    }
+    return lag + after.heldByTransactions(topics);
+  }
+
+  private static boolean readsCommitted(ConnectorState sink) {
+    return sink.isOurs()
+        ? mayReadCommitted(sink)
+        : sink.view().is(Keys.ISOLATION, "read_committed");
+  }
+
+  /** Also true for another project's sink without a level, since the worker may set one. */
+  private static boolean mayReadCommitted(ConnectorState sink) {
+    return !sink.view().is(Keys.ISOLATION, "read_uncommitted");
   }
 
   /**
@@ -115,7 +132,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
     if (hasProvidedTopics(sink)) {
       return Flow.unknown("its topics come from a config provider, which only the worker reads.");
     }
-    if (sink.view().is(Keys.ISOLATION, "read_committed")) {
+    if (readsCommitted(sink)) {
       Optional<TopicPartition> held = after.inTransactionSince(before, topics);
       if (held.isPresent()) {
         return Flow.unknown(

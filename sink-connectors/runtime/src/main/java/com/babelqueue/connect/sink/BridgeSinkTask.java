@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.kafka.CommittedReads;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
@@ -75,6 +76,13 @@ public abstract class BridgeSinkTask extends SinkTask {
   public final void start(Map<String, String> props) {
     SinkConfig config = configure(props);
     config.rotateCredentialsFrom(props, () -> context.configs());
+    CommittedReads.enforce(
+        context,
+        props,
+        "Task " + TaskSettings.name(config),
+        config.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE
+            ? CommittedReads.Refusal.IF_UNCOMMITTED
+            : CommittedReads.Refusal.UNLESS_VERIFIED);
     metrics = new SinkMetrics(System::nanoTime);
     Clock clock = Clock.systemUTC();
     Sender sender = sender(config, clock);

@@ -3,10 +3,10 @@ package com.babelqueue.connect.sink;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.kafka.internal.TaskConsumer;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
-import com.babelqueue.connect.sink.internal.ConsumedCluster;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
@@ -38,7 +38,7 @@ final class ClusterGuard {
     if (!due) {
       return;
     }
-    String consumed = ConsumedCluster.idOf(context).orElse("");
+    String consumed = new TaskConsumer(context).clusterId().orElse("");
     String named = consumed.isEmpty() ? "" : namedCluster();
     if (named.isEmpty()) {
       LOG.warn(

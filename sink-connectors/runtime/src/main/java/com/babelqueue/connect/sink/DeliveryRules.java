@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.logging.ConnectErrors;
@@ -20,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * allows. Stateless.
  */
 final class DeliveryRules {
-
-  private static final String READ_COMMITTED = "read_committed";
 
   private DeliveryRules() {}
 
@@ -52,14 +51,12 @@ final class DeliveryRules {
               + SinkConfig.DELIVERY
               + ", which needs the order of offsets to detect duplicates; remove idempotency.store");
     }
-    if (!READ_COMMITTED.equals(parsed.originalsStrings().get(Keys.ISOLATION))) {
+    if (ConnectorSettings.of(parsed).is(Keys.ISOLATION, "read_uncommitted")) {
       problems.add(
           Keys.ISOLATION,
-          "must be "
-              + READ_COMMITTED
-              + " with "
+          "cannot be read_uncommitted with "
               + SinkConfig.DELIVERY
-              + ", or the records of aborted transactions are sent too");
+              + ", since the records of aborted transactions would be sent too; remove it");
     }
   }
 

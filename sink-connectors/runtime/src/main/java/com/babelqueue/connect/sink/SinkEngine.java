@@ -117,7 +117,7 @@ final class SinkEngine {
     this.nextCall = new NextCall(context);
     this.pause = new SinkPause(context, SinkPause.status(config.connectorName(), config.taskId()));
     this.offsets = new OffsetTracker(metrics);
-    this.stalls = new StallReports(context, offsets, metrics, clock);
+    this.stalls = new StallReports(task, context, offsets, metrics, clock);
     this.outcomes = outcomes;
     this.ticker = ticker;
     int tasks = Integer.parseInt(config.originalsStrings().getOrDefault("tasks.max", "1").strip());

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink;
 
+import com.babelqueue.connect.broker.kafka.OpenTransactions;
 import com.babelqueue.connect.broker.kafka.StallReport;
 import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskReport.Code;
@@ -24,17 +25,24 @@ final class StallReports {
   private final OffsetTracker offsets;
   private final SinkMetrics metrics;
   private final Clock clock;
+  private final OpenTransactions transactions;
 
   private Set<TopicPartition> reported = Set.of();
 
   /** The monotonic time of the last report in ns; meaningless while nothing is reported. */
   private long reportedAt;
 
-  StallReports(SinkTaskContext context, OffsetTracker offsets, SinkMetrics metrics, Clock clock) {
+  StallReports(
+      String task,
+      SinkTaskContext context,
+      OffsetTracker offsets,
+      SinkMetrics metrics,
+      Clock clock) {
     this.context = context;
     this.offsets = offsets;
     this.metrics = metrics;
     this.clock = clock;
+    this.transactions = new OpenTransactions("Task " + task, context, clock, metrics::now);
   }
 
   /**
@@ -45,9 +53,12 @@ final class StallReports {
    */
   void update(String obstacle) {
     offsets.showOpen();
+    transactions.update();
     Map<TopicPartition, Duration> waits = stalled();
     metrics.blocked =
-        waits.isEmpty() ? Stall.NONE : blocked(Collections.max(waits.values()), obstacle);
+        waits.isEmpty()
+            ? transactions.stall().map(text -> new Stall(Code.BLOCKED, text)).orElse(Stall.NONE)
+            : blocked(Collections.max(waits.values()), obstacle);
     Set<TopicPartition> stalled = waits.keySet();
     boolean due =
         !stalled.isEmpty() && metrics.now() - reportedAt >= StallReport.INTERVAL.toNanos();
@@ -67,16 +78,9 @@ final class StallReports {
     stalled()
         .forEach(
             (partition, lasting) ->
-                committable.computeIfPresent(
-                    partition,
-                    (same, offset) ->
-                        new OffsetAndMetadata(
-                            offset.offset(),
-                            offset.metadata()
-                                + " "
-                                + new StallReport(
-                                        clock.instant(), lasting, cause(lasting, obstacle))
-                                    .word())));
+                new StallReport(clock.instant(), lasting, cause(lasting, obstacle))
+                    .addTo(committable, partition));
+    transactions.addTo(committable);
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.kafka.CommittedReads;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.harness.ConnectErrorMetrics;
 import com.babelqueue.connect.harness.LogCapture;
@@ -156,7 +157,12 @@ class BridgeSinkTaskTest {
   @Test
   void aWorkerThatHidesItsClusterCostsOneWarningAndNoRecord() {
     try (LogCapture log = LogCapture.of("Cannot verify that kafka.bootstrap.servers")) {
-      start("doubtful", "delivery.guarantee", "exactly-once");
+      start(
+          "doubtful",
+          "delivery.guarantee",
+          "exactly-once",
+          CommittedReads.OVERRIDE,
+          "read_committed");
 
       task.put(Records.of(ORDERS_0, 0, "a"));
       task.put(Records.of(ORDERS_0, 1, "b"));
@@ -165,6 +171,13 @@ class BridgeSinkTaskTest {
       assertThat(sender.holds).containsExactly("orders:a", "orders:b");
       assertThat(log.lines()).hasSize(1);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"exactly-once", "effectively-once"})
+  void promisesNoGuaranteeOnAWorkerThatHidesItsIsolationLevel(String guarantee) {
+    assertThatThrownBy(() -> start("hidden", "delivery.guarantee", guarantee))
+        .hasMessageContaining("set consumer.override.isolation.level=read_committed");
   }
 
   @Test

@@ -6,9 +6,12 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The report that a stalled sink task adds to the metadata of its committed offset. The command
@@ -46,6 +49,13 @@ public record StallReport(Instant at, Duration lasting, String cause) {
       encoded.append(URLEncoder.encode(Character.toString(point), UTF_8));
     }
     return "stalled/1:" + at.getEpochSecond() + ":" + lasting.toSeconds() + ":" + encoded;
+  }
+
+  /** Appends this report to the metadata of a partition's offset, if the map has that offset. */
+  public void addTo(Map<TopicPartition, OffsetAndMetadata> committable, TopicPartition partition) {
+    committable.computeIfPresent(
+        partition,
+        (same, offset) -> new OffsetAndMetadata(offset.offset(), offset.metadata() + " " + word()));
   }
 
   /** Parses the report in an offset's metadata; empty if there is none, or it is malformed. */

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.sink.reinject;
 
+import com.babelqueue.connect.broker.metrics.Stall;
+import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import com.babelqueue.connect.broker.metrics.TopicCounters;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveReport;
@@ -17,6 +19,7 @@ final class ReinjectMetrics implements ReinjectMetricsMXBean {
   private volatile Map<String, Long> redriven = Map.of();
   private volatile Map<String, Long> restored = Map.of();
   private volatile long dryRun;
+  private volatile boolean blocked;
 
   void show(Redrive redrive) {
     RedriveReport report = redrive.report();
@@ -30,6 +33,15 @@ final class ReinjectMetrics implements ReinjectMetricsMXBean {
 
   void parked(long records) {
     parked.set(records);
+  }
+
+  void blocked(boolean byTransaction) {
+    blocked = byTransaction;
+  }
+
+  @Override
+  public String getStall() {
+    return (blocked ? new Stall(Code.BLOCKED, "") : Stall.NONE).label();
   }
 
   @Override

@@ -10,6 +10,11 @@ public interface ReinjectMetricsMXBean {
    */
   long getParked();
 
+  /**
+   * Is {@code blocked} while an open transaction stalls a retry topic, and otherwise {@code none}.
+   */
+  String getStall();
+
   /** Records returned from retry topics, by target topic. */
   Map<String, Long> getReinjected();
 

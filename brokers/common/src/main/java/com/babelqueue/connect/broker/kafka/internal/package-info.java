@@ -1,0 +1,8 @@
+/**
+ * Reads and writes private fields of Connect and of Kafka's consumer by reflection. Check this
+ * package when you upgrade Kafka.
+ */
+@NullMarked
+package com.babelqueue.connect.broker.kafka.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Reads private fields of Connect and of Kafka's consumer by reflection. Check this package when
- * you upgrade Kafka.
- */
-@NullMarked
-package com.babelqueue.connect.sink.internal;
-
-import org.jspecify.annotations.NullMarked;
