@@ -5,6 +5,7 @@ lowercaseOutputName: true
 includeObjectNames:
   - "babelqueue.connect:type=source-task,*"
   - "babelqueue.connect:type=sink-task,*"
+  - "babelqueue.connect:type=reinject-task,*"
   - "kafka.connect:type=connect-worker-metrics,*"
   - "kafka.connect:type=task-error-metrics,*"
   - "kafka.consumer:type=consumer-fetch-manager-metrics,*"
@@ -17,7 +18,7 @@ rules:
     type: GAUGE
     value: 1
     labels: {direction: "$1", connector: "$2", task: "$3", state: "$4"}
-  - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+)><>stall: (.+)"
+  - pattern: "babelqueue.connect<type=(source|sink|reinject)-task, connector=(.+), task=(\\d+)><>stall: (.+)"
     attrNameSnakeCase: true
     name: babelqueue_stall
     help: Why a task's messages do not move, or none

@@ -563,9 +563,6 @@ class StatusIT {
   @Test
   void failsWhileNoGroupReadsTheRecordsOfARetryTopic() throws Exception {
     Bridge sink = new Bridge("parking-sink").with("retry.tiers", "1s,2s");
-    // The pattern matches the retry topics too, whose records the sink reads and skips.
-    sink.settings.remove("topics");
-    sink.settings.put("topics.regex", "parking-sink.*");
     String first = sink.name + ".retry.1";
     String second = sink.name + ".retry.2";
     kafka.createTopic(first, 1, Map.of());

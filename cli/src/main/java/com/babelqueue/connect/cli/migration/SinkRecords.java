@@ -31,9 +31,9 @@ final class SinkRecords {
     if (!conversion.old.isFlag(Keys.ISOLATION)
         && conversion.ours.putIfAbsent(Keys.ISOLATION, "read_committed") == null) {
       conversion.note(
-          "Records of aborted transactions are not sent. For the worker's own isolation level, add --set "
+          "Records of aborted transactions are not sent. To send them, add --set "
               + Keys.ISOLATION
-              + "=");
+              + "=read_uncommitted");
     }
     Converter.setRemaining(conversion);
   }

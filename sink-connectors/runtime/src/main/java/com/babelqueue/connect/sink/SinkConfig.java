@@ -94,10 +94,8 @@ public abstract class SinkConfig extends BridgeConfig {
               "Whether a record may arrive twice. at-least-once allows duplicates after a"
                   + " crash or a lost connection. effectively-once (SQS, Service Bus, Artemis)"
                   + " prevents duplicates within the broker's deduplication window. exactly-once"
-                  + " (Redis, Pulsar) prevents them by tracking Kafka offsets. Both"
-                  + " effectively-once and exactly-once require"
-                  + " consumer.override.isolation.level=read_committed. On Redis, Pulsar and"
-                  + " Artemis they also require kafka.bootstrap.servers. See"
+                  + " (Redis, Pulsar) prevents them by tracking Kafka offsets. On Redis, Pulsar and"
+ + " Artemis both require kafka.bootstrap.servers. See"
                   + " docs/exactly-once.md.");
 
   public static final Setting<NullValues> NULL_VALUES =

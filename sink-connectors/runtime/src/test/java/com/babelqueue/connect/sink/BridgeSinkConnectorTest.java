@@ -3,6 +3,8 @@ package com.babelqueue.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.kafka.common.config.Config;
+import java.util.ArrayList;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import java.net.InetAddress;
@@ -35,6 +37,22 @@ class BridgeSinkConnectorTest {
                 "consumer.override.max.poll.records", "100",
                 "value.converter", "org.apache.kafka.connect.converters.ByteArrayConverter"))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({", false", "read_committed, false", "read_uncommitted, true"})
+  void aGuaranteeNeedsNoIsolationLevelButRefusesTheWrongOne(String level, boolean refused) {
+    String key = "consumer.override.isolation.level";
+    Map<String, String> settings = TestSinkConfig.settings("delivery.guarantee", "exactly-once");
+    if (level != null) {
+      settings.put(key, level);
+    }
+    Config result = new Config(new ArrayList<>());
+    ConfigErrors problems = new ConfigErrors(result);
+
+    DeliveryRules.run(new TestSinkConfig(settings), SinkConfig.Delivery.EXACTLY_ONCE, problems);
+
+    assertThat(ConfigErrors.in(result).stream().anyMatch(value -> value.name().equals(key))).isEqualTo(refused);
   }
 
   @Test
