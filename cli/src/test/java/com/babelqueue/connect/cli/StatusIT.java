@@ -511,8 +511,7 @@ class StatusIT {
     Map<String, String> expected =
         Map.of(
             robbed.name, "stalledconsumer a-console at .* group connect-robbed-sink .*group.id.",
-            twin.name, "unknown.*another Connect cluster.*",
-            held.name, "unknown.*open transaction in partition held-sink-0.*");
+            twin.name, "unknown.*another Connect cluster.*");
 
     try (KafkaConsumer<byte[], byte[]> console = join(robbed, "a-console");
         KafkaConsumer<byte[], byte[]> other = join(twin, "connector-consumer-twin-sink-0");
@@ -531,6 +530,7 @@ class StatusIT {
       producer.beginTransaction();
       producer.send(Installation.record(held.name, ENVELOPE.getBytes(UTF_8))).get();
       held.send(ENVELOPE);
+      awaitSink(held, 0, "unknown.*open transaction in partition held-sink-0.*");
       Await.until(
           "status names each cause",
           LIMIT,

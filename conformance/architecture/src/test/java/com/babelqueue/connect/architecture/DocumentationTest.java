@@ -369,7 +369,7 @@ class DocumentationTest {
       assertThat(connector).contains("\"key.converter\"");
     }
     if (sink && !connector.contains("ReinjectSink")) {
-      // Otherwise it delivers the aborted records of an exactly-once source.
+      // The override is Connect's supported way; without it the task relies on internals.
       assertThat(connector).contains("read_committed");
       if (connector.contains("\"errors.tolerance\": \"all\"")) {
         assertThat(connector).contains("errors.deadletterqueue.topic.name");

@@ -95,7 +95,7 @@ public abstract class SinkConfig extends BridgeConfig {
                   + " crash or a lost connection. effectively-once (SQS, Service Bus, Artemis)"
                   + " prevents duplicates within the broker's deduplication window. exactly-once"
                   + " (Redis, Pulsar) prevents them by tracking Kafka offsets. On Redis, Pulsar and"
- + " Artemis both require kafka.bootstrap.servers. See"
+                  + " Artemis both require kafka.bootstrap.servers. See"
                   + " docs/exactly-once.md.");
 
   public static final Setting<NullValues> NULL_VALUES =

@@ -3,18 +3,18 @@ package com.babelqueue.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.apache.kafka.common.config.Config;
-import java.util.ArrayList;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
@@ -52,7 +52,8 @@ class BridgeSinkConnectorTest {
 
     DeliveryRules.run(new TestSinkConfig(settings), SinkConfig.Delivery.EXACTLY_ONCE, problems);
 
-    assertThat(ConfigErrors.in(result).stream().anyMatch(value -> value.name().equals(key))).isEqualTo(refused);
+    assertThat(ConfigErrors.in(result).stream().anyMatch(value -> value.name().equals(key)))
+        .isEqualTo(refused);
   }
 
   @Test
