@@ -1,5 +1,7 @@
 package com.babelqueue.connect.sink.reinject;
 
+import com.babelqueue.connect.broker.kafka.OpenTransactions;
+import com.babelqueue.connect.broker.kafka.CommittedReads;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
@@ -35,6 +37,11 @@ public final class ReinjectSinkTask extends SinkTask {
   /** The redrive's ledgers, or null in mode retry. */
   private @Nullable RedriveLedgers ledgers;
 
+  /** Null in mode redrive, whose run ends before the first open transaction. */
+  private @Nullable OpenTransactions transactions;
+
+  private final ReinjectMetrics metrics = new ReinjectMetrics();
+
   private KafkaWriter writer;
 
   private MetricsRegistration registration;
@@ -49,6 +56,13 @@ public final class ReinjectSinkTask extends SinkTask {
     ReinjectConfig config = new ReinjectConfig(props);
     config.rotateCredentialsFrom(props, () -> context.configs());
     String task = "Task " + config.taskId() + " of " + config.connectorName();
+    boolean retries = config.mode() == ReinjectConfig.Mode.RETRY;
+    // A failed re-injector would strand the records that sinks go on parking.
+    CommittedReads.enforce(
+        context,
+        props,
+        task,
+        retries ? CommittedReads.Refusal.NEVER : CommittedReads.Refusal.IF_UNCOMMITTED);
     String clientId = config.connectorName() + "-" + config.taskId();
     try {
       writer = KafkaWriter.open(config.kafka(), clientId);
@@ -56,12 +70,12 @@ public final class ReinjectSinkTask extends SinkTask {
       throw ConnectErrors.fatal(e.getMessage(), e);
     }
     Clock clock = Clock.systemUTC();
-    ReinjectMetrics metrics = new ReinjectMetrics();
     Supplier<Backoff> backoffs =
         () -> Backoff.of(config, () -> ThreadLocalRandom.current().nextDouble());
     TargetOutages outages = new TargetOutages(task, backoffs);
     BooleanSupplier paused = SinkPause.status(config.connectorName(), config.taskId());
-    if (config.mode() == ReinjectConfig.Mode.RETRY) {
+    if (retries) {
+      transactions = new OpenTransactions(task, context, clock, System::nanoTime);
       Reinjection router = new Reinjection(config.tiers(), config.nameableTopics(), clock);
       ParkedRecords parked = new ParkedRecords(router, writer::write, outages, metrics, clock);
       engine = new ReinjectEngine(context, paused, parked, clock);
@@ -91,6 +105,10 @@ public final class ReinjectSinkTask extends SinkTask {
   @Override
   public void put(Collection<SinkRecord> records) {
     try {
+      if (transactions != null) {
+        transactions.update();
+        metrics.blocked(transactions.stall().isPresent());
+      }
       engine.put(records);
     } catch (RuntimeException e) {
       throw ConnectErrors.unexpected(e);
@@ -100,7 +118,11 @@ public final class ReinjectSinkTask extends SinkTask {
   @Override
   public Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
-    return engine.preCommit(currentOffsets);
+    Map<TopicPartition, OffsetAndMetadata> committable = engine.preCommit(currentOffsets);
+    if (transactions != null) {
+      transactions.addTo(committable);
+    }
+    return committable;
   }
 
   @Override
