@@ -196,16 +196,18 @@ final class BacklogRules {
                             && !ConverterRules.isOne(name, "StringConverter")));
   }
 
-  /** Reports that the sink would not send the keys or tombstones of a compacted topic. */
+  /**
+   * Reports that the sink would fail at a compacted topic's tombstones, or would not send its keys.
+   */
   List<Finding> ofCompaction() throws BrokerException, InterruptedException {
     ConnectorSettings settings = sink.view();
-    boolean skips = !settings.has(Keys.NULL_VALUES);
+    boolean chosen = settings.has(Keys.NULL_VALUES);
     boolean sendsKeys =
         settings.broker().equals(BrokerFacts.PULSAR)
             || settings.asMap().values().stream().anyMatch(value -> value.contains("${key"));
     // If the user chose not to send tombstones, the sink is not meant to mirror the topic, so it
     // need not send keys.
-    if (!skips && (sendsKeys || !settings.is(Keys.NULL_VALUES, "send"))) {
+    if (chosen && (sendsKeys || !settings.is(Keys.NULL_VALUES, "send"))) {
       return List.of();
     }
     List<String> compacted =
@@ -216,29 +218,31 @@ final class BacklogRules {
     if (compacted.isEmpty()) {
       return List.of();
     }
-    List<String> lost = new ArrayList<>();
-    List<String> remedies = new ArrayList<>();
-    if (skips) {
-      lost.add("skips tombstones");
-      remedies.add(Keys.NULL_VALUES + "=send");
+    List<String> mirroring = new ArrayList<>();
+    if (!chosen) {
+      mirroring.add(Keys.NULL_VALUES + "=send");
     }
     if (!sendsKeys) {
-      lost.add("does not send keys");
-      remedies.add("headers.set=mq_key=${key}");
+      mirroring.add("headers.set=mq_key=${key}");
     }
     if (settings.broker().equals(BrokerFacts.REDIS)
         && !settings.broker().readsStreams(settings)
         && !settings.is(REDIS_FRAME, "true")) {
-      remedies.add(REDIS_FRAME + "=true");
+      mirroring.add(REDIS_FRAME + "=true");
     }
+    String lines = String.join(" and ", mirroring);
     return List.of(
-        Finding.note(
-            skips ? Keys.NULL_VALUES : "headers.set",
-            "Kafka compacts %s, but the sink %s"
-                .formatted(names(compacted), String.join(" and ", lost)),
-            "If the queue's consumers need that data, set "
-                + String.join(" and ", remedies)
-                + "."));
+        chosen
+            ? Finding.note(
+                "headers.set",
+                "Kafka compacts %s, but the sink does not send keys".formatted(names(compacted)),
+                "If the queue's consumers need them, set " + lines + ".")
+            : Finding.warning(
+                Keys.NULL_VALUES,
+                "Kafka compacts %s, and the task fails at the first tombstone that reaches it"
+                    .formatted(names(compacted)),
+                "If the queue's consumers must delete keys, set %s. Otherwise set %s=skip."
+                    .formatted(lines, Keys.NULL_VALUES)));
   }
 
   /**

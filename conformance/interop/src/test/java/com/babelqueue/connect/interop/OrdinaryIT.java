@@ -349,7 +349,7 @@ class OrdinaryIT {
   }
 
   @Test
-  void aCompactedTopicGetsANoteWhoseRemedySendsKeysAndDeletes() throws Exception {
+  void aCompactedTopicGetsAWarningWhoseRemedySendsKeysAndDeletes() throws Exception {
     site.kafka.createTopic("state", 6, Map.of("cleanup.policy", "compact"));
     try (TopicWriter writer = site.kafka.writer()) {
       writer.write("state", KEYS.get(0), "{}".getBytes(UTF_8), List.of());
@@ -359,8 +359,9 @@ class OrdinaryIT {
 
     assertThat(site.check(sink))
         .singleElement(STRING)
-        .startsWith("note null.values")
-        .contains("null.values=send", "headers.set=mq_key=${key}");
+        .startsWith("warning null.values")
+        .contains("null.values=send", "headers.set=mq_key=${key}", "null.values=skip");
+    assertThat(site.check(with(sink, "null.values", "skip"))).isEmpty();
 
     assertThat(site.apply(with(sink, "null.values", "send", "headers.set", "mq_key=${key}")))
         .isEmpty();

@@ -116,8 +116,8 @@ public abstract class SinkContract extends SinkTest {
 
   @Test
   @OnOneBroker
-  void tombstonesAreSkipped() throws Exception {
-    new SinkDelivery(this).tombstonesAreSkipped();
+  void stopsAtATombstoneUntilToldToSkipIt() throws Exception {
+    new SinkDelivery(this).stopsAtATombstoneUntilToldToSkipIt();
   }
 
   @Test

@@ -192,10 +192,19 @@ final class SinkDelivery {
     contract.rest().delete("poison");
   }
 
-  void tombstonesAreSkipped() throws Exception {
-    contract.connect("tombstones");
+  void stopsAtATombstoneUntilToldToSkipIt() throws Exception {
+    contract.create("tombstones");
     contract.stage().feed("tombstones", "key".getBytes(UTF_8), null, PLAIN);
     contract.stage().feed("tombstones", null, Envelopes.of(1), PLAIN);
+    Map<String, String> settings = contract.settings("tombstones", contract.broker().address());
+    contract.rest().put("tombstones", settings);
+    assertThat(contract.rest().awaitTaskFailed("tombstones", Stage.LIMIT))
+        .contains("null.values=skip", "null.values=send");
+
+    settings.put("null.values", "skip");
+    contract.rest().put("tombstones", settings);
+    // The status says FAILED until the new task has started.
+    contract.rest().mayFail("tombstones");
 
     assertThat(numbers("tombstones", 1)).containsExactly(1);
     contract.stage().awaitCommitted("tombstones", "tombstones", 2);

@@ -70,6 +70,7 @@ final class SinkOddities {
     contract.stage().feed(records);
     Map<String, String> settings = contract.settings("odd", broker.address());
     settings.remove("max.in.flight.messages");
+    settings.put("null.values", "skip");
     contract.rest().put("odd", settings);
     contract.stage().awaitCommitted("odd", "odd", records.size());
 

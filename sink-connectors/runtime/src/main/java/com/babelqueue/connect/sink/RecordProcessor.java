@@ -161,9 +161,7 @@ final class RecordProcessor {
               + origin
               + " cannot be sent: "
               + fatal.error()
-              + ". Change "
-              + fatal.setting()
-              + " to let the task continue");
+              + ". " + fatal.remedy());
     } else {
       entry.done();
       if (mapped instanceof MessageMappingResult.Skipped) {

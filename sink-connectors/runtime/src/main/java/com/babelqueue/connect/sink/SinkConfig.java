@@ -99,10 +99,11 @@ public abstract class SinkConfig extends BridgeConfig {
                   + " docs/exactly-once.md.");
 
   public static final Setting<NullValues> NULL_VALUES =
-      Setting.oneOf(Keys.NULL_VALUES, NullValues.SKIP)
+      Setting.oneOf(Keys.NULL_VALUES, NullValues.FAIL)
           .medium(
               "Records without a value",
-              "What happens to a record with a null value (a tombstone). send delivers a"
+              "What happens to a record with a null value (a tombstone). Choose skip if"
+ + " consumers need no deletes, or get them as events, as from Debezium. send delivers a"
                   + " message without a body, with the record's key in the header mq_key. "
                   + "With message.format raw or auto, a record that a source marked with "
                   + "mq_body_kind=null is no tombstone, and is always sent.");
@@ -111,7 +112,7 @@ public abstract class SinkConfig extends BridgeConfig {
       Setting.flag("skip.empty.values", false)
           .low(
               "Skip empty values",
-              "Whether a record whose value is empty text or zero bytes is skipped, as a tombstone is by default.");
+              "Whether a record whose value is empty text or zero bytes is skipped.");
 
   public static final Setting<PoisonPolicy> POISON_POLICY =
       Setting.oneOf(

@@ -61,7 +61,7 @@ public class SinkPreview {
       return Preview.outcome(
           "failed",
           fatal.error().reason(),
-          fatal.error().detail() + ". Change " + fatal.setting() + " to let the task continue");
+          fatal.error().detail() + ". " + fatal.remedy());
     } else if (mapped instanceof MessageMappingResult.OfOtherSink other) {
       return Preview.outcome(
           "skipped",

@@ -135,9 +135,9 @@ class RawMessageMapperTest {
   void aMessageWithoutABodyIsSentAndATombstoneIsNot() {
     assertThat(raw(record(null, "mq_body_kind", "null")).body()).isEmpty();
     assertThat(map(record(null), "message.format", "raw"))
-        .isInstanceOf(MessageMappingResult.Skipped.class);
-    assertThat(map(record(null, "mq_body_kind", "null")))
-        .isInstanceOf(MessageMappingResult.Skipped.class);
+        .isInstanceOf(MessageMappingResult.Fatal.class);
+    assertThat(map(record(null, "mq_body_kind", "null"), "message.format", "babelqueue"))
+        .isInstanceOf(MessageMappingResult.Fatal.class);
   }
 
   @ParameterizedTest

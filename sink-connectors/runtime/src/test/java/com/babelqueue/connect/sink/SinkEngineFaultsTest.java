@@ -5,6 +5,8 @@ import static com.babelqueue.connect.sink.Records.ORDERS_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import java.util.ArrayList;
@@ -239,14 +241,21 @@ class SinkEngineFaultsTest {
     assertThat(walk.committable(ORDERS_0)).isEqualTo(1);
   }
 
-  @Test
-  void tombstonesFailTheTaskWhenToldSo() {
-    SinkWalk walk = SinkWalk.over(SinkConfig.NULL_VALUES.key(), "fail").open(ORDERS_0);
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "all"})
+  void stopsAtATombstoneByDefaultAndNamesTheChoices(String tolerance) {
+    SinkWalk walk = SinkWalk.reportingTo(reporter, "errors.tolerance", tolerance).open(ORDERS_0);
+    List<SinkRecord> records =
+        List.of(
+            Records.envelope(ORDERS_0, 0, "a"),
+            Records.raw(ORDERS_0, 1, null),
+            Records.envelope(ORDERS_0, 2, "b"));
 
-    assertThatThrownBy(() -> walk.putAndCallAgain(List.of(Records.raw(ORDERS_0, 0, null))))
+    assertThatThrownBy(() -> walk.putAndCallAgain(records))
         .isInstanceOf(ConnectException.class)
-        .hasMessageContaining(SinkConfig.NULL_VALUES.key());
-    assertThat(walk.committable(ORDERS_0)).isZero();
+        .hasMessageContainingAll("tombstone", "null.values=skip", "Debezium", "null.values=send");
+    assertThat(walk.sender.holds).containsExactly("orders:a");
+    assertThat(walk.committable(ORDERS_0)).isEqualTo(1);
   }
 
   /** Not done until told, and lets no test wait in real time. */

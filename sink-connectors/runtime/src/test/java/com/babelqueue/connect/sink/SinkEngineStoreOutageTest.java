@@ -21,7 +21,7 @@ class SinkEngineStoreOutageTest {
 
   @Test
   void whileItCannotBeAskedNothingIsDecided() {
-    SinkWalk walk = SinkWalk.deduplicating(store).open(ORDERS_0);
+    SinkWalk walk = SinkWalk.deduplicating(store, "null.values", "skip").open(ORDERS_0);
     store.seenFails = ScriptedStore.away();
 
     walk.put(

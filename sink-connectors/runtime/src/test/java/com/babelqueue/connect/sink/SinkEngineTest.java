@@ -90,8 +90,8 @@ class SinkEngineTest {
   }
 
   @Test
-  void tombstonesAreSkippedByDefault() {
-    SinkWalk walk = SinkWalk.over().open(ORDERS_0);
+  void skipsTombstonesOnRequest() {
+    SinkWalk walk = SinkWalk.over("null.values", "skip").open(ORDERS_0);
 
     walk.put(List.of(Records.raw(ORDERS_0, 0, null), Records.envelope(ORDERS_0, 1, "a")));
 

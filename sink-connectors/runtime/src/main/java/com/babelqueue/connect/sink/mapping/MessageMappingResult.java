@@ -35,7 +35,14 @@ public sealed interface MessageMappingResult {
    *
    * @param setting the key that could let the task continue
    */
-  record Fatal(RecordError error, String setting) implements MessageMappingResult {}
+  record Fatal(RecordError error, String setting) implements MessageMappingResult {
+    public String remedy() {
+      return error.reason().equals(RecordError.NULL_VALUE)
+          ? "Set %s=skip if the queue's consumers need no deletes, or get each as an event of its own, as from Debezium. Set %1$s=send if they must delete the record's key"
+              .formatted(setting)
+          : "Change " + setting + " to let the task continue";
+    }
+  }
 
   /**
    * The record is skipped because it is a retry or redrive for the sink with this consumer group
