@@ -161,7 +161,8 @@ final class RecordProcessor {
               + origin
               + " cannot be sent: "
               + fatal.error()
-              + ". " + fatal.remedy());
+              + ". "
+              + fatal.remedy());
     } else {
       entry.done();
       if (mapped instanceof MessageMappingResult.Skipped) {

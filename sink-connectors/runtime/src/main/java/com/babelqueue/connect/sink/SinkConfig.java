@@ -103,7 +103,7 @@ public abstract class SinkConfig extends BridgeConfig {
           .medium(
               "Records without a value",
               "What happens to a record with a null value (a tombstone). Choose skip if"
- + " consumers need no deletes, or get them as events, as from Debezium. send delivers a"
+                  + " consumers need no deletes, or get them as events, as from Debezium. send delivers a"
                   + " message without a body, with the record's key in the header mq_key. "
                   + "With message.format raw or auto, a record that a source marked with "
                   + "mq_body_kind=null is no tombstone, and is always sent.");

@@ -59,9 +59,7 @@ public class SinkPreview {
       return errant(config, record, errant.error());
     } else if (mapped instanceof MessageMappingResult.Fatal fatal) {
       return Preview.outcome(
-          "failed",
-          fatal.error().reason(),
-          fatal.error().detail() + ". " + fatal.remedy());
+          "failed", fatal.error().reason(), fatal.error().detail() + ". " + fatal.remedy());
     } else if (mapped instanceof MessageMappingResult.OfOtherSink other) {
       return Preview.outcome(
           "skipped",

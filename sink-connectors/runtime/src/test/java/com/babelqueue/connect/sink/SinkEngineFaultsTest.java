@@ -5,8 +5,6 @@ import static com.babelqueue.connect.sink.Records.ORDERS_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import java.util.ArrayList;
@@ -21,6 +19,8 @@ import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.sink.ErrantRecordReporter;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An errant record goes where the user said, with its reason, and those behind it flow on. */
 class SinkEngineFaultsTest {

@@ -110,7 +110,7 @@ public final class SourceSettingRules {
             && !settings.broker().numbersMessages(settings);
     return Optional.of(
         "Every reader of the topic needs isolation.level=read_committed, which is not Kafka's default"
- + " (BabelQueue's sinks use it by themselves). "
+            + " (BabelQueue's sinks use it by themselves). "
             + (abortsWhenQuiet
                 ? "Whenever its queue goes quiet, this source writes a record and aborts it, so read_uncommitted readers get duplicates or null"
                     + " values even without a failure. identical.messages=may-duplicate or"

@@ -1,9 +1,9 @@
 package com.babelqueue.connect.sink.reinject;
 
-import com.babelqueue.connect.broker.kafka.OpenTransactions;
-import com.babelqueue.connect.broker.kafka.CommittedReads;
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.CommittedReads;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
+import com.babelqueue.connect.broker.kafka.OpenTransactions;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.SinkPause;
 import com.babelqueue.connect.broker.retry.Backoff;
