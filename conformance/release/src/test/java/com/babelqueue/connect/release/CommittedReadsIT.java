@@ -210,10 +210,11 @@ class CommittedReadsIT {
   }
 
   private static void begin(
-      KafkaProducer<String, String> producer, List<String> topics, String value) {
+      KafkaProducer<String, String> producer, List<String> topics, String value) throws Exception {
     producer.beginTransaction();
-    topics.forEach(topic -> producer.send(new ProducerRecord<>(topic, value)));
-    producer.flush();
+    for (String topic : topics) {
+      producer.send(new ProducerRecord<>(topic, value)).get();
+    }
   }
 
   private static List<String> messages(Case each, int count) {
