@@ -83,7 +83,6 @@ spec:
     sqs.region: eu-west-1
     sqs.queues: orders
     kafka.topic: orders
-    message.format: auto
     topic.creation.default.partitions: "-1"
     topic.creation.default.replication.factor: "-1"
     producer.override.batch.size: "65536"

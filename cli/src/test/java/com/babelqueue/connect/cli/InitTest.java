@@ -131,7 +131,7 @@ class InitTest {
     sink redis | --queue shipping --topic orders --address localhost:6379 | --queue q --topic t --address r:1
     source rabbitmq --queue jobs | defaults: --topic jobs | --set kafka.topic=t
     source redis | removes what it reads from orders | --set redis.queue.type=stream
-    source pulsar | from the subscription babelqueue | --set pulsar.subscription.name=mine
+    source pulsar | from the subscription orders-from-pulsar | --set pulsar.subscription.name=mine
     sink artemis | starts at the beginning | --set consumer.override.auto.offset.reset=latest
     sink sqs --queue q.fifo | sqs.message.group.id=${key} | --set message.group=${topic}
     sink pulsar | pulsar.batching=key | --set pulsar.batching=topic

@@ -229,7 +229,10 @@ class SeveralFilesTest {
         """
         {"stopped":{"status":{"type":"source","connector":{"state":"STOPPED"}},"info":{"config":%s}}}"""
             .formatted(config);
-    Path file = write("n.properties", "connector.class=PulsarSource\npulsar.topics=b");
+    Path file =
+        write(
+            "n.properties",
+            "connector.class=PulsarSource\npulsar.topics=b\npulsar.subscription.name=babelqueue");
 
     assertThat(run("apply", file, "--dry-run", option).exits(0).toString())
         .contains("a will no longer be read")

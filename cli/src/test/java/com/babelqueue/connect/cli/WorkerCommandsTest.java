@@ -249,14 +249,14 @@ class WorkerCommandsTest {
       value = {
         "a.properties|redis.queues=orders # the queue|1|a line of its own",
         "a.properties|redis.queues=\"orders\"|1|has quotes",
-        "a.properties|redis.password=hunter2 #1|0|2 warnings",
+        "a.properties|redis.password=hunter2 #1|0|1 warning",
         "a.properties|redis.password=${REDIS_PASSWORD}|0|${env:REDIS_PASSWORD}",
         "a.properties|redis.uri=redis://app:$UMMER2026@host|0|${env:NAME}",
         "a.properties|redis.queues=$QUEUES|0|${env:QUEUES}",
         "a.properties|transforms.y.field=f|0|Add y to transforms",
         "a.json|{\"connector.class\":\"RedisSink\",\"redis.laravel\":true,\"redis.queue\":\"orders\"}|0|queues:orders",
         "a.json|{\"connector.class\":\"RedisSource\",\"redis.laravel\":true,\"redis.queues\":\"orders\"}|0|queues:orders",
-        "a.properties|redis.queues=orders|0|Set raw for ordinary messages",
+        "a.properties|poison.policy=forward|1|message.format must be set",
         "a.json|{\"connector.class\":\"RedisSource\",\"tasks.max\":2,\"redis.queues\":\"orders\"}|0|consumers.per.queue",
         "a.properties|transforms.x.type=T|0|Add x to transforms",
         "a.properties|redis.queues=orders,rq:queue:default|0|a queue of RQ",
@@ -274,7 +274,7 @@ class WorkerCommandsTest {
   @Test
   void advisesFiveRequestsOnlyUnderExactlyOnce() throws IOException {
     String source = "connector.class=RedisSource\nmessage.format=raw\n";
-    String once = "exactly.once.support=required\n";
+    String once = "exactly.once.support=required\nidentical.messages=may-lose\n";
     String five = "producer.override.max.in.flight.requests.per.connection=5";
 
     assertThat(check("a.properties", (source + five).getBytes(UTF_8)).exits(0).out())
@@ -518,6 +518,8 @@ class WorkerCommandsTest {
         connector.class=RedisSourceConnector
         message.format=raw
         exactly.once.support=required
+        identical.messages=may-lose
+        poison.policy=fail
         transforms=mask
         transforms.mask.type=org.apache.kafka.connect.transforms.MaskField$Value
         transforms.mask.fields=card
@@ -534,15 +536,19 @@ class WorkerCommandsTest {
   @Test
   void checkPrintsAWarningOfThePluginOnceEvenIfItFindsItToo() throws IOException {
     Finding ofQueue = Finding.warning("redis.queues", "Messages can be lost", "Change the queue.");
-    String file = "connector.class=RedisSourceConnector";
-    Finding ofFormat =
-        SettingRules.of(new ConnectorSettings(Map.of("connector.class", "RedisSource")), false)
+    String file = "connector.class=RedisSourceConnector\nredis.queues=a\ntasks.max=2";
+    Finding ofTasks =
+        SettingRules.of(
+                new ConnectorSettings(
+                    Map.of(
+                        "connector.class", "RedisSource", "redis.queues", "a", "tasks.max", "2")),
+                false)
             .get(0);
     validation =
         "{\"configs\":[{\"value\":{\"name\":\"cli.check.warnings\",\"value\":%s}}]}"
             .formatted(
                 new ObjectMapper()
-                    .writeValueAsString(PluginFindings.answer(List.of(ofQueue, ofFormat)).value()));
+                    .writeValueAsString(PluginFindings.answer(List.of(ofQueue, ofTasks)).value()));
 
     assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).out())
         .contains(
@@ -573,14 +579,16 @@ class WorkerCommandsTest {
       {"value":{"name":"redis.uri","errors":["A problem"]}}]}""";
 
     assertThat(
-            check("a.properties", "connector.class=RedisSource".getBytes(UTF_8))
+            check(
+                    "a.properties",
+                    "connector.class=RedisSource\nredis.password=a #1".getBytes(UTF_8))
                 .exits(1)
                 .out()
                 .lines())
         .filteredOn(line -> line.matches("\\S.*"))
         .map(line -> line.replace(folder.resolve("a.properties").toString(), "FILE"))
         .containsExactly(
-            "redis.uri", "message.format (warning)", "n (note)", "FILE: 1 problem, 1 warning");
+            "redis.uri", "redis.password (warning)", "n (note)", "FILE: 1 problem, 1 warning");
   }
 
   @Test
@@ -591,6 +599,7 @@ class WorkerCommandsTest {
         connector.class=RedisSourceConnector
         message.format=raw
         exactly.once.support=required
+        identical.messages=may-lose
         transaction.boundary=connector
         """;
 
@@ -630,7 +639,7 @@ class WorkerCommandsTest {
   void applyNamesWhatChangesButNoSecret(String type, String key, String value, String words)
       throws IOException {
     String settings =
-        "{\"name\":\"n\",\"connector.class\":\"%s\",\"%s\":\"%s\",\"x.password\":\"%s\"}";
+        "{\"name\":\"n\",\"connector.class\":\"%s\",\"pulsar.subscription.name\":\"s\",\"%s\":\"%s\",\"x.password\":\"%s\"}";
     response = settings.formatted(type, key, "shop-eu", "hunter1");
     validation = "{\"configs\":[]}";
     Path file =

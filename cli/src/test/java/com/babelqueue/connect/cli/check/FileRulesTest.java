@@ -80,7 +80,7 @@ class FileRulesTest {
     "RabbitMqSink, t.schema.file=a.avsc, 0"
   })
   void warnsOfDecimalsInBase64(String connector, String more, int warnings) {
-    assertThat(ofTransform(connector, more))
+    assertThat(ofTransform(connector, more + " t.unknown.members=drop"))
         .hasSize(warnings)
         .allMatch(found -> found.severity() == Finding.Severity.WARNING)
         .allMatch(found -> found.line().contains("value.converter.decimal.format=NUMERIC"));

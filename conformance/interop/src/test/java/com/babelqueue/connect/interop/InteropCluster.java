@@ -115,6 +115,9 @@ final class InteropCluster implements AutoCloseable {
       settings.put(pairs[i], pairs[i + 1]);
     }
     settings.put("tasks.max", "1");
+    if (!"retry".equals(settings.get("mode"))) {
+      settings.putIfAbsent("message.format", "babelqueue");
+    }
     settings.put("key.converter", BYTES);
     settings.put("value.converter", BYTES);
     settings.put("header.converter", BYTES);

@@ -160,6 +160,7 @@ class KafkaClientsIT {
     source.put("kafka.topic", ONCE);
     source.put("kafka.key", "queue");
     source.put("exactly.once.support", "required");
+    source.putIfAbsent("identical.messages", "may-lose");
     source.put("transaction.boundary", "connector");
     try (ConnectWorker worker =
         ConnectWorker.start(

@@ -80,6 +80,7 @@ abstract class PreviewContract {
       Map.of(
           "message.format", "raw",
           "errors.tolerance", "all",
+          "poison.policy", "dead-letter-topic",
           "transforms", "json,hide",
           "transforms.json.type", OURS + "ParseJson",
           "transforms.hide.type", KAFKAS + "ReplaceField$Value",
@@ -343,7 +344,8 @@ abstract class PreviewContract {
 
   /** This takes a second worker, and no broker has a part in it, so one subclass runs it. */
   void assertFatesWithExactlyOnce() throws Exception {
-    Map<String, String> once = with(FAILING, "exactly.once.support", "required");
+    Map<String, String> once =
+        with(with(FAILING, "exactly.once.support", "required"), "identical.messages", "may-lose");
     broker.createQueue("replaced-once");
     broker.administrator().createQueue("rejected-once");
     try (ConnectWorker worker =

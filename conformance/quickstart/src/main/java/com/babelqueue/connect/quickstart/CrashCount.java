@@ -57,6 +57,8 @@ final class CrashCount {
           act.source(TOPIC)
               .with("exactly.once.support", "required")
               .with("transaction.boundary", "connector")
+              // Every envelope has an id of its own.
+              .with("identical.messages", "may-lose")
               // What a killed worker left open holds up the readers for so long at the most.
               .with("producer.override.transaction.timeout.ms", "15000");
       connectors.post(source);

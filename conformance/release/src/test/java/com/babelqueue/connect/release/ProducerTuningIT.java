@@ -70,6 +70,7 @@ class ProducerTuningIT {
       StockKafka.Broker leader = kafka.addBroker();
       Map<String, String> once = settingsUnder("### Five requests in flight");
       once.putAll(Map.of("exactly.once.support", "required", "transaction.boundary", "connector"));
+      once.put("identical.messages", "may-lose");
       assertSurvives("once", once, leader, admin);
 
       worker.stop(LIMIT);

@@ -50,6 +50,7 @@ final class DeployedSource extends DeployedConnector {
     settings.putAll(ProducerGate.settingsForNewValues(gate));
     if (deployment.exactlyOnce) {
       settings.put("exactly.once.support", "required");
+      settings.putIfAbsent("identical.messages", "may-lose");
       settings.put("transaction.boundary", "connector");
       // A worker that starts waits until the transactions of a killed one are over. A shorter
       // time would fail tasks whose producer is held up.

@@ -285,7 +285,7 @@ public abstract class SourceContract extends SourceTest {
         Set.of(Fault.CUT, Fault.KILL)::contains);
   }
 
-  /** With the setting that the deployments leave at its default. */
+  /** With the choice that the deployments do not make. */
   @Test
   @OnOneBroker
   @Needs(EXACTLY_ONCE)

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /** A worker in a JVM of its own. One thread, though several may post. */
 final class BenchedWorker implements AutoCloseable {
   private static final Pattern OF_THE_EXAMPLE =
-      Pattern.compile("message\\.format|(\\w+\\.override|errors|topic\\.creation)\\..*");
+      Pattern.compile("(\\w+\\.override|errors|topic\\.creation)\\..*");
 
   private static final int HEAP_ATTEMPTS = 20;
   private static final int FREEZE_ATTEMPTS = 40;

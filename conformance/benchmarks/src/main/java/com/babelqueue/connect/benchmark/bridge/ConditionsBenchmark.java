@@ -106,6 +106,7 @@ final class ConditionsBenchmark {
       source.put(
           "transforms.json.schema.file", files.write("order.json", Load.ORDER_SCHEMA).toString());
       source.put("transforms.json.schema.types", "full");
+      source.put("transforms.json.unknown.members", "drop");
       sink.put("json.style", "plain");
       Side avro =
           direction.equals("source")

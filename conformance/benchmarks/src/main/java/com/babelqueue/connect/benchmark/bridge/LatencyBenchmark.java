@@ -28,7 +28,13 @@ record LatencyBenchmark(
   private static final double MOST_OF_AT_LEAST_ONCE = 2;
 
   private static final Map<String, String> EXACTLY_ONCE =
-      Map.of("exactly.once.support", "required", "transaction.boundary", "connector");
+      Map.of(
+          "exactly.once.support",
+          "required",
+          "transaction.boundary",
+          "connector",
+          "identical.messages",
+          "may-lose");
 
   /** The target is for light traffic; under load connectors batch. */
   private static final int LIGHT_RATE = 100;

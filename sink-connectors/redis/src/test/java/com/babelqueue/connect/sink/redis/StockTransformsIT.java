@@ -179,7 +179,9 @@ ValueToKey ReplaceField$Key HeaderFrom$Key MaskField$Key TimestampConverter$Key 
         new HashMap<>(
             source ? broker.source(name, broker.address()) : broker.sink(name, broker.address()));
     settings.putAll(
-        source ? Map.of("kafka.topic", name, "kafka.key", key) : Map.of("topics", name));
+        source
+            ? Map.of("kafka.topic", name, "kafka.key", key, "poison.policy", "dead-letter-topic")
+            : Map.of("topics", name));
     put(
         settings,
         "",

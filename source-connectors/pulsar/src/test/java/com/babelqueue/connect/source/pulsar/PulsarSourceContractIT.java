@@ -57,6 +57,7 @@ class PulsarSourceContractIT extends SourceContract {
   @Override
   protected Optional<GroupedQueue> createGroupedQueue(TestBroker at, String name) throws Exception {
     return Optional.of(
-        GroupedQueue.unlocked(at, name, Map.of("pulsar.subscription.type", "Key_Shared")));
+        GroupedQueue.unlocked(
+            at, name, Map.of("pulsar.subscription.type", "Key_Shared", "kafka.key", "none")));
   }
 }

@@ -252,6 +252,8 @@ class TransformChainsIT {
             name,
             "message.format",
             "raw",
+            "poison.policy",
+            "dead-letter-topic",
             "value.converter",
             converter + "Converter",
             "value.converter.schemas.enable",
@@ -269,7 +271,10 @@ class TransformChainsIT {
         case "all" -> put(settings, "", "errors.tolerance=all");
         case "settle" -> put(settings, "", "dropped.records=settle");
         case "once" ->
-            put(settings, "", "exactly.once.support=required transaction.boundary=connector");
+            put(
+                settings,
+                "",
+                "exactly.once.support=required transaction.boundary=connector identical.messages=may-lose");
         case "keys" -> put(settings, "", "key.converter=" + FailingConverter.class.getName());
         case "denied" ->
             kafka

@@ -36,6 +36,7 @@ class ServiceBusSessionContractIT extends ServiceBusSourceContractIT {
   protected Map<String, String> listing(TestBroker from) {
     Map<String, String> settings = new HashMap<>(super.listing(from));
     settings.put("servicebus.sessions.enabled", "true");
+    settings.put("kafka.key", "none");
     return settings;
   }
 

@@ -62,7 +62,11 @@ class ServiceBusSourceContractIT extends SourceContract {
     at.createQueue(name);
     return new UnfitQueue(
         "servicebus.sessions.enabled",
-        Map.of("servicebus.sessions.enabled", Boolean.toString(!queues().sessions())));
+        Map.of(
+            "servicebus.sessions.enabled",
+            Boolean.toString(!queues().sessions()),
+            "kafka.key",
+            "none"));
   }
 
   @Override

@@ -165,6 +165,7 @@ public final class ServiceBusTestBroker implements TestBroker {
             at);
     if (Stream.of(queues.split(",", -1)).anyMatch(queue -> options(queue).sessions())) {
       settings.put("servicebus.sessions.enabled", "true");
+      settings.put("kafka.key", "none");
     }
     return settings;
   }

@@ -159,7 +159,12 @@ public final class SqsTestBroker implements TestBroker {
 
   @Override
   public Map<String, String> source(String queues, InetSocketAddress at) {
-    return connector("source.sqs.SqsSourceConnector", "sqs.queues", name(queues), at);
+    Map<String, String> settings =
+        connector("source.sqs.SqsSourceConnector", "sqs.queues", name(queues), at);
+    if (name(queues).contains(".fifo")) {
+      settings.put("kafka.key", "none");
+    }
+    return settings;
   }
 
   @Override
