@@ -1,8 +1,6 @@
 package com.babelqueue.connect.envelope;
 
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.header.Headers;
@@ -85,9 +83,7 @@ public final class ContractHeaders {
   }
 
   public static void removeAll(Headers headers, String prefix) {
-    Set<String> names = new HashSet<>();
-    headers.forEach(header -> names.add(header.key()));
-    names.stream().filter(name -> name.startsWith(prefix)).forEach(headers::remove);
+    headers.apply(header -> header.key().startsWith(prefix) ? null : header);
   }
 
   /**
