@@ -2,6 +2,7 @@ package com.babelqueue.connect.envelope;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.data.Field;
@@ -36,6 +37,21 @@ public final class JsonHints {
   public static final String OMIT_NULL = "babelqueue.omit.null.";
 
   /**
+   * The prefix of a per-field hint that acts as {@link #OMIT_NULL} in each alternative that has the
+   * hint {@link #LISTS_NULLS}, unless the alternative has {@link #KEEP_NULL} for the field. With
+   * these three, an alternative needs no hints for the fields of the other alternatives.
+   */
+  public static final String OMIT_UNLISTED_NULL = "babelqueue.omit.unlisted.null.";
+
+  /**
+   * The hint of an alternative that has {@link #KEEP_NULL} for each field that may be null in it.
+   */
+  public static final String LISTS_NULLS = "babelqueue.lists.nulls";
+
+  /** The prefix of an alternative's per-field hint that says to write a null field as null. */
+  public static final String KEEP_NULL = "babelqueue.keep.null.";
+
+  /**
    * The hint that names a Struct's map field for additional JSON members, which have no field of
    * their own.
    */
@@ -68,12 +84,11 @@ public final class JsonHints {
   /** The precision of a Decimal: the most digits that Spark, Flink and most databases accept. */
   public static final int DECIMAL_DIGITS = 38;
 
+  private static final int MAX_SCANNED_HINTS_PER_FIELD = 4;
+
   private JsonHints() {}
 
-  /**
-   * Returns the prefix that restricts a {@link #DEFAULT} or {@link #OMIT_NULL} hint to one {@code
-   * oneOf} alternative.
-   */
+  /** Returns the prefix that restricts a hint to one {@code oneOf} alternative. */
   public static String when(String discriminator) {
     return "babelqueue.when." + discriminator + ".";
   }
@@ -83,18 +98,34 @@ public final class JsonHints {
    * alternatives.
    */
   static @Nullable String ofValue(Struct value, String hint, Field field) {
+    String when = alternativePrefix(value);
+    String own = when == null ? null : of(value.schema(), when + hint, field);
+    return own != null ? own : of(value.schema(), hint, field);
+  }
+
+  /** Whether the value's JSON has no member for the field if the field is null. */
+  static boolean omitsNull(Struct value, Field field) {
     Schema schema = value.schema();
-    String name = of(schema, DISCRIMINATOR);
-    // A transform may have removed the discriminator field.
-    if (name != null
-        && schema.field(name) != null
-        && value.getWithoutDefault(name) instanceof String alternative) {
-      String own = of(schema, when(alternative) + hint, field);
-      if (own != null) {
-        return own;
-      }
+    if (of(schema, OMIT_NULL, field) != null) {
+      return true;
     }
-    return of(schema, hint, field);
+    String when = alternativePrefix(value);
+    return when != null
+        && (of(schema, when + OMIT_NULL, field) != null
+            || (of(schema, OMIT_UNLISTED_NULL, field) != null
+                && of(schema, when + LISTS_NULLS) != null
+                && of(schema, when + KEEP_NULL, field) == null));
+  }
+
+  /** Returns the {@link #when} prefix for the value's discriminator, or null if it has none. */
+  private static @Nullable String alternativePrefix(Struct value) {
+    String name = of(value.schema(), DISCRIMINATOR);
+    // A transform may have removed the discriminator field.
+    return name != null
+            && value.schema().field(name) != null
+            && value.getWithoutDefault(name) instanceof String alternative
+        ? when(alternative)
+        : null;
   }
 
   static @Nullable String of(Schema schema, String hint) {
@@ -107,37 +138,35 @@ public final class JsonHints {
   }
 
   /**
-   * Whether every field has the name of its JSON member. If so, callers can skip the per-field hint
-   * lookups.
+   * Whether every field is known to have the name of its JSON member. If so, callers can skip the
+   * per-field hint lookups. It is false for a Struct with so many hints that those lookups are
+   * cheaper than this check.
    */
   static boolean keepsNames(Schema struct) {
     Map<String, String> parameters = struct.parameters();
-    if (parameters != null) {
-      for (String hint : parameters.keySet()) {
-        if (hint.startsWith(NAME) || hint.equals(ADDITIONAL)) {
-          return false;
-        }
+    if (parameters == null) {
+      return true;
+    }
+    if (parameters.size() > MAX_SCANNED_HINTS_PER_FIELD * struct.fields().size()) {
+      return false;
+    }
+    for (String hint : parameters.keySet()) {
+      if (hint.startsWith(NAME) || hint.equals(ADDITIONAL)) {
+        return false;
       }
     }
     return true;
   }
 
-  /** Returns the field for a JSON member, or null if the member has no field of its own. */
-  static @Nullable Field field(Schema struct, String member) {
-    Field field = struct.field(member);
-    Map<String, String> parameters = struct.parameters();
-    if (parameters == null) {
-      return field;
-    }
-    if (field != null && of(struct, NAME, field) == null && !isAdditional(struct, field)) {
-      return field;
-    }
-    for (Map.Entry<String, String> hint : parameters.entrySet()) {
-      if (hint.getValue().equals(member) && hint.getKey().startsWith(NAME)) {
-        return struct.field(hint.getKey().substring(NAME.length()));
+  /** Returns the fields by the names of their JSON members, without the {@link #ADDITIONAL} map. */
+  static Map<String, Field> fieldsByMember(Schema struct) {
+    Map<String, Field> fields = new HashMap<>();
+    for (Field field : struct.fields()) {
+      if (!isAdditional(struct, field)) {
+        fields.put(member(struct, field), field);
       }
     }
-    return null;
+    return fields;
   }
 
   /**

@@ -2,12 +2,14 @@ package com.babelqueue.connect.envelope;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
+import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a member name repeats, its last value wins (DEC-3). Errors are {@link
  * IllegalArgumentException}s whose message needs a prefix such as "The data of the envelope".
- * Messages show paths from the schema, but never quote an envelope's data. Immutable.
+ * Messages show paths from the schema, but never quote an envelope's data. Not thread-safe.
  */
 public final class PayloadReader {
   /** The schema of a text field that holds a value of any type as JSON. */
@@ -66,6 +68,13 @@ public final class PayloadReader {
   private final BiFunction<@Nullable AvroMembers, DroppedMembers, StructReader> structs;
 
   /**
+   * The fields of each Struct schema that was read. The schemas come from a transform's settings,
+   * so their number is fixed.
+   */
+  private final IdentityHashMap<Schema, Map<String, Field>> fieldsByMember =
+      new IdentityHashMap<>();
+
+  /**
    * Creates a reader that accepts unpaired surrogates and any number of absent fields.
    *
    * @param dropsUnknown true to drop members that a Struct's schema lacks, false to refuse them
@@ -95,7 +104,14 @@ public final class PayloadReader {
     TypedScalars scalars = new TypedScalars(inexactNumbers == InexactNumbers.ROUND);
     this.structs =
         (names, dropped) ->
-            new StructReader(scalars, dropsUnknown, needsUtf8, maxAbsentFields, names, dropped);
+            new StructReader(
+                scalars,
+                dropsUnknown,
+                needsUtf8,
+                maxAbsentFields,
+                names,
+                dropped,
+                schema -> fieldsByMember.computeIfAbsent(schema, JsonHints::fieldsByMember));
   }
 
   /**

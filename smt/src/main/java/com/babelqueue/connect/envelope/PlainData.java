@@ -135,7 +135,7 @@ public final class PlainData {
           && value instanceof Map<?, ?> others
           && JsonHints.isAdditional(schema, field)) {
         others.forEach(members::putIfAbsent);
-      } else if (value != null || JsonHints.ofValue(struct, JsonHints.OMIT_NULL, field) == null) {
+      } else if (value != null || !JsonHints.omitsNull(struct, field)) {
         members.put(sameNames ? field.name() : JsonHints.member(schema, field), value);
       }
     }

@@ -116,8 +116,7 @@ public final class PlainView {
         PlainView other = found == null || found.value == null ? held.member(name) : null;
         found = other == null ? found : other;
       } else if (JsonHints.member(schema, field).equals(name)
-          && (held.value != null
-              || JsonHints.ofValue(struct, JsonHints.OMIT_NULL, field) == null)) {
+          && (held.value != null || !JsonHints.omitsNull(struct, field))) {
         found = held;
       }
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
@@ -37,6 +38,7 @@ final class StructReader {
   private final boolean dropsUnknown;
   private final boolean needsUtf8;
   private final DroppedMembers dropped;
+  private final Function<Schema, Map<String, Field>> fieldsByMember;
 
   /**
    * The most fields that a body may omit. Without a limit, a small body could fill the heap with
@@ -58,7 +60,9 @@ final class StructReader {
       boolean needsUtf8,
       int maxAbsentFields,
       @Nullable AvroMembers names,
-      DroppedMembers dropped) {
+      DroppedMembers dropped,
+      Function<Schema, Map<String, Field>> fieldsByMember) {
+    this.fieldsByMember = fieldsByMember;
     this.names = names;
     this.dropped = dropped;
     this.scalars = scalars;
@@ -89,14 +93,14 @@ final class StructReader {
     String additionalName = JsonHints.of(schema, JsonHints.ADDITIONAL);
     Field additional = additionalName == null ? null : schema.field(additionalName);
     Map<String, @Nullable Object> others = new LinkedHashMap<>();
-    boolean sameNames = JsonHints.keepsNames(schema);
+    Map<String, Field> fields = schema.parameters() == null ? null : fieldsByMember.apply(schema);
     RenamedMembers renamed = null;
     List<String> unknown = new ArrayList<>();
     boolean needsKnownMember = closed;
     while (reader.nextMember()) {
       String name = reader.name();
       reader.readValue();
-      Field field = sameNames ? schema.field(name) : JsonHints.field(schema, name);
+      Field field = fields == null ? schema.field(name) : fields.get(name);
       AvroMembers.Match match = field != null || names == null ? null : names.match(schema, name);
       if (field != null) {
         struct.put(field, value(reader, field.schema(), at.child(name)));

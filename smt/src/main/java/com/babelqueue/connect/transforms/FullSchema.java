@@ -8,13 +8,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,12 @@ import org.jspecify.annotations.Nullable;
 final class FullSchema {
 
   private static final String ADDITIONAL_FIELD = "additional_properties";
+
+  /**
+   * The most alternatives that each get a hint for every field of their record. Those hints grow
+   * with the square of the alternatives, but registries hold them, so a smaller schema keeps them.
+   */
+  private static final int MAX_FULLY_HINTED_ALTERNATIVES = 20;
 
   private final SchemaChoices choices;
   private final boolean sanitize;
@@ -193,9 +202,8 @@ final class FullSchema {
       name += "_";
     }
     SchemaBuilder record = SchemaBuilder.struct().name(name);
-    for (String member : propertyNames(objects)) {
-      addField(record, member, objects, place);
-    }
+    memberSchemas(objects)
+        .forEach((member, schemas) -> addField(record, member, schemas, objects, place));
     if (objects.size() > 1) {
       describeAlternatives(record, objects);
     }
@@ -216,6 +224,30 @@ final class FullSchema {
     return record;
   }
 
+  /** Returns the schemas that the objects have for each member that any of them names. */
+  private static Map<String, List<JsonNode>> memberSchemas(List<ObjectNode> objects) {
+    Map<String, List<JsonNode>> schemas = new LinkedHashMap<>();
+    propertyNames(objects).forEach(member -> schemas.put(member, new ArrayList<>()));
+    // Many objects have the same schemas for additional members, and each member needs them once.
+    Map<List<JsonNode>, Map<String, List<JsonNode>>> lacking = new HashMap<>();
+    int added = 0;
+    for (ObjectNode object : objects) {
+      JsonNode own = object.path("properties");
+      own.forEachEntry((member, schema) -> Objects.requireNonNull(schemas.get(member)).add(schema));
+      List<JsonNode> others = additional(List.of(object));
+      Map<String, List<JsonNode>> members =
+          lacking.computeIfAbsent(others, key -> new LinkedHashMap<>(schemas));
+      for (String member : List.copyOf(members.keySet())) {
+        if (!own.has(member)) {
+          Objects.requireNonNull(members.remove(member)).addAll(others);
+          added += others.size();
+        }
+      }
+      SchemaChoices.checkSteps(added);
+    }
+    return schemas;
+  }
+
   /**
    * Adds hints for the alternatives that a discriminator selects. The alternatives share one
    * record's fields, so the hints say which defaults and members belong to each.
@@ -225,35 +257,92 @@ final class FullSchema {
       Map<String, ObjectNode> alternatives = choices.byDiscriminator(objects, member);
       if (!alternatives.isEmpty()) {
         record.parameter(JsonHints.DISCRIMINATOR, fieldName(member));
-        alternatives.forEach(
-            (text, object) -> describe(record, JsonHints.when(text), object, objects));
+        if (objects.size() <= MAX_FULLY_HINTED_ALTERNATIVES) {
+          alternatives.forEach(
+              (text, object) -> describe(record, JsonHints.when(text), object, objects));
+        } else {
+          alternatives.forEach((text, object) -> describeOwn(record, JsonHints.when(text), object));
+          markUnlistedNulls(record);
+        }
         return;
       }
     }
   }
 
+  /** Adds an alternative's hints for the members of all alternatives. */
   private void describe(
       SchemaBuilder record, String when, ObjectNode object, List<ObjectNode> objects) {
     for (String member : propertyNames(objects)) {
       String field = fieldName(member);
       JsonNode own = object.path("properties").get(member);
-      List<ObjectNode> all =
-          choices.of(
-              own != null ? own : SchemaChoices.combined("anyOf", additional(List.of(object))));
-      JsonNode fallback = own == null ? null : commonDefault(all);
-      if (fallback != null && defaultValue(fallback, record.field(field).schema()) != null) {
-        record.parameter(when + JsonHints.DEFAULT + field, fallback.toString());
-      } else if (all.isEmpty() || !allowsNull(all)) {
+      if (own == null ? omitsOthers(object) : addDefaultOrOmit(record, when, field, own)) {
         record.parameter(when + JsonHints.OMIT_NULL + field, "true");
       }
     }
+  }
+
+  /** Adds an alternative's hints for its own members, with the effect of {@link #describe}. */
+  private void describeOwn(SchemaBuilder record, String when, ObjectNode object) {
+    boolean listsNulls = omitsOthers(object);
+    if (listsNulls) {
+      record.parameter(when + JsonHints.LISTS_NULLS, "true");
+    }
+    for (Map.Entry<String, JsonNode> property : object.path("properties").properties()) {
+      String field = fieldName(property.getKey());
+      boolean omits = addDefaultOrOmit(record, when, field, property.getValue());
+      if (omits != listsNulls && !alwaysOmitsNull(record, field)) {
+        record.parameter(
+            when + (omits ? JsonHints.OMIT_NULL : JsonHints.KEEP_NULL) + field, "true");
+      }
+    }
+  }
+
+  private static void markUnlistedNulls(SchemaBuilder record) {
+    for (Field field : record.fields()) {
+      if (!alwaysOmitsNull(record, field.name())) {
+        record.parameter(JsonHints.OMIT_UNLISTED_NULL + field.name(), "true");
+      }
+    }
+  }
+
+  private static boolean alwaysOmitsNull(SchemaBuilder record, String field) {
+    return record.parameters().containsKey(JsonHints.OMIT_NULL + field);
+  }
+
+  /**
+   * Adds the hint for an alternative's default of a field, if it has one.
+   *
+   * @return whether the alternative instead omits the member if the field is null
+   */
+  private boolean addDefaultOrOmit(SchemaBuilder record, String when, String field, JsonNode own) {
+    List<ObjectNode> all = choices.of(own);
+    JsonNode fallback = commonDefault(all);
+    if (fallback == null || defaultValue(fallback, record.field(field).schema()) == null) {
+      return omitsNull(all);
+    }
+    record.parameter(when + JsonHints.DEFAULT + field, fallback.toString());
+    return false;
+  }
+
+  /** Whether an alternative omits the members that it does not name if their fields are null. */
+  private boolean omitsOthers(ObjectNode object) {
+    return omitsNull(choices.of(SchemaChoices.combined("anyOf", additional(List.of(object)))));
+  }
+
+  private static boolean omitsNull(List<ObjectNode> all) {
+    return all.isEmpty() || !allowsNull(all);
   }
 
   private String fieldName(String member) {
     return sanitize ? AvroNames.field(member) : member;
   }
 
-  private void addField(SchemaBuilder record, String member, List<ObjectNode> objects, Place in) {
+  private void addField(
+      SchemaBuilder record,
+      String member,
+      List<JsonNode> schemas,
+      List<ObjectNode> objects,
+      Place in) {
     String valid = AvroNames.field(member);
     String field = fieldName(member);
     Place place = in.child(valid, member);
@@ -261,15 +350,8 @@ final class FullSchema {
       record.parameter(JsonHints.NAME + field, member);
       renamed.put(place.path(), field);
     }
-    List<JsonNode> schemas = new ArrayList<>();
-    boolean required = true;
-    boolean everywhere = true;
-    for (ObjectNode object : objects) {
-      JsonNode own = object.path("properties").get(member);
-      schemas.addAll(own == null ? additional(List.of(object)) : List.of(own));
-      everywhere &= own != null;
-      required &= object.path("required").valueStream().anyMatch(n -> n.asText().equals(member));
-    }
+    boolean required = objects.stream().allMatch(object -> requires(object, member));
+    boolean everywhere = objects.stream().allMatch(object -> object.path("properties").has(member));
     List<ObjectNode> all = choices.of(SchemaChoices.combined("anyOf", schemas));
     boolean nullable = allowsNull(all);
     SchemaBuilder type = type(all, place);
@@ -298,6 +380,10 @@ final class FullSchema {
       throw BodySchema.sameField(field, "remove one of the two properties from the schema");
     }
     record.field(field, type.build());
+  }
+
+  private static boolean requires(ObjectNode object, String member) {
+    return object.path("required").valueStream().anyMatch(name -> name.asText().equals(member));
   }
 
   /** Returns the default that all non-null alternatives share, or null if there is none. */

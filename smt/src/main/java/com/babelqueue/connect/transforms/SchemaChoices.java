@@ -242,7 +242,12 @@ final class SchemaChoices {
   }
 
   private void step() {
-    if (++steps > MAX_STEPS) {
+    checkSteps(++steps);
+  }
+
+  /** Refuses a schema that needs more steps than the limit. */
+  static void checkSteps(int steps) {
+    if (steps > MAX_STEPS) {
       throw new IllegalArgumentException(
           "describes too many fields and alternatives; " + BodySchema.FEWER_FIELDS);
     }
