@@ -6,26 +6,29 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Error;
+import com.networknt.schema.ExecutionConfig;
+import com.networknt.schema.OutputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
-import com.networknt.schema.dialect.Dialects;
 import com.networknt.schema.path.PathType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A draft-07 JSON Schema with all its keywords, validated by networknt's library. It is used for
  * this project's own schemas, and for payloads with {@code keywords=draft-07}.
  *
- * <p>Fetches nothing from a network. Immutable.
+ * <p>Fetches nothing from a network. Not thread-safe, since its patterns share one {@link
+ * ValidationBudget}.
  */
-record DraftSevenSchema(Schema schema, boolean userDefined) {
+final class DraftSevenSchema {
   private static final String META_SCHEMA = "http://json-schema.org/draft-07/schema#";
   private static final String PRODUCER = "producer-envelope.schema.json";
 
@@ -33,6 +36,18 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
    * The most zeros that writing a number without its exponent may add. No double needs that many.
    */
   private static final int MAX_ZEROS = 400;
+
+  private final ValidationBudget budget = new ValidationBudget();
+  private final Schema schema;
+  private final ExecutionConfig execution;
+  private final boolean userDefined;
+
+  private DraftSevenSchema(
+      Function<SchemaRegistry, Schema> source, boolean formats, boolean userDefined) {
+    this.schema = source.apply(registry(formats, budget));
+    this.execution = schema.createExecutionContext().getExecutionConfig();
+    this.userDefined = userDefined;
+  }
 
   /**
    * Returns the schema of an envelope as a producer must write it (ENV-1, META-1, DL-1). It is
@@ -49,7 +64,7 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
 
   /** Compiles a schema, and enforces its {@code format} keywords. */
   static DraftSevenSchema of(JsonNode schema) {
-    return new DraftSevenSchema(registry(true).getSchema(schema), false);
+    return new DraftSevenSchema(registry -> registry.getSchema(schema), true, false);
   }
 
   /**
@@ -60,9 +75,10 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
    */
   static DraftSevenSchema ofPayload(JsonNode schema) {
     try {
-      Schema compiled = registry(false).getSchema(schema);
-      compiled.initializeValidators();
-      return new DraftSevenSchema(compiled, true);
+      DraftSevenSchema compiled =
+          new DraftSevenSchema(registry -> registry.getSchema(schema), false, true);
+      compiled.schema.initializeValidators();
+      return compiled;
     } catch (RuntimeException e) {
       throw new IllegalArgumentException("cannot be used: " + e.getMessage(), e);
     } catch (StackOverflowError e) {
@@ -75,18 +91,19 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
    * keywords that the contract ignores (PSC-1).
    */
   static DraftSevenSchema ofSchemas() {
-    return new DraftSevenSchema(registry(false).getSchema(SchemaLocation.of(META_SCHEMA)), false);
+    return new DraftSevenSchema(
+        registry -> registry.getSchema(SchemaLocation.of(META_SCHEMA)), false, false);
   }
 
-  private static SchemaRegistry registry(boolean formats) {
+  private static SchemaRegistry registry(boolean formats, ValidationBudget budget) {
     return SchemaRegistry.withDialect(
-        Dialects.getDraft7(),
+        LinearKeywords.DRAFT_7,
         builder ->
             builder.schemaRegistryConfig(
                 SchemaRegistryConfig.builder()
                     .pathType(PathType.JSON_POINTER)
                     .formatAssertionsEnabled(formats)
-                    .regularExpressionFactory(BoundedPattern::new)
+                    .regularExpressionFactory(regex -> new BoundedPattern(regex, budget))
                     .failFast(true)
                     .build()));
   }
@@ -95,14 +112,20 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
    * Returns the first violation, or null if the value is valid.
    *
    * @param value modified in place: whole numbers such as 1.0 become integers
+   * @param bytes the size of the value's JSON, with which the budget of steps grows
    */
-  @Nullable SchemaViolation firstViolation(JsonNode value) {
+  @Nullable SchemaViolation firstViolation(JsonNode value, int bytes) {
     if (!isComparable(value)) {
       return SchemaViolation.unplaced("a number in it is too long to validate");
     }
     List<Error> errors;
+    budget.reset(bytes);
     try {
-      errors = schema.validate(withIntegers(value));
+      errors =
+          schema.validate(
+              new BoundedValidation(execution, budget), withIntegers(value), OutputFormat.DEFAULT);
+    } catch (ValidationBudget.Exceeded e) {
+      return SchemaViolation.unplaced(String.valueOf(e.getMessage()));
     } catch (RuntimeException | StackOverflowError e) {
       // Untrusted input must not fail the task, whether a pattern runs too long on it or a $ref
       // recurses too deeply.
@@ -116,6 +139,11 @@ record DraftSevenSchema(Schema schema, boolean userDefined) {
     String keyword = error.getKeyword();
     return new SchemaViolation(
         location(error), keyword, "required".equals(keyword) ? error.getProperty() : null);
+  }
+
+  /** Returns the steps that the last validation took. */
+  long steps() {
+    return budget.steps();
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +69,7 @@ final class PayloadSchema {
 
   private final boolean sensitive;
   private final JsonNode constant;
-  private final JsonNode choices;
+  private final @Nullable Set<JsonNode> choices;
   private final @Nullable Type type;
   private final Set<String> required = new LinkedHashSet<>();
   private final Map<String, PayloadSchema> properties = new LinkedHashMap<>();
@@ -86,7 +87,7 @@ final class PayloadSchema {
   PayloadSchema(JsonNode schema) {
     sensitive = schema.path(IgnoredKeywords.SENSITIVE).booleanValue();
     constant = schema.path("const");
-    choices = schema.path("enum");
+    choices = schema.has("enum") ? sorted(schema.get("enum")) : null;
     type = type(schema.path("type"));
     schema.path("required").forEach(name -> required.add(name.textValue()));
     schema
@@ -100,6 +101,12 @@ final class PayloadSchema {
     minimum = schema.has("minimum") ? schema.get("minimum").decimalValue() : null;
   }
 
+  private static Set<JsonNode> sorted(JsonNode array) {
+    Set<JsonNode> items = new TreeSet<>(JsonOrder.BY_VALUE);
+    array.forEach(items::add);
+    return items;
+  }
+
   private static @Nullable Type type(JsonNode name) {
     return name.isTextual() ? Type.valueOf(name.textValue().toUpperCase(Locale.ROOT)) : null;
   }
@@ -109,10 +116,10 @@ final class PayloadSchema {
    * valid.
    */
   @Nullable SchemaViolation firstViolation(JsonNode value) {
-    if (!constant.isMissingNode() && !same(constant, value)) {
+    if (!constant.isMissingNode() && JsonOrder.BY_VALUE.compare(constant, value) != 0) {
       return SchemaViolation.of("const");
     }
-    if (!choices.isMissingNode() && !isChoice(value)) {
+    if (choices != null && !choices.contains(value)) {
       return SchemaViolation.of("enum");
     }
     if (type == null) {
@@ -174,25 +181,5 @@ final class PayloadSchema {
       }
     }
     return null;
-  }
-
-  private boolean isChoice(JsonNode value) {
-    for (JsonNode choice : choices) {
-      if (same(choice, value)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static boolean same(JsonNode one, JsonNode other) {
-    return one.equals(PayloadSchema::compareLeaves, other);
-  }
-
-  private static int compareLeaves(JsonNode one, JsonNode other) {
-    if (one.isNumber() && other.isNumber()) {
-      return one.decimalValue().compareTo(other.decimalValue());
-    }
-    return one.equals(other) ? 0 : 1;
   }
 }

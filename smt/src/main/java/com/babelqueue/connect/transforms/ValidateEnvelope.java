@@ -52,7 +52,8 @@ public final class ValidateEnvelope<R extends ConnectRecord<R>> extends Validati
       return null;
     }
     try {
-      SchemaViolation violation = schema.firstViolation(JsonTree.read(envelope.body()));
+      SchemaViolation violation =
+          schema.firstViolation(JsonTree.read(envelope.body()), envelope.body().length);
       return violation == null
           ? null
           : "has an envelope that the producer's schema refuses: " + violation;

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -37,6 +36,10 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
     DRAFT_07
   }
 
+  private interface Validator {
+    @Nullable SchemaViolation firstViolation(JsonNode data, int bytes);
+  }
+
   private static final Setting<String> DIRECTORY =
       Setting.text(
               PayloadSchemas.DIRECTORY, ConfigDef.NO_DEFAULT_VALUE, new PayloadSchemas.Validator())
@@ -60,7 +63,7 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
       RefusedRecords.define(Setting.define(new ConfigDef(), DIRECTORY, KEYWORDS));
 
   /** The validator of each URN; filled by {@link #configure}, then only read. */
-  private final Map<String, Function<JsonNode, SchemaViolation>> schemas = new HashMap<>();
+  private final Map<String, Validator> schemas = new HashMap<>();
 
   @Override
   void configure(AbstractConfig config) {
@@ -82,7 +85,7 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
         throw PayloadSchemas.fault(
             directory, "holds a schema of " + urn + " that is not valid JSON");
       }
-      SchemaViolation violation = schemaOfSchemas.firstViolation(schema);
+      SchemaViolation violation = schemaOfSchemas.firstViolation(schema, file.getValue().length);
       if (violation != null) {
         throw PayloadSchemas.fault(
             directory, "holds a schema of " + urn + " that is not valid draft-07: " + violation);
@@ -91,7 +94,7 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
     }
   }
 
-  private static Function<JsonNode, SchemaViolation> ofContract(String urn, JsonNode schema) {
+  private static Validator ofContract(String urn, JsonNode schema) {
     List<String> ignored = IgnoredKeywords.of(schema);
     if (!ignored.isEmpty()) {
       LOG.warn(
@@ -103,10 +106,11 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
     if (!schema.has("type") && !schema.has("const") && !schema.has("enum")) {
       LOG.warn("The schema of {} accepts everything, since its root has no type", urn);
     }
-    return new PayloadSchema(schema)::firstViolation;
+    PayloadSchema compiled = new PayloadSchema(schema);
+    return (data, bytes) -> compiled.firstViolation(data);
   }
 
-  private Function<JsonNode, SchemaViolation> full(String urn, JsonNode schema) {
+  private Validator full(String urn, JsonNode schema) {
     try {
       return DraftSevenSchema.ofPayload(schema)::firstViolation;
     } catch (IllegalArgumentException e) {
@@ -117,14 +121,15 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
 
   @Override
   @Nullable String faultOf(Envelope envelope) {
-    Function<JsonNode, SchemaViolation> schema = schemas.get(envelope.urn());
+    Validator schema = schemas.get(envelope.urn());
     if (schema == null) {
       return null;
     }
     String refuses = "has data that the schema of " + envelope.urn() + " refuses: ";
     try {
+      JsonNode data = JsonTree.read(envelope.body(), envelope.dataStart(), envelope.dataEnd());
       SchemaViolation violation =
-          schema.apply(JsonTree.read(envelope.body(), envelope.dataStart(), envelope.dataEnd()));
+          schema.firstViolation(data, envelope.dataEnd() - envelope.dataStart());
       return violation == null ? null : refuses + violation;
     } catch (IOException e) {
       return refuses + "a number in it is too long to validate";

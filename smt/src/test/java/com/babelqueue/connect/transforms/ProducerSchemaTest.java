@@ -95,9 +95,11 @@ class ProducerSchemaTest {
 
     Set<Boolean> verdicts = new HashSet<>();
     for (JsonNode variant : variants()) {
-      boolean valid = theirs.firstViolation(variant) == null;
+      boolean valid = theirs.firstViolation(variant, 0) == null;
       verdicts.add(valid);
-      assertThat(ours.firstViolation(variant) == null).as("%s is valid", variant).isEqualTo(valid);
+      assertThat(ours.firstViolation(variant, 0) == null)
+          .as("%s is valid", variant)
+          .isEqualTo(valid);
     }
     assertThat(verdicts).containsExactlyInAnyOrder(true, false);
   }
@@ -109,9 +111,9 @@ class ProducerSchemaTest {
         DraftSevenSchema.class.getResourceAsStream("producer-envelope.schema.json")) {
       JsonNode schema = JsonTree.read(in.readAllBytes());
       DraftSevenSchema schemas = DraftSevenSchema.ofSchemas();
-      assertThat(schemas.firstViolation(schema)).isNull();
+      assertThat(schemas.firstViolation(schema, 0)).isNull();
       ArrayNode twice = ((ObjectNode) schema).putArray("required").add("job").add("job");
-      assertThat(schemas.firstViolation(schema)).as("required: %s", twice).isNotNull();
+      assertThat(schemas.firstViolation(schema, 0)).as("required: %s", twice).isNotNull();
     }
   }
 }

@@ -1,0 +1,50 @@
+package com.babelqueue.connect.transforms;
+
+/**
+ * Counts and limits the work of validating one value, so that no message can stall a task. A step
+ * applies one keyword or property of a schema. Not thread-safe.
+ */
+final class ValidationBudget {
+  private static final long BASE_STEPS = 5_000_000;
+  private static final long STEPS_PER_BYTE = 10;
+
+  /** How many character reads or comparisons take about as long as one step. */
+  private static final int READS_PER_STEP = 10;
+
+  /** Signals that the budget is used up. Its message describes the fault for a refused record. */
+  static final class Exceeded extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private Exceeded(long steps) {
+      super(
+          "validation takes more than "
+              + steps
+              + " steps; send a smaller message, or simplify the schema's alternatives and patterns");
+    }
+  }
+
+  private long maxReads;
+  private long reads;
+
+  /** Starts the count for a value whose JSON has the given size. */
+  void reset(int bytes) {
+    maxReads = (BASE_STEPS + STEPS_PER_BYTE * bytes) * READS_PER_STEP;
+    reads = 0;
+  }
+
+  void step() {
+    read(READS_PER_STEP);
+  }
+
+  void read(int count) {
+    reads += count;
+    if (reads > maxReads) {
+      throw new Exceeded(maxReads / READS_PER_STEP);
+    }
+  }
+
+  /** Returns the steps taken since {@link #reset}. */
+  long steps() {
+    return reads / READS_PER_STEP;
+  }
+}

@@ -1,0 +1,237 @@
+package com.babelqueue.connect.transforms;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.JsonNodeType;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How the work of a validation grows with the message, counted in steps and calls. */
+class DraftSevenGrowthTest {
+  private static final String TREE = "{'properties':{'a':{'$ref':'#'},'n':{'type':'integer'}}}";
+
+  private final AtomicInteger calls = new AtomicInteger();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"oneOf", "anyOf"})
+  void recursiveAlternativesTakeLinearSteps(String keyword) throws IOException {
+    String kind =
+        "{'type':'object','required':['op'],"
+            + "'properties':{'args':{'items':{'$ref':'#'}},'op':{'const':'k%d'}}}";
+    DraftSevenSchema schema = schema("{'" + keyword + "':" + list(6, kind::formatted) + "}");
+    IntFunction<String> valid = depth -> nested("{'op':'k5','args':[", "{'op':'k5'}", "]}", depth);
+
+    assertLinear(schema, valid);
+    assertThat(violation(schema, valid.apply(100).replace("'k5'}", "'k6'}"))).isNotNull();
+    assertThat(schema.steps()).isLessThan(30_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'allOf':[T,T]}",
+        "{'if':T,'then':T,'else':false}",
+        "{'allOf':[T],'not':{'not':T}}",
+        "{'allOf':[T],'dependencies':{'a':T}}",
+        "{'allOf':[T],'patternProperties':{'^a':{'$ref':'#'},'a$':{'$ref':'#'}}}",
+        "{'allOf':[T,{'additionalProperties':{'$ref':'#'}}]}"
+      })
+  void everyKeywordThatBranchesTakesLinearSteps(String text) throws IOException {
+    DraftSevenSchema schema = schema(text.replace("T", TREE));
+
+    assertLinear(schema, depth -> nested("{'a':", "{'n':1}", "}", depth));
+    assertThat(violation(schema, nested("{'a':", "{'n':'x'}", "}", 60))).isNotNull();
+    assertThat(schema.steps()).isLessThan(30_000);
+  }
+
+  @Test
+  void itemsBesideContainsTakeLinearSteps() throws IOException {
+    assertLinear(
+        schema("{'items':{'$ref':'#'},'contains':{'$ref':'#'}}"),
+        depth -> nested("[", "1", "]", depth));
+  }
+
+  @Test
+  void referencesThatDoubleWithoutRecursionTakeFewSteps() throws IOException {
+    String definitions =
+        IntStream.range(0, 60)
+            .mapToObj(i -> "'d%d':{'allOf':[R,R]},".formatted(i).replace("R", reference(i + 1)))
+            .collect(joining("", "{", "'d60':{'type':'object'}}"));
+    DraftSevenSchema schema =
+        schema("{'allOf':[" + reference(0) + "],'definitions':" + definitions + "}");
+
+    assertThat(violation(schema, "{}")).isNull();
+    assertThat(schema.steps()).isLessThan(5_000);
+  }
+
+  @Test
+  void refusesAMessagePastTheBudgetAndPassesTheNext() throws IOException {
+    DraftSevenSchema schema =
+        schema("{'items':{'allOf':" + list(1_000, i -> "{'type':'integer'}") + "}}");
+
+    assertThat(violation(schema, list(10_000, i -> "1")))
+        .asString()
+        .startsWith("validation takes more than 5200010 steps; ");
+    assertThat(violation(schema, list(1_000, i -> "1"))).isNull();
+  }
+
+  @Test
+  void patternsShareTheBudgetOfTheMessage() throws IOException {
+    DraftSevenSchema schema = schema("{'items':{'not':{'pattern':'(a).*b\\\\1'}}}");
+
+    assertThat(violation(schema, list(200, i -> "'" + "a".repeat(700) + "'")))
+        .asString()
+        .startsWith("validation takes more than ");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "^(.|\\\\n)*$; a\\n; z; \\rz",
+        "^(.|\\\\n){1,65535}$; a\\n; z; \\rz",
+        "^\\\\d+(,\\\\d+)*$; 12,3; 4; ,",
+        "^(?:(?:\\\\d+|\\\\d+\\\\.\\\\d+),)*$; 1.5,; 2,; 2",
+        "^(?=.*z)(?!b)(\\\\w|-)+(?<!-)$; a-; z; z-",
+        "^(\\\\w+\\\\s?)*$; 'ab '; c; !",
+        "(?i)^(A|B)*C; ab; c; d",
+        "^(a+)+$|b$; aa; b; c",
+        "\\\\d+x; 11; -1x; -"
+      })
+  void longTextIsMatchedInLinearSteps(String pattern, String unit, String goodEnd, String badEnd)
+      throws IOException {
+    DraftSevenSchema schema = schema("{'pattern':'" + pattern + "'}");
+
+    for (int count : new int[] {1_000, 10_000}) {
+      String text = unit.repeat(count);
+      assertThat(violation(schema, "'" + text + goodEnd + "'")).isNull();
+      assertThat(schema.steps()).isLessThan(10L * text.length());
+      assertThat(violation(schema, "'" + text + badEnd + "'")).hasToString("pattern at the root");
+    }
+  }
+
+  @Test
+  void uniqueItemsWithCollidingHashesTakeFewComparisons() throws IOException {
+    ArrayNode items = JsonNodeFactory.instance.arrayNode();
+    for (int i = 1_024; i < 2_048; i++) {
+      items.add(counting(Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB")));
+    }
+    DraftSevenSchema schema = schema("{'uniqueItems':true}");
+
+    assertThat(schema.firstViolation(items, 0)).isNull();
+    assertThat(calls).hasValueLessThan(50 * items.size());
+    assertThat(schema.firstViolation(items.add(items.get(7).asText()), 0))
+        .hasToString("uniqueItems at the root");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      value = {
+        "[{'a':1,'b':2},{'b':1,'a':2},{'a':1,'c':2},{'b':2,'a':1}]; false",
+        "[{'a':1,'b':2},{'b':1,'a':2},{'a':1,'c':2},{'a':1}]; true",
+        "[1,'1',true,'true',null,'null',[1],[[1]],{}]; true",
+        "[1.5,2,1.50]; false"
+      })
+  void uniqueItemsComparesWholeValues(String items, boolean unique) throws IOException {
+    assertThat(violation(schema("{'uniqueItems':true}"), items) == null).isEqualTo(unique);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'uniqueItems':true", "'not':{'enum':['x',[['x'],1]]}"})
+  void aDeepValueIsNotReadAgainAtEachLevel(String keyword) throws IOException {
+    JsonNode value = counting("leaf");
+    for (int level = 0; level < 100; level++) {
+      value = JsonNodeFactory.instance.arrayNode().add(value).add("other");
+    }
+
+    assertThat(schema("{'items':{'$ref':'#'}," + keyword + "}").firstViolation(value, 0)).isNull();
+    assertThat(calls).hasValueLessThan(10);
+  }
+
+  @Test
+  void aLongEnumOfTheContractTakesFewComparisons() throws IOException {
+    PayloadSchema schema =
+        new PayloadSchema(json("{'enum':" + list(1_000, "'v%d'"::formatted) + "}"));
+    JsonNode value =
+        new TextNode("v999") {
+          @Override
+          public JsonNodeType getNodeType() {
+            calls.incrementAndGet();
+            return super.getNodeType();
+          }
+        };
+
+    assertThat(schema.firstViolation(value)).isNull();
+    assertThat(calls).hasValueBetween(1, 100);
+  }
+
+  /** Returns a text that counts how often it is hashed or compared. */
+  private JsonNode counting(String text) {
+    return new TextNode(text) {
+      @Override
+      public String asText() {
+        calls.incrementAndGet();
+        return super.asText();
+      }
+
+      @Override
+      public boolean equals(Object other) {
+        calls.incrementAndGet();
+        return super.equals(other);
+      }
+
+      @Override
+      public int hashCode() {
+        calls.incrementAndGet();
+        return super.hashCode();
+      }
+    };
+  }
+
+  private static void assertLinear(DraftSevenSchema schema, IntFunction<String> valueOfDepth)
+      throws IOException {
+    assertThat(violation(schema, valueOfDepth.apply(12))).isNull();
+    long shallow = schema.steps();
+    assertThat(violation(schema, valueOfDepth.apply(120))).isNull();
+    assertThat(schema.steps()).isBetween(120L, 12 * shallow);
+  }
+
+  private static String reference(int definition) {
+    return "{'$ref':'#/definitions/d" + definition + "'}";
+  }
+
+  private static String nested(String open, String core, String close, int depth) {
+    return open.repeat(depth) + core + close.repeat(depth);
+  }
+
+  private static String list(int size, IntFunction<String> item) {
+    return IntStream.range(0, size).mapToObj(item).collect(joining(",", "[", "]"));
+  }
+
+  private static SchemaViolation violation(DraftSevenSchema schema, String value)
+      throws IOException {
+    return schema.firstViolation(json(value), value.length());
+  }
+
+  private static DraftSevenSchema schema(String text) throws IOException {
+    return DraftSevenSchema.ofPayload(json(text));
+  }
+
+  private static JsonNode json(String text) throws IOException {
+    return JsonTree.read(text.replace('\'', '"').getBytes(UTF_8));
+  }
+}
