@@ -400,11 +400,14 @@ class OrdinaryIT {
   void aQuorumQueueWithoutADeadLetterExchangeOrWithAConsumerIsWarnedOf() throws Exception {
     rabbit.createQueue("unguarded");
     Map<String, String> source = site.init("source", rabbit, "unguarded", "used");
+    assertThat(site.check(source)).isEmpty();
+    source.put("poison.policy", "fail");
     assertThat(site.check(source))
         .singleElement(STRING)
         .startsWith("warning rabbitmq.queues: Messages can be lost")
         .contains("unguarded", "x-dead-letter-exchange");
 
+    source.remove("poison.policy");
     source.put("rabbitmq.queues", createQueue(rabbit, "used"));
     String tag = rabbit.channel().basicConsume("used", true, (any, message) -> {}, any -> {});
     assertSharesItsQueue(source, "rabbitmq.queues");
