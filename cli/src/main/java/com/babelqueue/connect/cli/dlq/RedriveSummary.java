@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Prints what a redrive did, and why it skipped any dead letter. */
@@ -34,15 +33,8 @@ final class RedriveSummary {
 
   /** Whether a selected dead letter could not be redriven. */
   boolean hasProblems() {
-    return Stream.of(
-            Skip.NO_SINK,
-            Skip.NO_TARGET,
-            Skip.INCOMPLETE,
-            Skip.TOO_LARGE,
-            Skip.TYPED,
-            Skip.OVERWRITES,
-            Skip.KEYLESS)
-        .anyMatch(report.skipped()::containsKey);
+    return !Set.of(Skip.ALREADY_REDRIVEN, Skip.NOT_SELECTED, Skip.NOT_AN_ENVELOPE)
+        .containsAll(report.skipped().keySet());
   }
 
   /**

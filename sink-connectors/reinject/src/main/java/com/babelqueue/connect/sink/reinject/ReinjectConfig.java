@@ -93,7 +93,7 @@ final class ReinjectConfig extends RotatableConfig {
               "Which messages are redriven, and how. raw redrives every message unchanged. "
                   + "auto redrives every message, but resets a BabelQueue envelope's attempts. "
                   + "babelqueue redrives only envelopes, resets their attempts and drops "
-                  + "non-BabelQueue headers.");
+                  + "non-BabelQueue headers. Required in mode redrive.");
 
   private static final ValueCheck<String> TIME =
       ValueCheck.ofText("a time in UTC such as 2026-01-31T08:00:00Z", ReinjectConfig::parseTime);

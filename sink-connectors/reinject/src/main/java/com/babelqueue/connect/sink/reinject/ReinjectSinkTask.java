@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.kafka.OpenTransactions;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.SinkPause;
 import com.babelqueue.connect.broker.retry.Backoff;
+import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -53,6 +54,7 @@ public final class ReinjectSinkTask extends SinkTask {
 
   @Override
   public void start(Map<String, String> props) {
+    DemandRules.enforce(props);
     ReinjectConfig config = new ReinjectConfig(props);
     config.rotateCredentialsFrom(props, () -> context.configs());
     String task = "Task " + config.taskId() + " of " + config.connectorName();

@@ -106,6 +106,23 @@ class ReinjectSinkConnectorTest {
         .hasMessageContaining("retry.tiers");
   }
 
+  /** A worker starts stored tasks even if their connector has failed. */
+  @ParameterizedTest
+  @CsvSource({"ReinjectSink, redrive", "ReinjectSinkConnector, ' REDRIVE '"})
+  void aRedriveWithoutAFormatStartsNeitherAsConnectorNorAsTask(String alias, String mode) {
+    Map<String, String> props = redrive();
+    props.putAll(Map.of("connector.class", alias, "mode", mode));
+    props.remove("message.format");
+
+    assertThat(errors(props)).containsOnlyKeys("message.format");
+    assertThatThrownBy(() -> new ReinjectSinkConnector().start(props))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContainingAll("message.format", "babelqueue");
+    assertThatThrownBy(() -> new ReinjectSinkTask().start(props))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContainingAll("message.format", "babelqueue");
+  }
+
   @Test
   void everyTaskKnowsItsNumber() {
     ReinjectSinkConnector connector = new ReinjectSinkConnector();
@@ -140,6 +157,7 @@ class ReinjectSinkConnectorTest {
   private static Map<String, String> redrive() {
     Map<String, String> props = common();
     props.put("mode", "redrive");
+    props.put("message.format", "auto");
     props.put("topics", "orders.dlq");
     return props;
   }
@@ -147,6 +165,7 @@ class ReinjectSinkConnectorTest {
   private static Map<String, String> common() {
     Map<String, String> props = new HashMap<>();
     props.put("name", "back");
+    props.put("connector.class", ReinjectSinkConnector.class.getName());
     props.put("kafka.bootstrap.servers", "127.0.0.1:1");
     props.put("validate.connection", "false");
     props.put("key.converter", BYTES);
