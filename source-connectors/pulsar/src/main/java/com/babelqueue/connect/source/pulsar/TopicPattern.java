@@ -10,7 +10,6 @@ import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.WildcardRules;
-import com.babelqueue.connect.source.assignment.QueuePatterns;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -55,7 +54,7 @@ final class TopicPattern {
       skips.putIfAbsent(regex(path(config.deadLetters().wildcard())), SkipReason.OWN_REJECTS);
     }
     String name = pattern.pattern().substring(pattern.pattern().lastIndexOf('/'));
-    if (!QueuePatterns.includesDeadLetters(config) && !ParkedQueues.areWantedBy(name)) {
+    if (!WildcardRules.includesDeadLetters(config) && !ParkedQueues.areWantedBy(name)) {
       // The dead letters of an excluded topic are read on purpose.
       skips.put(origins + ".+" + ParkedQueues.DEAD_LETTER_SUFFIX, SkipReason.DEAD_LETTERS);
     }

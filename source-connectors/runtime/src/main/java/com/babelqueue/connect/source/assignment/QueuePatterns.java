@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.WildcardRules;
 import com.babelqueue.connect.source.settings.WildcardSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -98,7 +99,7 @@ public record QueuePatterns(
     Predicate<String> named = anyOf(named(config), listing::matcher);
     Predicate<String> excluded = anyOf(WildcardSettings.EXCLUDE.of(config), listing::matcher);
     found.removeIf(matches.negate().or(named));
-    if (includesDeadLetters(config)) {
+    if (WildcardRules.includesDeadLetters(config)) {
       reasons.values().removeIf(SkipReason.DEAD_LETTERS::equals);
     } else {
       // A Redis list is not listed while it is empty, so any matching name may be a queue.
@@ -144,7 +145,7 @@ public record QueuePatterns(
       List<String> found,
       Map<String, SkipReason> skipped)
       throws BrokerException {
-    return found.isEmpty() || includesDeadLetters(config)
+    return found.isEmpty() || WildcardRules.includesDeadLetters(config)
         ? found
         : listing.withoutDeadLetters(config, found, skipped::put);
   }
@@ -175,14 +176,6 @@ public record QueuePatterns(
         .filter(name -> !skipped.containsKey(name))
         .limit(QueueSurvey.MOST_DESCRIBED)
         .toList();
-  }
-
-  /**
-   * Whether dead-letter queues are read. False if a policy is reject, since the source would reject
-   * the same messages for ever; validation reports that conflict.
-   */
-  public static boolean includesDeadLetters(SourceConfig config) {
-    return WildcardSettings.INCLUDE_DEAD_LETTERS.of(config) && !config.rejects();
   }
 
   /**
