@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import java.lang.reflect.Method;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
@@ -33,7 +33,10 @@ final class WorkerRecords {
   static SinkRecord restamped(SinkRecord record, long timestamp, boolean keepOriginal)
       throws ReflectiveOperationException {
     ConsumerRecord<?, ?> consumed = consumed(record);
-    Headers headers = new RecordHeaders(consumed.headers().toArray());
+    // Only a record's constructor copies headers within Kafka's public API.
+    Headers headers =
+        new ProducerRecord<>(consumed.topic(), null, null, null, null, consumed.headers())
+            .headers();
     if (keepOriginal && consumed.timestamp() >= 0) {
       headers
           .remove(DeadLetterHeaders.TIMESTAMP)
