@@ -147,6 +147,9 @@ class ArrowsTest {
         // It runs on the Kafka in the command line's own jar, and never on a worker's.
         .that()
         .doNotHaveFullyQualifiedName("com.babelqueue.connect.cli.connector.KafkaDefinitions")
+        // It catches each LinkageError, and CommittedReadsIT runs it on each stock worker.
+        .and()
+        .doNotHaveFullyQualifiedName("com.babelqueue.connect.broker.kafka.internal.TaskConsumer")
         .should(
             condition(
                 "use only Kafka packages that are public in 3.7 and in 4.x",

@@ -32,7 +32,8 @@ record Module(String path, Path directory) {
           "message",
           "settings",
           "amqp",
-          "amqp.internal");
+          "amqp.internal",
+          "kafka.internal");
 
   /** The packages of {@code source-connectors/runtime} beside its own. */
   private static final Set<String> SOURCE_CONCERNS =
@@ -40,7 +41,7 @@ record Module(String path, Path directory) {
 
   /** The packages of {@code sink-connectors/runtime} beside its own. */
   private static final Set<String> ROOMS =
-      Set.of("mapping", "sending", "errors", "settings", "internal");
+      Set.of("mapping", "sending", "errors", "settings");
 
   /** Whether its classes are part of a plugin jar; a parent has none. */
   boolean isShipped() {
