@@ -40,8 +40,7 @@ record Module(String path, Path directory) {
       Set.of("flow", "engine", "mapping", "offsets", "assignment", "settings", "watch");
 
   /** The packages of {@code sink-connectors/runtime} beside its own. */
-  private static final Set<String> ROOMS =
-      Set.of("mapping", "sending", "errors", "settings");
+  private static final Set<String> ROOMS = Set.of("mapping", "sending", "errors", "settings");
 
   /** Whether its classes are part of a plugin jar; a parent has none. */
   boolean isShipped() {
