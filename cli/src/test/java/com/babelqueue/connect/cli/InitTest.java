@@ -105,6 +105,7 @@ class InitTest {
     "sqs --queue orders.fifo --set kafka.key=, ''",
     "sqs --queue orders.fifo --set transforms=k --set transforms.k.type=ValueToKey, ''",
     "sqs --queue fifo, ''",
+    "sqs --queue orders.fifo --set topic.creation.default.cleanup.policy=compact, ''",
     "pulsar, group",
     "pulsar --set pulsar.subscription.type=Failover, group",
     "pulsar --exactly-once, group",

@@ -9,6 +9,8 @@ import java.util.List;
 
 /** A release, with the jars that {@code build-released} made. Without them a test is skipped. */
 record Release(String commit) {
+  static final String COMMAND_LINE = "babelqueue-connect.jar";
+
   private static final String PROPERTY = "babelqueue.released";
 
   /** Oldest first. */
@@ -16,6 +18,15 @@ record Release(String commit) {
     return Files.readAllLines(Jars.MODULE.resolve("released-commits")).stream()
         .map(Release::new)
         .toList();
+  }
+
+  static Release last() throws IOException {
+    return all().get(all().size() - 1);
+  }
+
+  /** A file or folder that only the last release has: the command line, or the examples. */
+  Path file(String name) {
+    return folder().resolve(name);
   }
 
   boolean isFirst() throws IOException {

@@ -60,7 +60,9 @@ class ReleasedNamesIT {
   private static boolean isNamedIn(String text, String line) {
     String[] words = line.split(" ", -1);
     String name = words[Math.min(2, words.length - 1)];
-    return text.contains("`" + name + "`") || text.contains("`" + name + "=");
+    return text.contains("`" + name + "`")
+        || text.contains("`" + name + "=")
+        || text.contains(".NAME." + name + "=");
   }
 
   @Test

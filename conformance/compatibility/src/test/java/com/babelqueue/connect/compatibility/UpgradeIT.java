@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -109,6 +110,9 @@ class UpgradeIT {
     // The first release bridges other messages than envelopes only as poison.
     Map<String, String> raw =
         release.isFirst() ? Map.of("poison.policy", "forward") : Map.of("message.format", "raw");
+    // The upgrade step, which releases without this setting accept too.
+    Map<String, String> ordinary = new HashMap<>(raw);
+    ordinary.put("identical.messages", "may-lose");
     // From 1.1.0 on, the offset of a queue that has repeated itself names no message by its
     // content.
     int recognized = Release.all().indexOf(release) < 2 ? DISTINCT : 0;
@@ -117,8 +121,8 @@ class UpgradeIT {
             new Source("rabbitmq-in", rabbitMq, Map.of()),
             new Source("list-in", redis, Map.of()),
             new Source("stream-in", streams, Map.of()),
-            new OrdinarySource("rabbitmq-ordinary", rabbitMq, raw, recognized),
-            new OrdinarySource("list-ordinary", redis, raw, recognized),
+            new OrdinarySource("rabbitmq-ordinary", rabbitMq, ordinary, recognized),
+            new OrdinarySource("list-ordinary", redis, ordinary, recognized),
             new OrdinarySource("stream-ordinary", streams, raw, ALL));
     List<String> envelopes = Envelopes.range(0, ALL);
     // RabbitMQ's sink has no exactly-once.

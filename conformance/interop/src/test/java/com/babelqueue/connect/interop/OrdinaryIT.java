@@ -232,18 +232,41 @@ class OrdinaryIT {
   }
 
   @Test
-  void groupsWithoutAKeyAreWarnedOfBeforeAndWhileTheyAreSpread() throws Exception {
+  void aWildcardThatMatchesAFifoQueueDemandsAKey() throws Exception {
+    createQueue(sqs, "matched");
+    Map<String, String> source = with(readme("orders-from-sqs", sqs), "sqs.queues", "match*");
+    String type = source.get("connector.class");
+
+    assertThat(site.worker.rest().validate(type, source).toString())
+        .contains("kafka.key must be set");
+    assertThat(site.worker.rest().validate(type, with(source, "kafka.key", "group"))).isEmpty();
+  }
+
+  @Test
+  void initLeavesTheKeyOfACompactedTopicToTheUser() throws Exception {
+    site.kafka.createTopic("latest", 1, Map.of("cleanup.policy", "compact"));
+    List<String> init =
+        List.of(
+            "init",
+            "source",
+            "sqs",
+            "--queue=a.fifo",
+            "--timeout=60s",
+            "--bootstrap-server=" + site.kafka.bootstrapServers());
+
+    assertThat(site.init(Stream.concat(init.stream(), Stream.of("--topic=latest")).toList()))
+        .doesNotContainKey("kafka.key");
+    assertThat(site.init(init)).containsEntry("kafka.key", "group");
+  }
+
+  @Test
+  void groupsWithoutAKeyAreWarnedOfOnceTheyAreSpread() throws Exception {
     String queue = createQueue(sqs, "spread");
     Map<String, String> source = readme("orders-from-sqs", sqs);
     source.putAll(Map.of("sqs.queues", queue, "kafka.topic", "spread"));
-    source.remove("kafka.key");
+    source.put("kafka.key", "none");
 
-    assertThat(site.check(source))
-        .singleElement(STRING)
-        .startsWith("warning kafka.key")
-        .contains("6 partitions of topic spread", "kafka.key=group");
-    site.kafka.createTopic("single", 1, Map.of());
-    assertThat(site.check(with(source, "kafka.topic", "single"))).isEmpty();
+    assertThat(site.check(source)).isEmpty();
 
     OrderedQueues.send(sqs, queue, "one", bodies("one", 600));
     site.post(source);

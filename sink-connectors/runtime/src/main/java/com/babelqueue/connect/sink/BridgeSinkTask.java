@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.WorkerMetrics;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.logging.ConnectErrors;
@@ -74,6 +75,7 @@ public abstract class BridgeSinkTask extends SinkTask {
 
   @Override
   public final void start(Map<String, String> props) {
+    DemandRules.enforce(props);
     SinkConfig config = configure(props);
     config.rotateCredentialsFrom(props, () -> context.configs());
     CommittedReads.enforce(

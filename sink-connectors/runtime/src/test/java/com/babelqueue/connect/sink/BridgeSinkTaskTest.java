@@ -67,6 +67,16 @@ class BridgeSinkTaskTest {
   }
 
   @Test
+  void doesNotStartWithoutADemandedChoice() {
+    Map<String, String> settings =
+        TestSinkConfig.settings("topics", "orders", "poison.policy", "forward");
+    settings.remove("message.format");
+
+    assertThatThrownBy(() -> task.start(settings))
+        .hasMessageContaining("message.format must be set");
+  }
+
+  @Test
   void aRecordThatAnOlderWorkerSkipsFailsTheTask() {
     try (ConnectErrorMetrics errors = new ConnectErrorMetrics("skip: odd", 2)) {
       start("skip: odd");

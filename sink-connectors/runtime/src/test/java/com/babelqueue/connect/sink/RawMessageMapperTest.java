@@ -84,7 +84,7 @@ class RawMessageMapperTest {
   }
 
   @Test
-  void theDefaultFormatNamesTheRemedyAndForwardsAsBefore() {
+  void theEnvelopeFormatNamesTheRemedyAndForwardsAsBefore() {
     assertThat(error(map(record(ORDER))).detail()).contains("message.format=raw");
 
     OutboundMessage forwarded =

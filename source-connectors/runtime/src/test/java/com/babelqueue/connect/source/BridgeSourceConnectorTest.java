@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.source.offsets.StoredOffset;
 import java.net.InetAddress;
@@ -197,6 +198,28 @@ class BridgeSourceConnectorTest {
     connector.failure = BrokerException.misconfigured("scripted.queues", "no such queue", null);
 
     assertThat(errors(TestSourceConfig.settings())).containsOnlyKeys("scripted.queues");
+  }
+
+  @Test
+  void aMissingChoiceStopsValidationTheConnectorAndItsTasks() {
+    Map<String, String> settings = TestSourceConfig.settings("poison.policy", "forward");
+    settings.remove("message.format");
+
+    assertThat(errors(settings)).containsOnlyKeys("message.format");
+    assertThatThrownBy(() -> connector.start(settings))
+        .hasMessageContaining("message.format must be set");
+    assertThatThrownBy(() -> new ScriptedTask(new ScriptedBroker(System::nanoTime)).start(settings))
+        .hasMessageContaining("message.format must be set");
+  }
+
+  @Test
+  void aMissingChoiceDoesNotKeepStatusFromTestingTheConnection() {
+    connector.failure = BrokerException.misconfigured("scripted.queues", "no such queue", null);
+    Map<String, String> settings =
+        TestSourceConfig.settings("poison.policy", "forward", CheckKey.TASKS.key(), "bridge");
+    settings.remove("message.format");
+
+    assertThat(errors(settings)).containsOnlyKeys("scripted.queues");
   }
 
   @Test

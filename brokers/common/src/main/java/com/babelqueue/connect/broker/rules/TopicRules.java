@@ -184,15 +184,17 @@ public final class TopicRules {
                 fact + "keeps only the last message of each queue",
                 "Choose another kafka.key, or give the topic cleanup.policy=delete."));
       }
-      if (settings.is(Keys.KAFKA_KEY, Keys.GROUP_AS_KEY)
-          && settings.broker().hasOptionalGroups()
-          && settings.is("kafka.key.fallback", "", Keys.NO_KEY)
-          && !settings.transforms().maySetKey()) {
-        String cause =
-            "keeps only the last message of each group or key, and refuses messages without a group or key";
+      if (settings.is(Keys.KAFKA_KEY, Keys.GROUP_AS_KEY) && !settings.transforms().maySetKey()) {
+        String cause = fact + "keeps only the last message of each group or key";
         return Optional.of(
-            Finding.note(
-                Keys.KAFKA_KEY, fact + cause, "For those messages, set kafka.key.fallback."));
+            settings.broker().hasOptionalGroups()
+                    && settings.is("kafka.key.fallback", "", Keys.NO_KEY)
+                ? Finding.note(
+                    Keys.KAFKA_KEY,
+                    cause + ", and refuses messages without a group or key",
+                    "For those messages, set kafka.key.fallback.")
+                : Finding.note(
+                    Keys.KAFKA_KEY, cause, "To keep every message, choose a key such as id."));
       }
       Severity severity = facts.exists() ? target.severity() : Severity.WARNING;
       return source.areKeyless()
