@@ -63,8 +63,7 @@ public final class RedisSinkConfig extends SinkConfig {
           .medium(
               "Laravel",
               "Whether the queue belongs to Laravel's Redis driver. redis.queue is then the full key, such"
-                  + " as laravel_database_queues:default. Set message.format to raw or auto for Laravel's own"
-                  + " jobs. Delayed delivery is supported; headers are dropped.");
+                  + " as laravel_database_queues:default. Delayed delivery is supported; headers are dropped.");
 
   /**
    * The default of {@code max.in.flight.messages}. With one push at a time, it sustains a task's
