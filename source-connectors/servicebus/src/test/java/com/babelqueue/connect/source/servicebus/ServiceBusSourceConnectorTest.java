@@ -218,6 +218,7 @@ class ServiceBusSourceConnectorTest {
     props.put("servicebus.connection.string", CONNECTION);
     props.put(ServiceBusSourceConfig.QUEUES.key(), "orders");
     props.put(SourceConfig.TOPIC.key(), "orders");
+    props.put(SourceConfig.KEY.key(), "none");
     props.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
     for (int i = 0; i < pairs.length; i += 2) {
       props.put(pairs[i], pairs[i + 1]);
