@@ -15,9 +15,10 @@ import com.networknt.schema.keyword.RefValidator;
 import com.networknt.schema.keyword.UniqueItemsValidator;
 import com.networknt.schema.path.NodePath;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the keywords whose cost in networknt's library grows much faster than the value. Their
@@ -32,6 +33,36 @@ final class LinearKeywords {
           .build();
 
   private LinearKeywords() {}
+
+  /**
+   * An item of an array. A hash set orders items whose hashes collide, since they are comparable.
+   */
+  private record Item(JsonNode json, ValidationBudget budget) implements Comparable<Item> {
+    @Override
+    public int compareTo(Item other) {
+      budget.read(1);
+      return JsonOrder.BY_TYPE_AND_VALUE.compare(json, other.json);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Item item && compareTo(item) == 0;
+    }
+
+    /** Reads one level only, so that a deep value is not hashed again at each level. */
+    @Override
+    public int hashCode() {
+      int hash = shallowHash(json);
+      for (JsonNode part : json) {
+        hash += shallowHash(part);
+      }
+      return hash;
+    }
+
+    private static int shallowHash(JsonNode value) {
+      return value.isContainerNode() ? value.size() : value.hashCode();
+    }
+  }
 
   private interface Factory {
     KeywordValidator create(SchemaLocation at, JsonNode json, Schema parent, SchemaContext context);
@@ -80,7 +111,8 @@ final class LinearKeywords {
         return;
       }
       Boolean valid = validation.verdict(target, value);
-      if (valid == null) {
+      // The error that ends the validation must name its cause, which the cache does not keep.
+      if (valid == null || (!valid && context.isFailFast())) {
         target.validate(context, value, root, at);
         if (validation.budget().steps() - start >= MIN_CACHED_STEPS) {
           validation.cache(target, value, context.getErrors().isEmpty());
@@ -104,14 +136,9 @@ final class LinearKeywords {
         return;
       }
       ValidationBudget budget = ((BoundedValidation) context).budget();
-      Set<JsonNode> seen =
-          new TreeSet<>(
-              (one, other) -> {
-                budget.read(1);
-                return JsonOrder.BY_TYPE_AND_VALUE.compare(one, other);
-              });
+      Set<Item> seen = new HashSet<>();
       for (JsonNode item : value) {
-        if (!seen.add(item)) {
+        if (!seen.add(new Item(item, budget))) {
           context.addError(
               error().instanceLocation(at).evaluationPath(context.getEvaluationPath()).build());
           return;

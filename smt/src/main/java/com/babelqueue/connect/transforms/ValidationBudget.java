@@ -5,8 +5,8 @@ package com.babelqueue.connect.transforms;
  * applies one keyword or property of a schema. Not thread-safe.
  */
 final class ValidationBudget {
-  private static final long BASE_STEPS = 5_000_000;
-  private static final long STEPS_PER_BYTE = 10;
+  private static final long BASE_STEPS = 20_000_000;
+  private static final long STEPS_PER_BYTE = 100;
 
   /** How many character reads or comparisons take about as long as one step. */
   private static final int READS_PER_STEP = 10;

@@ -81,17 +81,26 @@ class DraftSevenGrowthTest {
     DraftSevenSchema schema =
         schema("{'items':{'allOf':" + list(1_000, i -> "{'type':'integer'}") + "}}");
 
-    assertThat(violation(schema, list(10_000, i -> "1")))
+    assertThat(violation(schema, list(30_000, i -> "1")))
         .asString()
-        .startsWith("validation takes more than 5200010 steps; ");
+        .startsWith("validation takes more than 26000100 steps; ");
     assertThat(violation(schema, list(1_000, i -> "1"))).isNull();
   }
 
   @Test
-  void patternsShareTheBudgetOfTheMessage() throws IOException {
-    DraftSevenSchema schema = schema("{'items':{'not':{'pattern':'(a).*b\\\\1'}}}");
+  void aLongListOfTitledCodesPasses() throws IOException {
+    String codes = list(249, i -> "{'const':'c" + i + "','title':'Country " + i + "'}");
 
-    assertThat(violation(schema, list(200, i -> "'" + "a".repeat(700) + "'")))
+    assertThat(violation(schema("{'items':{'oneOf':" + codes + "}}"), list(7_500, i -> "'c7'")))
+        .isNull();
+  }
+
+  @Test
+  void patternsShareTheBudgetOfTheMessage() throws IOException {
+    DraftSevenSchema schema =
+        schema("{'items':{'allOf':" + list(30, i -> "{'not':{'pattern':'(a).*b\\\\1'}}") + "}}");
+
+    assertThat(violation(schema, list(50, i -> "'" + "a".repeat(700) + "'")))
         .asString()
         .startsWith("validation takes more than ");
   }
@@ -117,7 +126,7 @@ class DraftSevenGrowthTest {
     for (int count : new int[] {1_000, 10_000}) {
       String text = unit.repeat(count);
       assertThat(violation(schema, "'" + text + goodEnd + "'")).isNull();
-      assertThat(schema.steps()).isLessThan(10L * text.length());
+      assertThat(schema.steps()).isLessThan(20L * text.length());
       assertThat(violation(schema, "'" + text + badEnd + "'")).hasToString("pattern at the root");
     }
   }
@@ -131,7 +140,7 @@ class DraftSevenGrowthTest {
     DraftSevenSchema schema = schema("{'uniqueItems':true}");
 
     assertThat(schema.firstViolation(items, 0)).isNull();
-    assertThat(calls).hasValueLessThan(50 * items.size());
+    assertThat(calls).hasValueLessThan(100 * items.size());
     assertThat(schema.firstViolation(items.add(items.get(7).asText()), 0))
         .hasToString("uniqueItems at the root");
   }

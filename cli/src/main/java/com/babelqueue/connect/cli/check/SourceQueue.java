@@ -102,7 +102,9 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
           case "servicebus" -> queue.name().matches(".*/(\\$deadletterqueue|subscriptions/.*)");
           default -> false;
         };
-    return byName || isExcluded(queue) || (skipsDeadLetters && isParked(queue));
+    return byName
+        || isExcluded(queue)
+        || (skipsDeadLetters && !setting.equals(REGEX) && isParked(queue));
   }
 
   private boolean isExcluded(QueueAddress queue) {
@@ -112,8 +114,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
   /** Whether the wildcard skips a queue of parked failures, provided that its origin exists. */
   private boolean isParked(QueueAddress queue) {
     Predicate<String> excluded = origin -> isExcluded(QueueAddress.of(source, origin));
-    Predicate<String> matched =
-        origin -> !setting.equals(REGEX) && matchesName(QueueAddress.of(source, origin));
+    Predicate<String> matched = origin -> matchesName(QueueAddress.of(source, origin));
     return ParkedQueues.isParked(
         queue.name(),
         ParkedQueues.areWantedBy(shortName(address)),

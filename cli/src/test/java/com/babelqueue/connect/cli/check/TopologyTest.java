@@ -115,8 +115,7 @@ class TopologyTest {
           Redis | .queues=jobs:dead | .queues=jobs* .dead.letter.list=${queue}:dead | false
           Redis | .queues=jobs:dead | .queues=jobs* | true
           Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* poison.policy=reject | false
-          Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* | false
-          Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* queues.exclude=jobs | true
+          Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* | true
           RabbitMq | .queues=bills_error | .queues=bills* | false
           RabbitMq | .queues=bills_error | .queues=bills* queues.exclude=bills | true
           Sqs | .queues=orders-dlq | .queues=orders* | false

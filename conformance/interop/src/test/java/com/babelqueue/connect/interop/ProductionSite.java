@@ -11,6 +11,7 @@ import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.harness.WorkerSettings;
+import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -102,6 +103,8 @@ final class ProductionSite implements AutoCloseable {
     file.path("config")
         .properties()
         .forEach(one -> config.put(one.getKey(), one.getValue().asText()));
+    // A queue of Pulsar's test broker is a topic with this subscription.
+    config.replace("pulsar.subscription.name", config.get("name"), PulsarTestBroker.SUBSCRIPTION);
     return config;
   }
 

@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Interprets and validates the settings that narrow or widen a wildcard. Stateless. */
+/** Validates the settings that narrow or widen a wildcard. Stateless. */
 public final class WildcardRules {
   private WildcardRules() {}
 
@@ -45,14 +45,6 @@ public final class WildcardRules {
               + " remove this setting and list the skipped queues by name in "
               + config.queuesSetting());
     }
-  }
-
-  /**
-   * Whether dead-letter queues are read. False if a policy is reject, since the source would reject
-   * the same messages for ever; validation reports that conflict.
-   */
-  public static boolean includesDeadLetters(SourceConfig config) {
-    return INCLUDE_DEAD_LETTERS.of(config) && !config.rejects();
   }
 
   private static void namedAndExcluded(

@@ -82,6 +82,7 @@ class QueueSearchTest {
       bills*,bills_error |     | bills bills_error                               | bills
       bills*           | bills | bills bills-dlq bills_error                     | bills-dlq bills_error
       *-dlq,*_error    |       | bills bills-dlq bills_error                     | bills-dlq bills_error
+      orders,*-dlq     |       | orders orders-dlq                               | orders-dlq
       logs*            |       | logs_error logs_info                            | logs_error logs_info
       """)
   void skipsParkedFailuresUnlessTheyAreAskedFor(

@@ -139,7 +139,7 @@ public final class DemandRules {
                 new Demand(
                     FORMAT,
                     feature
-                        + " is meant for BabelQueue envelopes. babelqueue handles all other messages according to poison.policy."
+                        + " may presume BabelQueue envelopes. babelqueue handles all other messages according to poison.policy."
                         + " auto delivers them, although they may bypass the envelope settings and transforms."
                         + " raw treats every message as ordinary"));
   }
@@ -149,7 +149,10 @@ public final class DemandRules {
     Stream<String> steps =
         settings.transforms().steps().stream()
             .flatMap(step -> Stream.of(step, step.predicate()))
-            .filter(Step::isForEnvelopes)
+            // A source's transforms would pass or drop another message that lacks those parts.
+            .filter(
+                step ->
+                    step.isForEnvelopes() || (settings.isSource() && step.namesPartOfEnvelope()))
             .map(Step::name);
     Stream<String> flags =
         Stream.of(

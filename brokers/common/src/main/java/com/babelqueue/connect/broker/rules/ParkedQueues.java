@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  */
 public final class ParkedQueues {
   /** A regex for the endings that only dead-letter queues have. */
-  public static final String DEAD_LETTER_SUFFIX = "(?i:[-_.:]?(?:dlq|dead[-_.]?letters?))";
+  private static final String DEAD_LETTER_SUFFIX = "(?i:[-_.:]?(?:dlq|dead[-_.]?letters?))";
 
   /** Matches those endings and MassTransit's, which an ordinary queue may have too. */
   private static final Pattern NAME =
@@ -21,7 +21,7 @@ public final class ParkedQueues {
 
   private ParkedQueues() {}
 
-  /** Whether a wildcard or regex spells out that it is meant for dead-letter queues. */
+  /** Whether a wildcard spells out that it is meant for dead-letter queues. */
   public static boolean areWantedBy(String pattern) {
     return DEAD_LETTER_WORD.matcher(pattern).find();
   }
@@ -40,7 +40,6 @@ public final class ParkedQueues {
       return false;
     }
     String origin = name.group(1) + name.group(3);
-    return isSelected.test(origin)
-        || (name.group(2) != null && !wanted && !isExcluded.test(origin));
+    return name.group(2) == null ? isSelected.test(origin) : !wanted && !isExcluded.test(origin);
   }
 }

@@ -29,6 +29,9 @@ public final class TransformChain {
   private static final String OUR_PACKAGE = "com.babelqueue.connect.transforms.";
   private static final String KAFKA_PACKAGE = "org.apache.kafka.connect.transforms.";
 
+  private static final Pattern PART_OF_ENVELOPE =
+      Pattern.compile("(?<![\\w-])(?:(?:data|meta|job|trace_id)(?![\\w-])|bq-(?!error))");
+
   private final List<Step> steps;
 
   TransformChain(ConnectorSettings settings) {
@@ -281,11 +284,23 @@ public final class TransformChain {
                   + "|ReconcileAttempts|RouteByUrn|SchemaVersionGate|IsAcceptable|IsDeadLettered|UrnMatches");
     }
 
+    /** Whether a setting of this transform or predicate names an envelope's member or header. */
+    boolean namesPartOfEnvelope() {
+      return settings.withPrefix(prefix).entrySet().stream()
+          .filter(
+              entry ->
+                  entry
+                      .getKey()
+                      .matches(
+                          "fields?|field\\..*|(in|ex)clude|(white|black)list|renames|spec|name|content|schema\\.json"))
+          .anyMatch(entry -> PART_OF_ENVELOPE.matcher(entry.getValue()).find());
+    }
+
     /** Whether this transform masks or removes data. Third-party ones are recognized by name. */
     boolean masks() {
       return name().matches(".*(Mask|Redact|Encrypt|Cipher|Anonymi[sz]e)[^.]*")
           || (name().equals("ReplaceField$Value")
-              && !get("exclude", get("blacklist", "")).isEmpty());
+              && Stream.of("exclude", "blacklist", "include", "whitelist").anyMatch(this::has));
     }
 
     boolean mayRoute() {

@@ -51,6 +51,11 @@ class DemandRulesTest {
           SqsSource t=com.babelqueue.connect.transforms.ExtractPayload | message.format | auto
           RabbitMqSink t=com.babelqueue.connect.transforms.RouteByUrn | message.format | babelqueue
           RedisSink t=InsertHeader t.predicate=p predicates.p.type=UrnMatches | message.format | auto
+          RedisSource t=ExtractField$Value t.field=data | message.format | babelqueue
+          RedisSource poison.policy=reject t=MaskField$Value t.fields=id,data.card | message.format | babelqueue
+          RedisSource t=ParseJson t.schema.json={"properties":{"job":{}}} t.unknown.members=drop | message.format | raw
+          SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${header.bq-job} | message.format | auto
+          RedisSource t=ReplaceField$Value t.include=id | poison.policy | reject
           RedisSource envelope.accept.empty.list=true | message.format | babelqueue
           SqsSink envelope.accept.nonconforming=true | message.format | babelqueue
           ArtemisSource poison.sdk.format=true | message.format | babelqueue
@@ -98,6 +103,10 @@ class DemandRulesTest {
         "RedisSource exactly.once.support=required redis.queue.type=${env:TYPE}",
         "ArtemisSource envelope.accept.empty.list=false poison.sdk.format=false",
         "RedisSource t=ParseJson",
+        "RedisSource t=ExtractField$Value t.field=metadata",
+        "RedisSource t=RegexRouter t.regex=data t.replacement=job",
+        "RedisSource t=InsertHeader t.predicate=p predicates.p.type=HasHeaderKey predicates.p.name=bq-error-reason",
+        "RedisSink t=ExtractField$Value t.field=data",
         "RedisSink t=ParseJson t.schema.file=order.json t.behavior=drop t.unknown.members=fail",
         "RedisSource t=ReplaceField$Value t.renames=a:b",
         "ReinjectSink t=ProjectHeaders",

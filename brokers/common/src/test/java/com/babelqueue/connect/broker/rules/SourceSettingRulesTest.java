@@ -138,10 +138,11 @@ class SourceSettingRulesTest {
   @ParameterizedTest
   @CsvSource({
     "connector.class=PulsarSource, [NOTE]",
-    "connector.class=ArtemisSource kafka.key.fallback=id, []",
-    "connector.class=SqsSource, []"
+    "connector.class=ArtemisSource kafka.key.fallback=id, [NOTE]",
+    "connector.class=SqsSource, [NOTE]",
+"connector.class=SqsSource kafka.key=id, []"
   })
-  void aCompactedTopicRefusesMessagesWithoutAGroup(String pairs, String found) throws Exception {
+  void notesThatACompactedTopicKeepsOneMessageOfEachGroup(String pairs, String found) throws Exception {
     assertThat(
             TopicRules.ofSource(settings("kafka.key=group " + pairs), List.of())
                 .findings(

@@ -114,7 +114,7 @@ class ServiceBusSinkConnectorTest {
   void validationFindsOutThatAQueueHasSessions() {
     broker.createQueue("by-session", EntityOptions.standard().withSessions());
 
-    assertThat(connected("servicebus.entity", "by-session"))
+    assertThat(connected("servicebus.entity", "by-session", "message.format", "babelqueue"))
         .containsOnlyKeys("servicebus.session.id");
     assertThat(connected("servicebus.entity", "by-session", "servicebus.session.id", "${key}"))
         .isEmpty();
@@ -122,6 +122,8 @@ class ServiceBusSinkConnectorTest {
             connected(
                 "servicebus.entity",
                 "by-session",
+                "message.format",
+                "babelqueue",
                 "servicebus.connection.string",
                 ServiceBusServer.connectionString(
                     broker.address(), ServiceBusEmulator.KEY_NAME + "-Send", "any")))

@@ -5,7 +5,6 @@ import static com.babelqueue.connect.source.settings.WildcardSettings.EXCLUDE;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.ParkedQueues;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
@@ -35,7 +34,7 @@ final class TopicPattern {
 
   private final Pattern pattern;
 
-  /** The skipped topics, as regexes without the scheme; the first match gives the reason. */
+  /** The skipped topics, as wildcards without the scheme; the first match gives the reason. */
   private final Map<String, SkipReason> skips = new LinkedHashMap<>();
 
   /**
@@ -43,20 +42,11 @@ final class TopicPattern {
    */
   TopicPattern(Pattern pattern, PulsarSourceConfig config) {
     this.pattern = pattern;
-    EXCLUDE.of(config).forEach(entry -> skips.put(regex(path(entry)), SkipReason.EXCLUDED));
-    String origins =
-        skips.keySet().stream()
-            .map(excluded -> "(?!" + excluded + ParkedQueues.DEAD_LETTER_SUFFIX + "$)")
-            .collect(Collectors.joining());
+    EXCLUDE.of(config).forEach(entry -> skips.put(path(entry), SkipReason.EXCLUDED));
     if (config.rejects()) {
       // Skip dead-letter topics, or their messages would be rejected again, each time to a new
       // topic.
-      skips.putIfAbsent(regex(path(config.deadLetters().wildcard())), SkipReason.OWN_REJECTS);
-    }
-    String name = pattern.pattern().substring(pattern.pattern().lastIndexOf('/'));
-    if (!WildcardRules.includesDeadLetters(config) && !ParkedQueues.areWantedBy(name)) {
-      // The dead letters of an excluded topic are read on purpose.
-      skips.put(origins + ".+" + ParkedQueues.DEAD_LETTER_SUFFIX, SkipReason.DEAD_LETTERS);
+      skips.putIfAbsent(path(config.deadLetters().wildcard()), SkipReason.OWN_REJECTS);
     }
   }
 
@@ -115,7 +105,8 @@ final class TopicPattern {
     if (!skipsAny()) {
       return pattern;
     }
-    String skipped = String.join("|", skips.keySet());
+    String skipped =
+        skips.keySet().stream().map(TopicPattern::regex).collect(Collectors.joining("|"));
     String wanted = withoutScheme(pattern.pattern()).replace("/", SLASH);
     return Pattern.compile(
         SCHEME + namespace() + "/(?!)|(?!(?:" + skipped + ")$)(?:" + wanted + ")");
@@ -135,12 +126,14 @@ final class TopicPattern {
    */
   Map<String, SkipReason> skippedAmong(Collection<String> topics) {
     Map<String, SkipReason> skipped = new HashMap<>();
-    List<String> paths = matching(topics);
-    skips.forEach(
-        (regex, reason) ->
-            paths.stream()
-                .filter(Pattern.compile(regex).asMatchPredicate())
-                .forEach(path -> skipped.putIfAbsent(new PulsarTopic(path).queue(), reason)));
+    for (String path : matching(topics)) {
+      skips.forEach(
+          (wildcard, reason) -> {
+            if (new WildcardPattern(wildcard).matches(path)) {
+              skipped.putIfAbsent(new PulsarTopic(path).queue(), reason);
+            }
+          });
+    }
     return skipped;
   }
 

@@ -67,6 +67,7 @@ class PulsarTopicsTest extends ReceiverFixture {
   void anAwaitedTopicHoldsUpNoOtherAndItsRejectedMessagesGoWhereTheSettingsSay() throws Exception {
     Map<String, String> example = ConnectorExample.read("pulsar-source-reject.json").settings();
     example.putAll(broker.connection(broker.address()));
+    example.put("pulsar.subscription.name", PulsarTestBroker.SUBSCRIPTION);
     broker.createQueue("orders");
     broker.send("orders", List.of("first"));
     open(example);

@@ -188,7 +188,7 @@ class StreamReceiverTest {
   void rejectedEntriesMoveAsTheyAre() throws Exception {
     broker.createQueue("rejected");
     broker.redis().run(Command.XADD, "rejected", "*", "other", "field");
-    try (OpenReceiver receiver = open("rejected")) {
+    try (OpenReceiver receiver = open("rejected", "message.format", "babelqueue")) {
       List<Delivery> odd = receiver.receive(1);
       assertThat(odd.get(0).body()).isEmpty();
       receiver.get().reject(odd, "reason");

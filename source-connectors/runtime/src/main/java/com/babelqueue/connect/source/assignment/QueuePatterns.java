@@ -7,7 +7,6 @@ import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
-import com.babelqueue.connect.source.WildcardRules;
 import com.babelqueue.connect.source.settings.WildcardSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -99,7 +98,7 @@ public record QueuePatterns(
     Predicate<String> named = anyOf(named(config), listing::matcher);
     Predicate<String> excluded = anyOf(WildcardSettings.EXCLUDE.of(config), listing::matcher);
     found.removeIf(matches.negate().or(named));
-    if (WildcardRules.includesDeadLetters(config)) {
+    if (includesDeadLetters(config)) {
       reasons.values().removeIf(SkipReason.DEAD_LETTERS::equals);
     } else {
       // A Redis list is not listed while it is empty, so any matching name may be a queue.
@@ -145,7 +144,7 @@ public record QueuePatterns(
       List<String> found,
       Map<String, SkipReason> skipped)
       throws BrokerException {
-    return found.isEmpty() || WildcardRules.includesDeadLetters(config)
+    return found.isEmpty() || includesDeadLetters(config)
         ? found
         : listing.withoutDeadLetters(config, found, skipped::put);
   }
@@ -176,6 +175,14 @@ public record QueuePatterns(
         .filter(name -> !skipped.containsKey(name))
         .limit(QueueSurvey.MOST_DESCRIBED)
         .toList();
+  }
+
+  /**
+   * Whether dead-letter queues are read. False if a policy is reject, since the source would reject
+   * the same messages for ever; validation reports that conflict.
+   */
+  private static boolean includesDeadLetters(SourceConfig config) {
+    return WildcardSettings.INCLUDE_DEAD_LETTERS.of(config) && !config.rejects();
   }
 
   /**

@@ -86,12 +86,12 @@ final class LastDeliveries {
         : null;
   }
 
-  /** A single redelivery follows any restart, so it is a risk only if it is the last. */
+  /** A single redelivery follows any orderly restart, so it is no sign of a failing task. */
   private static boolean isAtRisk(Delivery delivery) {
     int count = delivery.deliveryCount();
-    return count == delivery.lastDelivery()
-        ? count > 1
-        : count > 2 && count < delivery.lastDelivery() && delivery.isNearDeliveryLimit();
+    return count > 2
+        && (count == delivery.lastDelivery()
+            || (count < delivery.lastDelivery() && delivery.isNearDeliveryLimit()));
   }
 
   /**

@@ -53,7 +53,7 @@ class SqsSourceConnectorTest {
 
   @Test
   void patternsAndNamesMayStandSideBySide() {
-    assertThat(errors("sqs.queues", "orders-*,*.fifo,payments")).isEmpty();
+    assertThat(errors("sqs.queues", "orders-*,*.fifo,payments", "kafka.key", "none")).isEmpty();
   }
 
   @Test
