@@ -108,7 +108,7 @@ class MessageOutcomesIT {
           Map.entry(
               "parse",
               "transforms=t transforms.t.type=com.babelqueue.connect.transforms.ParseJson"
-                  + " transforms.t.schema.file=SCHEMA"),
+                  + " transforms.t.schema.file=SCHEMA transforms.t.unknown.members=drop"),
           Map.entry(
               "check",
               "transforms=t transforms.t.type=com.babelqueue.connect.transforms.ValidateEnvelope"),
@@ -329,6 +329,7 @@ class MessageOutcomesIT {
     config.put("name", name);
     config.put(row.isSource() ? "kafka.topic" : "topics", name);
     config.put("validate.connection.timeout.ms", "60000");
+    config.put("message.format", "babelqueue");
     for (String part : List.of("key", "value", "header")) {
       config.put(part + ".converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
     }

@@ -148,13 +148,22 @@ class PreviewPageIT {
       Map<String, String> settings = PAGE.connector("orders-from-rabbitmq");
       settings.putAll(
           Map.of(
-              "rabbitmq.uri", "amqp://user:hunter2@" + at,
-              "kafka.bootstrap.servers", at,
-              "transforms", "json",
-              "transforms.json.type", "ParseJson",
-              "transforms.json.schema.file", "customer.json",
-              "value.converter", "io.confluent.connect.avro.AvroConverter",
-              "value.converter.schema.registry.url", "http://" + at));
+              "rabbitmq.uri",
+              "amqp://user:hunter2@" + at,
+              "kafka.bootstrap.servers",
+              at,
+              "transforms",
+              "json",
+              "transforms.json.type",
+              "ParseJson",
+              "transforms.json.schema.file",
+              "customer.json",
+              "transforms.json.unknown.members",
+              "drop",
+              "value.converter",
+              "io.confluent.connect.avro.AvroConverter",
+              "value.converter.schema.registry.url",
+              "http://" + at));
       cli.write("avro.json", OfflineCommand.JSON.writeValueAsString(settings));
       cli.write(
           "customer.json",
@@ -237,7 +246,7 @@ class PreviewPageIT {
     JsonNode shown =
         cli.run(
                 "preview orders.json order.txt --json --set transforms=json --set transforms.json.type=ParseJson"
-                    + " --set transforms.json.schema.file=list.json --set value.converter=JsonConverter --set value.converter.schemas.enable=false")
+                    + " --set transforms.json.schema.file=list.json --set transforms.json.unknown.members=drop --set value.converter=JsonConverter --set value.converter.schemas.enable=false")
             .exits(1)
             .json();
 

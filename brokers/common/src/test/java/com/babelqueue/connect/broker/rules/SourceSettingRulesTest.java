@@ -140,9 +140,10 @@ class SourceSettingRulesTest {
     "connector.class=PulsarSource, [NOTE]",
     "connector.class=ArtemisSource kafka.key.fallback=id, [NOTE]",
     "connector.class=SqsSource, [NOTE]",
-"connector.class=SqsSource kafka.key=id, []"
+    "connector.class=SqsSource kafka.key=id, []"
   })
-  void notesThatACompactedTopicKeepsOneMessageOfEachGroup(String pairs, String found) throws Exception {
+  void notesThatACompactedTopicKeepsOneMessageOfEachGroup(String pairs, String found)
+      throws Exception {
     assertThat(
             TopicRules.ofSource(settings("kafka.key=group " + pairs), List.of())
                 .findings(

@@ -8,6 +8,7 @@ import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
