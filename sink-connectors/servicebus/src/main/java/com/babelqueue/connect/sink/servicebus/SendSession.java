@@ -221,7 +221,7 @@ final class SendSession implements AutoCloseable {
       return;
     }
     Optional<BrokerException> missingSession = config.missingSession();
-    if (missingSession.isEmpty()) {
+    if (missingSession.isEmpty() || first.send().message().isRaw()) {
       reject(batch, "not_allowed", cause);
       return;
     }

@@ -4,7 +4,6 @@ import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;
@@ -192,17 +191,14 @@ public final class ServiceBusSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns the misconfiguration to report if the entity requires sessions.
+   * Returns the misconfiguration to report if the entity requires sessions, and an envelope has
+   * none.
    *
-   * @return empty if messages may have a session id, or the entity is a template
+   * @return empty if the settings give a session id, or the entity is a template
    */
   Optional<BrokerException> missingSession() {
     return fixedEntity()
-        .filter(
-            entity ->
-                sessionId == null
-                    && messageFormat() == MessageFormat.BABELQUEUE
-                    && getString("message.group") == null)
+        .filter(entity -> sessionId == null && getString("message.group") == null)
         .map(
             entity ->
                 BrokerException.misconfigured(

@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.servicebus;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.servicebus.EntityCounts;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
@@ -75,7 +76,10 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
       sender.openAndCheck(failure -> {});
     }
     Optional<BrokerException> missingSession = config.missingSession();
-    if (missingSession.isPresent() && requiresSessions(config)) {
+    // With another format, records may bring their own session ids.
+    if (config.messageFormat() == MessageFormat.BABELQUEUE
+        && missingSession.isPresent()
+        && requiresSessions(config)) {
       throw missingSession.get();
     }
     if (config.delivery() == SinkConfig.Delivery.EFFECTIVELY_ONCE) {
