@@ -814,6 +814,7 @@ class StatusIT {
           isSource() ? broker.source(name, proxy.address()) : broker.sink(name, proxy.address()));
       settings.putAll(broker.administrator().login(List.of("allkeys", "allcommands")));
       settings.put(isSource() ? "kafka.topic" : "topics", name);
+      settings.put("message.format", "babelqueue");
       if (isSource() && name.startsWith("routed")) {
         settings.put("kafka.topic", "${queue}");
       }

@@ -48,6 +48,20 @@ class SinkThrottlingTest {
   }
 
   @Test
+  void keepsHalfASecondAheadOfABrokerWithAHigherQuota() {
+    SinkWalk walk = walk("8");
+    walk.put(records(ORDERS_0, 0, 4_000));
+    walk.pass(Duration.ofSeconds(1));
+    walk.sender.mute = true;
+    walk.put(records(ORDERS_0, 4_000, 4_001));
+    walk.sender.open.element().throttled();
+
+    walk.put(records(ORDERS_0, 4_001, 8_000));
+
+    assertThat(walk.sender.open).hasSize(2_000);
+  }
+
+  @Test
   void takesBackWhatABurstSentFurtherAheadThanAStopCanWaitFor() {
     SinkWalk walk = walk("1");
     walk.sender.mute = true;
@@ -59,16 +73,9 @@ class SinkThrottlingTest {
   }
 
   @Test
-  void aDestinationThatStaysBusyDoesNotSlowDownAnother() {
+  void aThrottledDestinationDoesNotSlowDownAnother() {
     SinkWalk walk = walk("1");
-    walk.sender.script("m", send -> send.retry("throttled"));
-    walk.put(records(ORDERS_0, 0, 1));
-    walk.putAgain();
-    walk.pass(Duration.ofSeconds(5));
-    walk.sender.mute = true;
-    walk.putAgain();
-    walk.sender.mute = false;
-    walk.sender.open.element().throttled();
+    unconfirmed(walk).throttled();
 
     walk.put(records(INVOICES_0, 0, 3_000));
 

@@ -181,10 +181,6 @@ final class DestinationQueue {
     }
   }
 
-  boolean isRefusing() {
-    return blocked;
-  }
-
   /** Records a refusal, and returns for how many ns the destination has accepted nothing. */
   long blockedFor(long now) {
     if (!blocked) {

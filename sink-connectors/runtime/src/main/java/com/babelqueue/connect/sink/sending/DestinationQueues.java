@@ -97,10 +97,9 @@ final class DestinationQueues {
     return queue != null && queue.isBlocked(now) && !queue.isIdle();
   }
 
-  /** Whether a message's destination has confirmed nothing since its last refusal. */
-  boolean isRefusing(PendingMessage pending) {
-    DestinationQueue queue = queues.get(pending.message.queue());
-    return queue != null && queue.isRefusing();
+  /** Whether the task has recently had messages for more than one destination. */
+  boolean areSeveral() {
+    return queues.size() + idle.size() > 1;
   }
 
   DestinationHistory history(PendingMessage pending) {

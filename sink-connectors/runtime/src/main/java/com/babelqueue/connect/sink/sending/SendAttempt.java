@@ -76,7 +76,7 @@ final class SendAttempt implements Send {
 
   @Override
   public boolean throttled() {
-    outcomes.add(() -> pipeline.throttled(this));
+    outcomes.add(pipeline::throttled);
     return !farAhead;
   }
 

@@ -85,7 +85,7 @@ public final class SendPipeline {
             !config.destination().isFixed(),
             metrics);
     this.rate = new RateLimit(SinkConfig.MAX_RATE.of(config), ticker.getAsLong());
-    this.lead = new ThrottledLead(config);
+    this.lead = new ThrottledLead(config, ticker.getAsLong());
     this.exactlyOnce = config.delivery() == SinkConfig.Delivery.EXACTLY_ONCE;
     boolean atLeastOnce = config.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE;
     this.suspects =
@@ -131,16 +131,24 @@ public final class SendPipeline {
       return List.of();
     }
     long now = ticker.getAsLong();
+    // One destination's throttling must not slow down the others.
+    boolean limited = !queues.areSeveral();
+    long leadLimit = limited ? lead.limit(now) : Long.MAX_VALUE;
     List<Send> sends = new ArrayList<>();
     queues.take(
         now,
-        (int) Math.min(rate.available(now), lead.limit(now) - inFlight.lead(attemptCount)),
+        (int) Math.min(rate.available(now), leadLimit - inFlight.lead(attemptCount)),
         inFlight,
         pending -> {
           pending.entry.waitsItsTurn(false);
           SendAttempt attempt =
               new SendAttempt(
-                  pending, now, attemptCount++, lead.isFarAhead(inFlight.size()), this, outcomes);
+                  pending,
+                  now,
+                  attemptCount++,
+                  limited && lead.isFarAhead(inFlight.size(), now),
+                  this,
+                  outcomes);
           inFlight.add(attempt);
           sends.add(attempt);
         });
@@ -307,7 +315,9 @@ public final class SendPipeline {
       duplicates.succeeded(pending).forEach(this::admit);
     }
     if (current) {
-      queues.confirmed(pending, ticker.getAsLong());
+      long now = ticker.getAsLong();
+      queues.confirmed(pending, now);
+      lead.confirmed(now);
     }
   }
 
@@ -322,12 +332,8 @@ public final class SendPipeline {
     }
   }
 
-  void throttled(SendAttempt attempt) {
-    // A destination that accepts nothing is probed with single messages, which must not slow down
-    // the other destinations.
-    if (!queues.isRefusing(attempt.pending)) {
-      lead.throttled(ticker.getAsLong());
-    }
+  void throttled() {
+    lead.throttled(ticker.getAsLong());
   }
 
   /** Requeues a message that the broker has not seen, without counting a failure. */

@@ -12,8 +12,8 @@ import java.time.Duration;
  */
 final class ThrottledLead {
   /**
-   * The lead of all tasks together, in messages. Service Bus' Standard tier takes that many in half
-   * a second.
+   * The least lead of all tasks together, in messages. Service Bus' Standard tier takes that many
+   * in half a second.
    */
   private static final int SHARED_LEAD = 500;
 
@@ -25,13 +25,20 @@ final class ThrottledLead {
   /** How long the limit applies after the last throttled send, in ns. */
   private static final long DURATION = Duration.ofSeconds(10).toNanos();
 
-  private final long lead;
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+  private final long leastLead;
   private boolean active;
   private long throttledAt;
 
-  ThrottledLead(SinkConfig config) {
+  private long secondStartNanos;
+  private long confirmedThisSecond;
+  private long confirmedLastSecond;
+
+  ThrottledLead(SinkConfig config, long now) {
+    this.secondStartNanos = now;
     long tasks = ConnectorSettings.of(config).number(Keys.TASKS_MAX, 1).orElse(1);
-    this.lead = Math.max(MIN_LEAD, SHARED_LEAD / Math.max(1, tasks));
+    this.leastLead = Math.max(MIN_LEAD, SHARED_LEAD / Math.max(1, tasks));
   }
 
   void throttled(long now) {
@@ -42,11 +49,31 @@ final class ThrottledLead {
   /** Returns how many messages may be sent, counted from the oldest one in flight. */
   long limit(long now) {
     active &= now - throttledAt < DURATION;
-    return active ? lead : Long.MAX_VALUE;
+    return active ? lead(now) : Long.MAX_VALUE;
   }
 
   /** Whether a stop could not wait for this many messages if the broker began to throttle. */
-  boolean isFarAhead(int inFlight) {
-    return inFlight > LEADS_PER_STOP * lead;
+  boolean isFarAhead(int inFlight, long now) {
+    return inFlight > LEADS_PER_STOP * lead(now);
+  }
+
+  void confirmed(long now) {
+    advance(now);
+    confirmedThisSecond++;
+  }
+
+  /** What the broker confirms in half a second, so that a higher quota is not slowed down. */
+  private long lead(long now) {
+    advance(now);
+    return Math.max(leastLead, Math.max(confirmedLastSecond, confirmedThisSecond) / 2);
+  }
+
+  private void advance(long now) {
+    long seconds = (now - secondStartNanos) / SECOND;
+    if (seconds > 0) {
+      confirmedLastSecond = seconds == 1 ? confirmedThisSecond : 0;
+      confirmedThisSecond = 0;
+      secondStartNanos += seconds * SECOND;
+    }
   }
 }
