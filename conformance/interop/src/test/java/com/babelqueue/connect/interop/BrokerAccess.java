@@ -2,6 +2,7 @@ package com.babelqueue.connect.interop;
 
 import com.babelqueue.connect.harness.BrokerChoice;
 import com.babelqueue.connect.harness.TestBroker;
+import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -36,7 +37,13 @@ abstract class BrokerAccess implements AutoCloseable {
 
   /** The settings of a source that reads a queue. */
   final Map<String, String> source(String queue) {
-    return settings(kind.sourceClass(), kind.sourceQueueKey(), queue);
+    Map<String, String> settings = settings(kind.sourceClass(), kind.sourceQueueKey(), queue);
+    if (kind == BrokerKind.PULSAR) {
+      settings.put("pulsar.subscription.name", PulsarTestBroker.SUBSCRIPTION);
+    } else if (queue.endsWith(".fifo")) {
+      settings.put("kafka.key", "none");
+    }
+    return settings;
   }
 
   /** The settings of a sink that writes a queue. */

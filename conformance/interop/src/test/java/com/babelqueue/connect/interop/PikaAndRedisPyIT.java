@@ -1,7 +1,6 @@
 package com.babelqueue.connect.interop;
 
 import static com.babelqueue.connect.interop.InteropCluster.LIMIT;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.SystemTest;
@@ -76,7 +75,7 @@ class PikaAndRedisPyIT {
         .map(Message::tree)
         .hasSize(6)
         .isEqualTo(direct.subList(0, last).stream().map(Message::tree).toList());
-    String documented = row("RabbitMQ");
+    String documented = section("RabbitMQ");
     assertThat(differing(Message.tree(direct.get(last)), Message.tree(bridged.get(last))))
         .containsExactly("CC", "delivery_mode", "user_id", "x-delay")
         .allSatisfy(field -> assertThat(documented).contains("`" + field + "`"));
@@ -90,13 +89,10 @@ class PikaAndRedisPyIT {
     return names;
   }
 
-  /** A broker's row in the table of differences. */
-  private static String row(String broker) throws IOException {
-    return Files.readAllLines(Path.of(Installation.file("../../docs/messages.md")), UTF_8).stream()
-        .dropWhile(line -> !line.startsWith("## Differences"))
-        .filter(line -> line.startsWith("| " + broker + " |"))
-        .findFirst()
-        .orElseThrow();
+  /** A broker's section of the page on round trips. */
+  private static String section(String broker) throws IOException {
+    String page = Files.readString(Path.of(Installation.file("../../docs/round-trips.md")));
+    return page.split("\n## " + broker + "\n", -1)[1].split("\n## ", -1)[0];
   }
 
   @Test
