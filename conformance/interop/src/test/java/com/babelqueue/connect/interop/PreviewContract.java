@@ -458,6 +458,7 @@ abstract class PreviewContract {
     }
     Map<String, String> routed = sink("to-route", "out-${header.region}", FILTER);
     routed.put("message.format", "auto");
+    routed.put("null.values", "skip");
     routed.put("headers.set", "from=${topic}/${offset}/${key}");
     String destination =
         routed.keySet().stream()
