@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ class UpgradeStepsIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern CONNECTOR =
       Pattern.compile("com\\.babelqueue\\.connect\\.(source|sink)\\.(?!reinject)(\\w+)\\..*");
+
+  private static final Instant OLD = Instant.parse("2025-06-05T14:12:07Z");
 
   @TempDir Path folder;
 
@@ -74,7 +77,7 @@ class UpgradeStepsIT {
                 PluginJar.of(module),
                 stepped);
 
-        JsonNode expected = withoutNewHeaders(result("before", before));
+        JsonNode expected = withNewDeadLetterTimes(withoutNewHeaders(result("before", before)));
         assertThat(expected.findValuesAsText("outcome")).as("%s", file).hasSameSizeAs(samples);
         JsonNode actual = withoutNewHeaders(result("after", after));
         for (int i = 0; i < expected.size(); i++) {
@@ -107,7 +110,7 @@ class UpgradeStepsIT {
   }
 
   private static List<String> samples(String module) throws IOException {
-    String old = Envelopes.of(2).replace("" + Envelopes.createdAt(), "1749132727000");
+    String old = Envelopes.of(2).replace("" + Envelopes.createdAt(), "" + OLD.toEpochMilli());
     List<String> lines = new ArrayList<>();
     for (String body :
         List.of(
@@ -168,6 +171,22 @@ class UpgradeStepsIT {
         list.removeIf(
             header ->
                 header.path("name").asText().matches("rabbitmq.exchange|rabbitmq.routing.key"));
+      }
+    }
+    return results;
+  }
+
+  /**
+   * Gives dead letters the preview's current time in place of an old envelope's. No step restores
+   * the old time, with which Kafka deleted them on arrival.
+   */
+  private static JsonNode withNewDeadLetterTimes(JsonNode results) {
+    for (JsonNode result : results) {
+      for (JsonNode record : result.path("records")) {
+        if (result.path("outcome").asText().equals("dead_letter")
+            && record.path("timestamp").asText().equals(OLD.toString())) {
+          ((ObjectNode) record).put("timestamp", "2000-01-01T00:00:00Z");
+        }
       }
     }
     return results;
