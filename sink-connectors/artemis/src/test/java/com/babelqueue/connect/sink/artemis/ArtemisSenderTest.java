@@ -34,7 +34,7 @@ class ArtemisSenderTest extends SenderFixture {
 
   @Test
   void anEnvelopeIsPersistentTextAndOtherBytesAreBytesWithoutProjection() throws Exception {
-    open(Map.of());
+    open(Map.of("message.format", "babelqueue"));
     byte[] bytes = {(byte) 0xC3, 0x28};
 
     deliver(
@@ -112,7 +112,7 @@ class ArtemisSenderTest extends SenderFixture {
 
   @Test
   void headersGetLegalNamesAndWhatHasNoneIsLeftBehindAndCounted() throws Exception {
-    open(Map.of());
+    open(Map.of("message.format", "babelqueue"));
 
     deliver(
         probe(
