@@ -1,6 +1,8 @@
 package com.babelqueue.connect.source.engine;
 
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.engine.InFlightMessage.State;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.mapping.RecordMappingResult;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Near the limit, each record gets its own transaction. The messages ahead of a failing one
  *       are then acknowledged, which brings that message to the head of its queue.
- *   <li>At the limit, the head of the queue becomes a dead letter.
+ *   <li>At the limit, the head of the queue becomes a dead letter, if the task's last run failed
+ *       with the same settings. A repaired or healthy task needs no dead-letter topic yet.
  *   <li>On its last delivery, every message becomes a dead letter.
  * </ol>
  *
@@ -31,6 +34,9 @@ final class LastDeliveries {
   /** The time within which a broker delivers the messages that the previous task had received. */
   static final Duration ARRIVAL = Duration.ofSeconds(1);
 
+  private final String task;
+  private final int settingsHash;
+  private final boolean followsFailure;
   private final RecordMapper mapper;
   private final RecordHandoff handoff;
   private final LongSupplier ticker;
@@ -56,7 +62,11 @@ final class LastDeliveries {
     OVER
   }
 
-  LastDeliveries(RecordMapper mapper, RecordHandoff handoff, LongSupplier ticker) {
+  LastDeliveries(
+      SourceConfig config, RecordMapper mapper, RecordHandoff handoff, LongSupplier ticker) {
+    this.task = TaskSettings.name(config);
+    this.settingsHash = config.originalsStrings().hashCode();
+    this.followsFailure = FailedRuns.remove(task, settingsHash);
     this.mapper = mapper;
     this.handoff = handoff;
     this.ticker = ticker;
@@ -71,7 +81,7 @@ final class LastDeliveries {
     if (delivery.lastDelivery() == 0 || !mapper.writesDeadLetters()) {
       return null;
     }
-    boolean isHead = begun.add(delivery.queue());
+    boolean isSuspect = begun.add(delivery.queue()) && followsFailure;
     if (!isAtRisk(delivery)) {
       return null;
     }
@@ -81,7 +91,7 @@ final class LastDeliveries {
       extendDeferral();
     }
     int count = delivery.deliveryCount();
-    return count == delivery.lastDelivery() || (isHead && count == delivery.deliveryLimit())
+    return count == delivery.lastDelivery() || (isSuspect && count == delivery.deliveryLimit())
         ? mapper.beforeDrop(delivery)
         : null;
   }
@@ -122,6 +132,13 @@ final class LastDeliveries {
         deferred.stream().filter(message -> message.state() == State.RECEIVED).toList();
     deferred.clear();
     return due;
+  }
+
+  /** Tells the task's next run on this worker if a record has probably failed this one. */
+  void stopped() {
+    if (handoff.withConnect() > 0) {
+      FailedRuns.add(task, settingsHash);
+    }
   }
 
   private void extendDeferral() {

@@ -113,7 +113,7 @@ public final class SourceEngine {
     this.deduplication =
         new Deduplication(
             name, deduplicator, handoff, stopped, settlements, backoffs, metrics, ticker);
-    this.lastDeliveries = new LastDeliveries(mapper, handoff, ticker);
+    this.lastDeliveries = new LastDeliveries(config, mapper, handoff, ticker);
     DroppedRecords drops = config.droppedRecords();
     this.processor =
         new DeliveryProcessor(
@@ -230,6 +230,7 @@ public final class SourceEngine {
   void shutDown() throws InterruptedException {
     try {
       drainReports();
+      lastDeliveries.stopped();
       if (connection.isOpen()) {
         endSession();
         tracking.stopped();

@@ -7,6 +7,8 @@ import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.source.TestEnvelopes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +21,10 @@ class LastDeliveriesTest {
   private static final String LETTER = "orders.dlq";
   private static final String ADVICE = "Set the limit";
 
-  private EngineWalk walk = EngineWalk.over();
+  /** The worker remembers failed tasks by name, so each test has its own connector. */
+  private final String name = UUID.randomUUID().toString();
+
+  private EngineWalk walk = EngineWalk.over("name", name);
   private int sent;
 
   @ParameterizedTest
@@ -43,6 +48,7 @@ class LastDeliveriesTest {
   })
   void deadLettersTheHeadAtTheLimitAndAllOnTheLastDelivery(
       int limit, int last, int deliveries, int letters) throws Exception {
+    failAndRestart();
     for (int i = 0; i < 3; i++) {
       send(TestEnvelopes.numbered(i), deliveries, limit, last);
     }
@@ -58,6 +64,32 @@ class LastDeliveriesTest {
               assertThat(header(letter, DeadLetterHeaders.REASON)).isEqualTo("delivery_limit");
               assertThat(header(letter, DeadLetterHeaders.DETAIL)).endsWith(ADVICE);
             });
+  }
+
+  /** The dead-letter topic may be missing, and Connect would then wait for it. */
+  @Test
+  void deliversTheHeadThatAnotherConsumerReturned() throws Exception {
+    send(20, 1);
+
+    assertThat(writeAll()).map(SourceRecord::topic).containsExactly(RECORD, RECORD);
+  }
+
+  @Test
+  void deliversTheHeadAfterARepair() throws Exception {
+    failAndRestart("max.batch.records", "7");
+    send(20, 20);
+
+    assertThat(writeAll()).map(SourceRecord::topic).containsExactly(RECORD, RECORD);
+  }
+
+  @Test
+  void deliversTheHeadAfterAnOrderlyStopThatFollowedAFailure() throws Exception {
+    failAndRestart();
+    walk.engine.shutDown();
+    walk = EngineWalk.over("name", name);
+    send(20, 20);
+
+    assertThat(writeAll()).map(SourceRecord::topic).containsExactly(RECORD, RECORD);
   }
 
   @ParameterizedTest
@@ -122,6 +154,16 @@ class LastDeliveriesTest {
 
     assertThat(walk.broker.settled).isEmpty();
     assertThat(walk.metrics.getDeadLettered()).isZero();
+  }
+
+  /** Ends the task before Connect has reported its record, and starts one with these changes. */
+  private void failAndRestart(String... changes) throws InterruptedException {
+    send(1);
+    assertThat(walk.poll()).hasSize(1);
+    walk.engine.shutDown();
+    walk =
+        EngineWalk.over(
+            Stream.concat(Stream.of("name", name), Stream.of(changes)).toArray(String[]::new));
   }
 
   /** Sends messages with these delivery counts, as a default quorum queue does. */
