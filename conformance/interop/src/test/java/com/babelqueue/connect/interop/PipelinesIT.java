@@ -259,6 +259,7 @@ class PipelinesIT {
     Map<String, String> settings =
         ManualPage.read("docs/exactly-once.md").fragment("transaction.boundary");
     settings.put("kafka.topic", "lulls");
+    settings.put("identical.messages", "may-lose");
     oldSite.startRaw("lulls", redis.source("lulls", redis.address()), settings);
     redis.send("lulls", numbers(0, 10));
     try (TopicReader uncommitted = oldSite.kafka.reader("lulls")) {
