@@ -142,19 +142,22 @@ public abstract class BridgeSinkTask extends SinkTask {
       long errors = skipped.count().orElse(0);
       refuseSkips(errors);
       boolean sentNothing = metrics.getSent() == 0;
+      long first = metrics.getReceived();
       engine.put(records);
-      metrics.noteOutcomes(errors);
       metrics.skippedAfterErrors = tolerant && !keepsErrantRecords ? errors : 0;
       losses.update();
       if (keepsErrantRecords) {
         losses.logDeadLettersOfConnect(errors);
       }
       passed += records.size();
+      long drops = -1;
       // After the first delivery, drops matter only as a balance to routed dead letters.
       if (read != null && (sentNothing || metrics.routed.sum() > 0)) {
         // Without JMX the result is negative, which means unknown.
-        metrics.filtered(read.count().orElse(-1) - errors - passed, passed > 0);
+        drops = read.count().orElse(-1) - errors - passed;
+        metrics.filtered(drops, passed > 0);
       }
+      metrics.batchEnded(first, errors, drops);
     } catch (RuntimeException e) {
       metrics.failed(e);
       throw ConnectErrors.unexpected(e);

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which accepted records of each partition are done, and so which offset may be committed
@@ -131,15 +130,16 @@ public final class OffsetTracker {
   /** Publishes to the metrics how many records are not done, and when the oldest arrived. */
   void showOpen() {
     long buffered = 0;
-    @Nullable Long oldest = null;
+    Entry oldest = null;
     for (Partition partition : partitions.values()) {
       buffered += partition.buffered;
       Entry first = partition.open.peekFirst();
-      if (first != null && (oldest == null || first.takenAt - oldest < 0)) {
-        oldest = first.takenAt;
+      if (first != null && (oldest == null || first.number < oldest.number)) {
+        oldest = first;
       }
     }
-    metrics.oldest(oldest);
+    metrics.oldest(oldest == null ? null : (Long) oldest.takenAt);
+    metrics.oldestPending = oldest == null ? Long.MAX_VALUE : oldest.number;
     metrics.buffered = buffered;
   }
 
@@ -243,6 +243,11 @@ public final class OffsetTracker {
       this.offset = offset;
       this.number = number;
       this.takenAt = takenAt;
+    }
+
+    /** Returns how many records the task accepted before this one. */
+    public long number() {
+      return number;
     }
 
     /** Returns the monotonic time in ns when the record arrived. */

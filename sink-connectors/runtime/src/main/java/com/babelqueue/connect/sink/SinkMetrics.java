@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink;
 
+import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.metrics.Loss;
 import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskDetails;
@@ -34,6 +35,16 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public final TopicCounters gateRefused = new TopicCounters();
   public final TopicCounters retriedToTier = new TopicCounters();
   public final TopicCounters deadLettered = new TopicCounters();
+
+  /** The records that were dead-lettered after their last attempt. For the task's thread. */
+  public long retriesExhausted;
+
+  /** The number of the oldest record that is not done. For the task's thread. */
+  long oldestPending = Long.MAX_VALUE;
+
+  // Connect's counts after the previous batch. For the task's thread.
+  private long errorsBefore;
+  private long dropsBefore;
 
   volatile long buffered;
 
@@ -130,15 +141,21 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   }
 
   /**
-   * Updates the counts of sent and failed records. Connect's error count leaves out the errant
-   * records that the task has reported, unless one fails the task.
+   * Updates the {@link #run} after a batch of records. Connect counts the records that did not
+   * reach the task, but does not say where in the batch they were.
+   *
+   * @param first how many records the task had received before the batch
+   * @param errors Connect's error count, which leaves out the errant records that the task has
+   *     reported, unless one fails the task
+   * @param drops how many records the transforms have dropped so far; negative if unknown
    */
-  void noteOutcomes(long errorsOfConnect) {
-    long deadLetters = getDeadLettered().values().stream().mapToLong(Long::longValue).sum();
-    long sentLetters = routed.sum();
-    outcomes(
-        getSent() - sentLetters,
-        errorsOfConnect + Math.max(deadLetters, sentLetters + getFaults()));
+  void batchEnded(long first, long errors, long drops) {
+    long last = getReceived() - 1;
+    run.addAmong(Outcome.FAILED, errors - errorsBefore, first, last);
+    run.addAmong(Outcome.FILTERED, drops - dropsBefore, first, last);
+    errorsBefore = Math.max(errorsBefore, errors);
+    dropsBefore = Math.max(dropsBefore, drops);
+    run.update(() -> oldestPending);
   }
 
   @Override

@@ -44,6 +44,9 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Messages rejected, which the broker dead-letters or drops. */
   long getRejected();
 
+  /** Rejected messages other than those that a filter dropped. */
+  long getRejectedErrors();
+
   /** Records that a transform filtered or whose failure was tolerated. Each retry counts. */
   long getDropped();
 

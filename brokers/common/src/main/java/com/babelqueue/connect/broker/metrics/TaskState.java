@@ -43,8 +43,7 @@ public class TaskState implements TaskStateMXBean {
   /** Counts the dead letters that a transform made, and that went the way of ordinary messages. */
   public final LongAdder routed = new LongAdder();
 
-  /** Counts the messages that a source rejects because its transforms have dropped them. */
-  public final LongAdder filterRejections = new LongAdder();
+  public final UndeliveredRun run;
 
   private final LongSupplier ticker;
   private final FilterWatch filter = new FilterWatch();
@@ -70,17 +69,6 @@ public class TaskState implements TaskStateMXBean {
   /** The total time that settled messages spent in flight. One thread writes it. */
   private volatile long settledAfterNanos;
 
-  // The counts at the last delivery.
-  private volatile long deliveredBefore;
-  private long undeliveredBefore;
-  private volatile long routedBefore;
-  private volatile long droppedBefore;
-
-  private volatile long undeliveredInARow;
-
-  /** The monotonic time of the latest dead-lettered or skipped message. */
-  private volatile long undeliveredAt;
-
   private volatile @Nullable LastDeadLetter lastDeadLetter;
 
   /** The reason and monotonic time of a dead letter. */
@@ -89,6 +77,7 @@ public class TaskState implements TaskStateMXBean {
   /** Creates the state of a starting task. The ticker gives monotonic nanoseconds. */
   protected TaskState(LongSupplier ticker) {
     this.ticker = ticker;
+    run = new UndeliveredRun(ticker);
     receivedAt = ticker.getAsLong();
   }
 
@@ -204,22 +193,6 @@ public class TaskState implements TaskStateMXBean {
   }
 
   /**
-   * Records how many messages were delivered so far, and how many were dead-lettered or skipped.
-   */
-  public final void outcomes(long delivered, long undelivered) {
-    if (delivered != deliveredBefore) {
-      deliveredBefore = delivered;
-      undeliveredBefore = undelivered;
-      routedBefore = routed.sum();
-      droppedBefore = filter.dropped;
-    }
-    if (undelivered - undeliveredBefore != undeliveredInARow) {
-      undeliveredAt = now();
-      undeliveredInARow = undelivered - undeliveredBefore;
-    }
-  }
-
-  /**
    * Notes why a message is dead-lettered or rejected.
    *
    * @param reason its code and detail, as the log has them
@@ -253,9 +226,8 @@ public class TaskState implements TaskStateMXBean {
 
   /** Returns whether the task has delivered a message yet, and if not, why. Thread-safe. */
   public TaskProgress progress() {
-    // Negative, and read as 0, until the broker has confirmed the rejections.
-    long undelivered = undeliveredInARow - filterRejections.sum();
-    if (deliveredBefore > 0) {
+    long undelivered = run.counts.undelivered();
+    if (run.hasDelivered) {
       return new TaskProgress(Stage.DELIVERED, "");
     }
     // The in-flight count is checked too, since a sink whose send blocks has not set oldestAt yet.
@@ -267,7 +239,7 @@ public class TaskState implements TaskStateMXBean {
           "is still connecting, or waits for its first confirmation of a delivery; raise --wait, or run status for the cause");
     }
     long dropped = filter.dropped;
-    if (undelivered <= 0 && dropped <= 0) {
+    if (undelivered == 0 && dropped <= 0) {
       return new TaskProgress(Stage.NO_MESSAGE, "");
     }
     Stage stage = dropped >= undelivered ? Stage.FILTERED : Stage.DEAD_LETTERED;
@@ -298,15 +270,15 @@ public class TaskState implements TaskStateMXBean {
   }
 
   private Stall deliversNothing() {
+    UndeliveredRun.Counts last = run.counts;
     // Each filtered message makes up for one routed dead letter, or a strict filter would stall.
-    long offset = Math.min(routed.sum() - routedBefore, filter.dropped - droppedBefore);
-    return undeliveredInARow - Math.max(0, offset) < UNDELIVERED_RUN
-            || now() - undeliveredAt > UNDELIVERED_EXPIRY.toNanos()
+    return last.undelivered() - Math.min(last.routed(), last.filtered()) < UNDELIVERED_RUN
+            || now() - last.latestNanos() > UNDELIVERED_EXPIRY.toNanos()
         ? Stall.NONE
         : new Stall(
             Code.DELIVERS_NOTHING,
             "has dead-lettered or skipped its last "
-                + undeliveredInARow
+                + last.undelivered()
                 + " messages; "
                 + causeOfUndelivered());
   }

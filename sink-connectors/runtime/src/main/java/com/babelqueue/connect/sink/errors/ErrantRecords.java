@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink.errors;
 
+import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
@@ -123,6 +124,7 @@ public final class ErrantRecords {
   /** Dead-letters a record that will not be retried. */
   public void add(ErrantRecord errant, OffsetTracker.Entry entry) {
     metrics.faults.increment();
+    metrics.run.add(Outcome.FAILED, entry.number());
     RecordError error = errant.error();
     metrics.deadLetterReason(error.toString());
     warnings.warn(
@@ -136,8 +138,12 @@ public final class ErrantRecords {
 
   /** Writes a refused record to its retry topic. Requires {@link #haveRetryTopics}. */
   public void addRefused(ErrantRecord refused, OffsetTracker.Entry entry) {
+    long exhausted = metrics.retriesExhausted;
     reported.addLast(
         new Reported(refused.origin(), entry, Objects.requireNonNull(retries).take(refused)));
+    if (metrics.retriesExhausted > exhausted) {
+      metrics.run.add(Outcome.FAILED, entry.number());
+    }
   }
 
   public boolean isEmpty() {

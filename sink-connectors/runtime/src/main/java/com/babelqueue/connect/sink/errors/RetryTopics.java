@@ -56,6 +56,7 @@ final class RetryTopics implements ErrantRecordHandler {
           next,
           errant.error());
       metrics.deadLetterReason(errant.error().toString());
+      metrics.retriesExhausted++;
       return deadLetters.take(errant, Reason.FAILED);
     }
     CarriedRecord carried = RepublishedRecord.carry(errant.record());

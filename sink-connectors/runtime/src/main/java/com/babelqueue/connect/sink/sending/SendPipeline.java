@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink.sending;
 
+import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.envelope.PutAsideHeaders;
@@ -309,6 +310,9 @@ public final class SendPipeline {
         metrics.routed.increment();
         metrics.deadLettered.increment(pending.origin.partition().topic());
         metrics.deadLetterReason(RecordError.ofLetter(pending.record).toString());
+        metrics.run.add(Outcome.ROUTED, pending.entry.number());
+      } else {
+        metrics.run.delivered(pending.entry.number());
       }
       metrics.settledAfter(ticker.getAsLong() - pending.entry.takenAt());
       queues.remove(pending);

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.source.Delivery;
@@ -233,9 +234,12 @@ final class DeliveryProcessor {
       message.savedFromDrop = false;
       writeAgain(List.of(message));
     } else {
-      filtered += message.isRefused() ? 0 : 1;
       deduplication.failed(message);
       dropped(message);
+      if (!message.isRefused() && !rejectedUnknown) {
+        filtered++;
+        metrics.run.add(Outcome.FILTERED, message.number);
+      }
     }
   }
 
@@ -248,11 +252,15 @@ final class DeliveryProcessor {
       Headers routed = message.letterHeaders();
       if (routed == null) {
         delivered++;
+        metrics.run.delivered(message.number);
         deduplication.succeeded(message);
         return;
       }
       metrics.routed.increment();
+      metrics.run.add(Outcome.ROUTED, message.number);
       reason = Poison.of(routed);
+    } else {
+      metrics.run.add(Outcome.FAILED, message.number);
     }
     // A dead letter's id is not remembered, so that its message can be sent again.
     deduplication.failed(message);
@@ -437,7 +445,7 @@ final class DeliveryProcessor {
       retryDeadLetter(message);
     } else if (fate == Fate.REJECTED) {
       rejectedUnknown |= message.drop == Drop.UNKNOWN;
-      metrics.filterRejections.add(message.isRefused() || rejectedUnknown ? 0 : 1);
+      message.rejectedByFilter = !message.isRefused() && !rejectedUnknown;
       settlements.reject(message, "dropped");
     } else if (fate == Fate.HELD) {
       metrics.droppedForNow(held.backOff(message, Reason.LETTER_REFUSED));

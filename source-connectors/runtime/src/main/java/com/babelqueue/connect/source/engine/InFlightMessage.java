@@ -51,11 +51,12 @@ final class InFlightMessage extends WatchedMessage {
     CLOSED
   }
 
-  /** Orders messages by receipt. It compares differences, since sequence numbers wrap around. */
   static final Comparator<InFlightMessage> AS_RECEIVED =
-      (one, other) -> Integer.signum(one.number - other.number);
+      Comparator.comparingLong(message -> message.number);
 
-  private final int number;
+  /** The sequence number within the task. */
+  final long number;
+
   private final long receivedAt;
   private State state = State.RECEIVED;
 
@@ -76,6 +77,9 @@ final class InFlightMessage extends WatchedMessage {
   private volatile long takenAs;
 
   boolean deadLetter;
+
+  /** Whether the message is rejected because a filter dropped its record. */
+  boolean rejectedByFilter;
 
   /**
    * Whether the message's record must be sent in a batch of its own. The task's thread reads this
@@ -127,7 +131,7 @@ final class InFlightMessage extends WatchedMessage {
    * @param number its sequence number within the task
    * @param receivedAt the ticker value at receipt
    */
-  InFlightMessage(Delivery delivery, int number, long receivedAt) {
+  InFlightMessage(Delivery delivery, long number, long receivedAt) {
     super(delivery);
     this.number = number;
     this.receivedAt = receivedAt;
@@ -306,7 +310,7 @@ final class InFlightMessage extends WatchedMessage {
    */
   @Override
   public int hashCode() {
-    return number;
+    return Long.hashCode(number);
   }
 
   @Override

@@ -21,7 +21,7 @@ final class InFlightMessages {
   /** The total bytes of all messages in flight, including those {@link #awaitingResponse}. */
   private long bytes;
 
-  private int received;
+  private long received;
   private long arrivedBytes;
   private long meanBytes = 1;
 
@@ -135,6 +135,16 @@ final class InFlightMessages {
   /** The age of the oldest unsettled message; 0 if there is none. */
   long oldestNanos() {
     return open.isEmpty() ? 0 : now - open.iterator().next().receivedAt();
+  }
+
+  /** The number of the oldest message on its way to Kafka; {@code Long.MAX_VALUE} if none is. */
+  long oldestPending() {
+    for (InFlightMessage message : open) {
+      if (message.state() != State.HELD && message.state() != State.DECIDED) {
+        return message.number;
+      }
+    }
+    return Long.MAX_VALUE;
   }
 
   /** Whether at most half of each limit is used. */

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.source.Delivery;
@@ -371,6 +372,8 @@ final class Settlements {
     counter(batch.kind()).add(messages.size() - (long) unsettled.size());
     if (batch.kind() == Kind.ACCEPT) {
       settled(messages, refused);
+    } else if (batch.kind() == Kind.REJECT) {
+      rejected(messages, refused);
     }
     report(batch, unsettled);
     return unsettled.size() < messages.size();
@@ -419,6 +422,15 @@ final class Settlements {
       }
     }
     metrics.settledAfter(nanos);
+  }
+
+  private void rejected(List<InFlightMessage> messages, Set<Delivery> refused) {
+    for (InFlightMessage message : messages) {
+      if (!message.rejectedByFilter && !refused.contains(message.delivery())) {
+        metrics.rejectedErrors.increment();
+        metrics.run.add(Outcome.FAILED, message.number);
+      }
+    }
   }
 
   private LongAdder counter(Kind kind) {

@@ -31,6 +31,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   final LongAdder staleSettlements = new LongAdder();
   final LongAdder released = new LongAdder();
   final LongAdder rejected = new LongAdder();
+  final LongAdder rejectedErrors = new LongAdder();
   final LongAdder dropped = new LongAdder();
   final LongAdder held = new LongAdder();
   final LongAdder deadLettered = new LongAdder();
@@ -226,6 +227,11 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   @Override
   public long getRejected() {
     return rejected.sum();
+  }
+
+  @Override
+  public long getRejectedErrors() {
+    return rejectedErrors.sum();
   }
 
   @Override
