@@ -70,10 +70,13 @@ tests:
               summary: mails wrote dead letters
               description: Their headers say why. docs/dead-letters.md tells how to bring them back.
       - {eval_time: 40m, alertname: BabelQueueDeadLetters}
-  - name: messages that a source rejects are dead letters
+  - name: messages that a source rejects are dead letters, unless a filter dropped them
     interval: 15s
     input_series:
       - {series: 'babelqueue_rejected_total{direction="source",connector="c",task="0"}', values: '0x4 3x20'}
+      - {series: 'babelqueue_rejected_errors_total{direction="source",connector="c",task="0"}', values: '0x4 3x20'}
+      - {series: 'babelqueue_rejected_total{direction="source",connector="filter",task="0"}', values: '0+5x24'}
+      - {series: 'babelqueue_rejected_errors_total{direction="source",connector="filter",task="0"}', values: '0x24'}
       - {series: 'babelqueue_dead_lettered_total{direction="source",connector="c",task="0"}', values: '0x24'}
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'

@@ -58,7 +58,7 @@ groups:
           description: "See the task's intake for what it waits for."
       # The counters overlap. A series that begins above 0 has no increase, hence the alert's second line.
       - record: babelqueue:dead_letters:total
-        expr: max by (connector, task) ({__name__=~"babelqueue_(dead_lettered|dead_lettered_by_topic|faults|rejected)_total|kafka_connect_record_errors_total"})
+        expr: max by (connector, task) ({__name__=~"babelqueue_(dead_lettered|dead_lettered_by_topic|faults|rejected_errors)_total|kafka_connect_record_errors_total"})
       - alert: BabelQueueDeadLetters
         expr: |
           sum by (connector) (increase(babelqueue:dead_letters:total[15m]) > 0

@@ -70,7 +70,7 @@ class MessageOutcomesIT {
       failed-source              | 12 bad         | raw check skip         | 12 | 12 | record_refused        | stalled | false
       wrong-updated-source       | 8 bad          | raw parse route        | 8  | 8  | schema_violation      | warns   | false
       rare-filter-updated-source | 8 bad          | filter                 | 8  | 8  | missing_urn           | warns   | false
-      rejected-filter-source     | 5 good         | filter keep            | 0  | 5  |                       | ok      | true
+      rejected-filter-source     | 12 good        | filter keep            | 0  | 0  |                       | ok      | true
       strict-filter-source       | 12 good, 10 bad | raw both               | 10 | 10 | missing_urn           | warns   | true
       delivered-sink             | 12 good        |                        | 0  | 0  |                       | ok      | true
       foreign-letters-sink       | 12 letter      |                        | 0  | 0  |                       | ok      | true
@@ -248,7 +248,7 @@ class MessageOutcomesIT {
       TaskCounters task = TaskCounters.of(row.name);
       deadLettered = (Long) task.get("DeadLettered");
       series.put("babelqueue_dead_lettered_total", deadLettered);
-      series.put("babelqueue_rejected_total", (Long) task.get("Rejected"));
+      series.put("babelqueue_rejected_errors_total", (Long) task.get("RejectedErrors"));
     } else {
       TaskCounters task = TaskCounters.ofSink(row.name);
       deadLettered = task.byTopic("DeadLettered").getOrDefault(row.name, 0L);

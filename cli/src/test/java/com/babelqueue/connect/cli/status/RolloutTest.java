@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
 import com.babelqueue.connect.broker.metrics.TaskState;
+import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.cli.console.Secrets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,29 +17,27 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RolloutTest {
   /** What became of one task's messages. */
   private record Outcomes(int poison, int routed, int filtered) {
-    TaskProgress progress(boolean rejectsFiltered) {
-      int rejected = rejectsFiltered ? filtered : 0;
+    TaskProgress progress() {
       TaskState task = new TaskState(() -> 0) {};
       task.connected(true);
       task.routed.add(routed);
-      task.filterRejections.add(rejected);
-      task.outcomes(0, poison + routed + rejected);
+      task.run.addAmong(Outcome.FAILED, poison + routed, 0, 0);
+      task.run.update(() -> Long.MAX_VALUE);
       task.filtered(filtered, false);
       return task.progress();
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"created, false", "created, true", "updated, false", "updated, true"})
-  void onlyTheSumsOverAllTasksDecide(String change, boolean rejectsFiltered) {
+  @CsvSource({"created", "updated"})
+  void onlyTheSumsOverAllTasksDecide(String change) {
     Rollout rollout = new Rollout(change, new Secrets());
     for (Outcomes first : allOutcomes()) {
       for (Outcomes second : allOutcomes()) {
         int routed = first.routed + second.routed;
         int deadLetters = first.poison + second.poison + routed;
         int strays = change.equals("created") && routed == 0 ? 0 : 2;
-        List<TaskProgress> tasks =
-            List.of(first.progress(rejectsFiltered), second.progress(rejectsFiltered));
+        List<TaskProgress> tasks = List.of(first.progress(), second.progress());
         Stage stage = Collections.min(tasks.stream().map(TaskProgress::stage).toList());
 
         assertThat(rollout.hasOnlyDeadLetters(stage, tasks, true))

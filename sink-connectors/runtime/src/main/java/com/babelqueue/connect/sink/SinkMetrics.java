@@ -1,6 +1,5 @@
 package com.babelqueue.connect.sink;
 
-import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.metrics.Loss;
 import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskDetails;
@@ -8,6 +7,7 @@ import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.metrics.TaskState;
 import com.babelqueue.connect.broker.metrics.TopicCounters;
+import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.logging.PrintableText;
 import java.time.Duration;
 import java.util.EnumMap;

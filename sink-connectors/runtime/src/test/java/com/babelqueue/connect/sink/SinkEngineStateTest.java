@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -111,6 +112,35 @@ class SinkEngineStateTest {
     run(walk, 25);
 
     assertThat(walk.metrics.report(0).text()).contains("idempotency store");
+  }
+
+  /** Every tenth record is errant, as many fail in Connect, and the broker confirms late. */
+  @Test
+  void scatteredErrorsAreNoStallWhileTheOtherRecordsAreInFlight() {
+    SinkWalk walk =
+        SinkWalk.reportingTo((record, error) -> CompletableFuture.completedFuture(null))
+            .open(ORDERS_0);
+    walk.sender.reaction = walk.sender.open::add;
+    walk.put(
+        IntStream.range(0, 200)
+            .mapToObj(
+                n ->
+                    n % 10 == 9
+                        ? Records.raw(ORDERS_0, n, "no envelope")
+                        : Records.envelope(ORDERS_0, n, "m" + n))
+            .toList());
+
+    do {
+      walk.metrics.batchEnded(0, 20, 0);
+      assertThat(walk.metrics.getStall()).isEqualTo("none");
+      assertThat(walk.metrics.progress().undelivered()).isZero();
+      walk.sender.confirm(walk.sender.open.remove());
+      walk.putAgain();
+    } while (!walk.sender.open.isEmpty());
+    assertThat(walk.metrics.getFaults()).isEqualTo(20);
+
+    walk.metrics.batchEnded(200, 30, 0);
+    assertThat(walk.metrics.getStall()).isEqualTo("delivers nothing");
   }
 
   private static void put(SinkWalk walk, TopicPartition partition, int count) {

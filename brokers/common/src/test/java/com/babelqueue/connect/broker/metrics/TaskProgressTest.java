@@ -2,6 +2,11 @@ package com.babelqueue.connect.broker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,7 +48,9 @@ class TaskProgressTest {
     TaskState task = new TaskState(() -> 0);
     task.connected(true);
     task.routed.add(routed);
-    task.outcomes(delivered, deadLetters);
+    task.run.addAmong(Outcome.FAILED, deadLetters, 0, 0);
+    task.run.delivered(delivered - 1);
+    task.run.update(() -> Long.MAX_VALUE);
     task.filtered(filtered, delivered > 0);
     task.inFlightMessages.set(inFlight);
 
@@ -57,56 +64,51 @@ class TaskProgressTest {
     assertThat(TaskReport.parse(line)).isEmpty();
   }
 
-  /** The last row shows a moment at which the broker has not yet confirmed the rejections. */
+  /**
+   * The outcomes come in the order given: D is delivered, E failed, R routed and F filtered, each
+   * with the first and the last of its messages. The pending message has no outcome.
+   */
   @ParameterizedTest
   @CsvSource({
-    "6, 5, FILTERED, 1",
-    "3, 1, DEAD_LETTERED, 2",
-    "5, 5, FILTERED, 0",
-    "0, 5, FILTERED, 0"
+    // outcomes, pending, stalls
+    "R0-9,,                  true",
+    "R0-9 F10-409,,          false",
+    "E0-7 R8-9 F10-17,,      false",
+    "R0-19 F20-29,,          true",
+    "E0-9 F10-409,,          true",
+    "E0-8,,                  false",
+    "F0-399 D400-400 R401-410,, true",
+    "R0-399 D400-400 E401-410 F411-810,, true",
+    "D20-20 E0-19,,          false",
+    "E1-10 D0-0,,            true",
+    "F1-10 D0-0 R11-20,,     false",
+    "E0-4 E6-10, 5,          false",
+    "E0-9, 10,               true",
+    "E1-10010, 0,            true"
   })
-  void aFilteredMessageIsNoDeadLetterEvenIfItIsRejected(
-      long rejected, long filtered, TaskProgress.Stage stage, long count) {
+  void stallsAfterTenErrorsInTheOrderOfTheMessages(String outcomes, Long pending, boolean stalls) {
     TaskState task = new TaskState(() -> 0);
-    task.connected(true);
-    task.outcomes(0, rejected);
-    task.filtered(filtered, false);
-    task.filterRejections.add(filtered);
+    Map<Character, Outcome> kinds =
+        Map.of('E', Outcome.FAILED, 'R', Outcome.ROUTED, 'F', Outcome.FILTERED);
+    Map<Long, Character> reported = new LinkedHashMap<>();
+    for (String range : outcomes.split(" ", -1)) {
+      String[] ends = range.substring(1).split("-", -1);
+      LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[1]))
+          .forEach(number -> reported.put(number, range.charAt(0)));
+    }
+    TreeSet<Long> open = new TreeSet<>(reported.keySet());
+    open.add(pending == null ? Long.MAX_VALUE : pending);
 
-    assertThat(task.progress().stage()).isEqualTo(stage);
-    assertThat(task.progress().undelivered()).isEqualTo(count);
-    assertThat(task.progress().dropped()).isEqualTo(filtered);
-    assertThat(task.progress().mayHideDrops()).isFalse();
-  }
-
-  /** The earlier counts are those before a delivery. A count of -1 drops is unknown. */
-  @ParameterizedTest
-  @CsvSource({
-    // earlier routed, earlier filtered, poison, routed, filtered, stalls
-    "  0,   0,  0, 10,   0, true",
-    "  0,   0,  0, 10, 400, false",
-    "  0,   0,  8,  2,   8, false",
-    "  0,   0,  0, 20,  10, true",
-    "  0,   0, 10,  0, 400, true",
-    "  0,   0,  9,  0,  -1, false",
-    "  0, 400,  0, 10,   0, true",
-    "400,   0, 10,  0, 400, true"
-  })
-  void aFilteredMessageMakesUpForARoutedOneSinceTheLastDelivery(
-      long routedEarlier,
-      long filteredEarlier,
-      long poison,
-      long routed,
-      long filtered,
-      boolean stalls) {
-    TaskState task = new TaskState(() -> 0);
-    task.routed.add(routedEarlier);
-    task.filtered(filteredEarlier, false);
-    task.outcomes(1, routedEarlier);
-
-    task.routed.add(routed);
-    task.outcomes(1, routedEarlier + poison + routed);
-    task.filtered(filteredEarlier + filtered, true);
+    reported.forEach(
+        (number, kind) -> {
+          if (kind == 'D') {
+            task.run.delivered(number);
+          } else {
+            task.run.add(kinds.get(kind), number);
+          }
+          open.remove(number);
+          task.run.update(open::first);
+        });
 
     assertThat(task.stall().code())
         .isEqualTo(stalls ? TaskReport.Code.DELIVERS_NOTHING : TaskReport.Code.OK);
@@ -115,7 +117,8 @@ class TaskProgressTest {
   @Test
   void aTaskThatCannotCountDropsDoesNotClaimToAllowForThem() {
     TaskState task = new TaskState(() -> 0);
-    task.outcomes(0, 3);
+    task.run.addAmong(Outcome.FAILED, 3, 0, 2);
+    task.run.update(() -> Long.MAX_VALUE);
     task.filtered(-1, true);
 
     assertThat(task.progress().undelivered()).isEqualTo(3);

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.errors;
 
-import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
+import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterRules;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.sending;
 
-import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.logging.ConnectErrors;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
-import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;

@@ -312,9 +312,8 @@ public final class SourceEngine {
   private void publish() {
     metrics.holds = held.describe();
     metrics.stoppedAt = stopped.describe();
-    long delivered = processor.delivered;
-    metrics.outcomes(delivered, metrics.getAcknowledged() - delivered + metrics.getRejected());
-    metrics.filtered(processor.rejectedUnknown ? -1 : processor.filtered, delivered > 0);
+    metrics.run.update(inFlight::oldestPending);
+    metrics.filtered(processor.rejectedUnknown ? -1 : processor.filtered, processor.delivered > 0);
     handoff.wakeAt(stopped.isEmpty() ? settlements.missing() : 1);
     Set<String> paused = severalQueues ? stopped.queuesToPause(inFlight) : Set.of();
     receiver.pauseQueues(paused);

@@ -12,11 +12,14 @@ import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestTicker;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an operator sees of a task's state, in each situation that keeps messages from coming. */
 class SourceEngineStateTest {
@@ -189,6 +192,42 @@ class SourceEngineStateTest {
     walk.acknowledge(walk.poll());
     walk.settleDue();
     assertThat(TaskStalls.report(0, walk.metrics).code()).isEqualTo(TaskReport.Code.OK);
+  }
+
+  /** Every tenth message is poison, and Kafka confirms the others first or last. */
+  @ParameterizedTest
+  @CsvSource({"dead-letter, true", "dead-letter, false", "reject, false"})
+  void scatteredPoisonIsNoStallInAnyOrderOfConfirmations(String policy, boolean deliveriesFirst)
+      throws Exception {
+    EngineWalk walk = EngineWalk.over("poison.policy", policy);
+    for (int i = 0; i < 200; i++) {
+      walk.broker.send(i % 10 == 9 ? "no envelope" : TestEnvelopes.numbered(i));
+    }
+    List<SourceRecord> records = new ArrayList<>(walk.poll());
+    records.addAll(walk.poll());
+    String topic = records.get(0).topic();
+
+    for (boolean deliveries : List.of(deliveriesFirst, !deliveriesFirst)) {
+      walk.acknowledge(
+          records.stream().filter(record -> record.topic().equals(topic) == deliveries).toList());
+      walk.settleDue();
+      assertThat(walk.metrics.getStall()).isEqualTo("none");
+      assertThat(walk.metrics.progress().undelivered()).isZero();
+    }
+    assertThat(walk.metrics.getDeadLettered() + walk.metrics.getRejectedErrors()).isEqualTo(20);
+  }
+
+  @Test
+  void messagesThatAFilterRejectsAreNoErrors() throws Exception {
+    EngineWalk walk = EngineWalk.over("dropped.records", "reject");
+    walk.broker.sendMany(12);
+    walk.drop(walk.poll());
+    walk.settleDue();
+    walk.settleDue();
+
+    assertThat(walk.metrics.getRejected()).isEqualTo(12);
+    assertThat(walk.metrics.getRejectedErrors()).isZero();
+    assertThat(walk.metrics.getStall()).isEqualTo("none");
   }
 
   @Test
