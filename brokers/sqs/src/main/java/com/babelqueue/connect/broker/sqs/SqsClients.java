@@ -4,7 +4,6 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CallPool;
 import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.sqs.internal.DirectClient;
-import com.babelqueue.connect.broker.sqs.internal.KeepAliveClient;
 import com.babelqueue.connect.broker.sqs.internal.ObservedEndpoint;
 import com.babelqueue.connect.broker.sqs.internal.ResponseGate;
 import com.babelqueue.connect.broker.survey.QueueFacts;
@@ -30,7 +29,6 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.retry.RetryMode;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache.ApacheHttpClient;
-import software.amazon.awssdk.http.apache.ProxyConfiguration;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.sqs.SqsAsyncClient;
@@ -114,14 +112,7 @@ public final class SqsClients implements AutoCloseable {
                 .build();
     this.provider = sts == null ? base : CredentialProviders.ofRole(settings, sts);
     this.credentials = settings.credentialMemory().over(provider);
-    this.http =
-        hasProxy()
-            ? http(settings).build()
-            : new KeepAliveClient(
-                settings.maxConnections(),
-                settings.requestTimeout(),
-                settings.connectTimeout(),
-                settings.socketTimeout());
+    this.http = http(settings).build();
     ObservedEndpoint observed = new ObservedEndpoint();
     this.sqs =
         configured(SqsClient.builder(), settings, region, credentials, endpoint)
@@ -444,12 +435,6 @@ public final class SqsClients implements AutoCloseable {
     return builder.credentialsProvider(credentials).overrideConfiguration(calls(settings).build());
   }
 
-  /** Whether system properties or the environment configure a proxy, as the SDK reads them. */
-  @SuppressWarnings("deprecation")
-  private static boolean hasProxy() {
-    return ProxyConfiguration.builder().build().host() != null;
-  }
-
   /**
    * Returns a builder for the deprecated Apache HTTP client. Its successor, the Apache 5 client,
    * logs request headers with the session token to slf4j at DEBUG. The deprecated client logs
@@ -460,7 +445,9 @@ public final class SqsClients implements AutoCloseable {
     return ApacheHttpClient.builder()
         .connectionTimeout(settings.connectTimeout())
         .connectionAcquisitionTimeout(settings.requestTimeout())
-        .socketTimeout(settings.socketTimeout())
+        // Each call is aborted at its own deadline. With a read timeout, closing a TLS 1.3 socket
+        // would first wait that long for a silent server, and block the thread that aborts.
+        .socketTimeout(Duration.ZERO)
         .maxConnections(settings.maxConnections())
         .tcpKeepAlive(true);
   }

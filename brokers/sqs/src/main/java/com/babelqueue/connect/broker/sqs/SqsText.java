@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.sqs;
 
 import com.babelqueue.connect.envelope.EnvelopeScanner;
-import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.Refusal;
+import com.babelqueue.connect.envelope.Utf8;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -12,20 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SqsText {
   private static final int LAST_BEFORE_NONCHARACTERS = 0xFFFD;
+  private static final byte LEAD_FROM_F000 = (byte) 0xEF;
   private static final EnvelopeScanner SCANNER = new EnvelopeScanner();
 
   private SqsText() {}
-
-  /**
-   * Converts a message's body to the text to send.
-   *
-   * @return null if the bytes are not UTF-8 or hold a character that SQS refuses, so that they
-   *     cannot arrive unchanged as text
-   */
-  public static @Nullable String ofBody(byte[] body) {
-    String text = HeaderText.of(body);
-    return text != null && isLegal(text) ? text : null;
-  }
 
   /**
    * Converts a JSON body to equal JSON that SQS accepts. The only characters that JSON allows and
@@ -33,14 +23,36 @@ public final class SqsText {
    *
    * @return null if the body is not JSON
    */
-  public static @Nullable String ofEscapedJson(byte[] body) {
+  public static byte @Nullable [] ofEscapedJson(byte[] body) {
     Refusal refusal = SCANNER.scan(body).refusal();
     if (refusal != null && refusal.compareTo(Refusal.NOT_AN_OBJECT) < 0) {
       return null;
     }
     return new String(body, StandardCharsets.UTF_8)
         .replace("\ufffe", "\\ufffe")
-        .replace("\uffff", "\\uffff");
+        .replace("\uffff", "\\uffff")
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Whether a body is UTF-8 and SQS accepts all its characters, so that it arrives unchanged. */
+  public static boolean isLegal(byte[] body) {
+    if (!Utf8.isValid(body)) {
+      return false;
+    }
+    // In valid UTF-8, only a control character or one from U+F000 to U+FFFF can be illegal.
+    for (int i = 0; i < body.length; i++) {
+      if (body[i] >= ' ') {
+        continue;
+      }
+      if (body[i] >= 0 && !isLegal(body[i])) {
+        return false;
+      }
+      if (body[i] == LEAD_FROM_F000
+          && !isLegal(0xF000 | (body[i + 1] & 0x3F) << 6 | (body[i + 2] & 0x3F))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Whether SQS accepts every character of a text. */

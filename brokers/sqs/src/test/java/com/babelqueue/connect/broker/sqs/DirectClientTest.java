@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.sqs.internal.BatchResult;
 import com.babelqueue.connect.broker.sqs.internal.DirectClient;
-import com.babelqueue.connect.broker.sqs.internal.KeepAliveClient;
 import com.babelqueue.connect.broker.sqs.internal.ObservedEndpoint;
 import com.babelqueue.connect.broker.sqs.internal.ResponseGate;
+import com.babelqueue.connect.broker.sqs.internal.SendEntry;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TlsListener;
@@ -39,6 +39,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -49,6 +50,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequestEntry;
@@ -87,6 +89,8 @@ class DirectClientTest {
     List<SendMessageBatchRequestEntry> sends =
         List.of(
             SendMessageBatchRequestEntry.builder().id("0").messageBody("x").build(),
+            SendMessageBatchRequestEntry.builder().id("2").messageBody(TEXT.repeat(3_000)).build(),
+            SendMessageBatchRequestEntry.builder().id("3").messageBody("\"".repeat(50_000)).build(),
             SendMessageBatchRequestEntry.builder()
                 .id("1")
                 .messageBody(TEXT)
@@ -115,7 +119,7 @@ class DirectClientTest {
                 .build());
 
     clients.sqs().sendMessageBatch(r -> r.queueUrl(URL).entries(sends));
-    clients.direct().send(URL, sends, LIMIT);
+    clients.direct().send(URL, sends.stream().map(DirectClientTest::entry).toList(), LIMIT);
     clients.sqs().receiveMessage(RECEIVE);
     receive();
     clients.sqs().deleteMessageBatch(r -> r.queueUrl(URL).entries(DELETES));
@@ -234,7 +238,7 @@ class DirectClientTest {
     AwsCredentialsProvider key =
         StaticCredentialsProvider.create(AwsBasicCredentials.create("AKID", SECRET));
     Clock wrong = Clock.offset(Clock.systemUTC(), Duration.ofDays(3));
-    try (KeepAliveClient http = new KeepAliveClient(1, LIMIT, LIMIT, LIMIT);
+    try (SdkHttpClient http = http();
         SqsClient sdk = observed(http, key, endpoint)) {
       DirectClient direct = new DirectClient(http, endpoint, key, wrong);
       sdk.listQueues();
@@ -264,7 +268,7 @@ class DirectClientTest {
     AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
     InstantSource time = now::get;
     ResponseGate open = length -> CompletableFuture.completedFuture(null);
-    try (KeepAliveClient http = new KeepAliveClient(1, LIMIT, LIMIT, LIMIT);
+    try (SdkHttpClient http = http();
         SqsClient sdk = observed(http, key, endpoint)) {
       DirectClient direct = new DirectClient(http, endpoint, key, time.withZone(ZoneOffset.UTC));
       sdk.listQueues();
@@ -286,8 +290,18 @@ class DirectClientTest {
     }
   }
 
+  @SuppressWarnings("deprecation")
+  private static SdkHttpClient http() {
+    return software.amazon.awssdk.http.apache.ApacheHttpClient.create();
+  }
+
+  private static SendEntry entry(SendMessageBatchRequestEntry entry) {
+    return new SendEntry(
+        entry.toBuilder().messageBody(null).build(), entry.messageBody().getBytes(UTF_8));
+  }
+
   private SqsClient observed(
-      KeepAliveClient http, AwsCredentialsProvider key, ObservedEndpoint endpoint) {
+      SdkHttpClient http, AwsCredentialsProvider key, ObservedEndpoint endpoint) {
     return SqsClient.builder()
         .httpClient(http)
         .region(Region.EU_WEST_1)
@@ -337,6 +351,62 @@ class DirectClientTest {
   }
 
   @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void abortsCallsToASilentTlsServerWithoutWaitingForIt() throws Exception {
+    try (TempDirectory directory = TempDirectory.create("tls")) {
+      TlsMaterial tls = TlsMaterial.create(directory, TlsListener.FOR_KNOWN_CLIENTS);
+      try (ScriptedAws secure = ScriptedAws.acceptingOver(tls);
+          TcpProxy proxy =
+              TcpProxy.to(InetSocketAddress.createUnresolved("127.0.0.1", secure.port()))) {
+        String address = "https://localhost:" + proxy.address().getPort();
+        withProperties(
+            trusting(tls),
+            () -> {
+              try (SqsClients receiving = open(address);
+                  SqsClients sending = open(address);
+                  SqsClients idle = open(address)) {
+                delete(idle);
+                ResponseGate abandoning =
+                    length -> {
+                      proxy.stall();
+                      return CompletableFuture.failedFuture(new IllegalStateException("abandoned"));
+                    };
+                secure.next(1, 200, "{\"Messages\":[]}", Map.of());
+                Duration limit = Duration.ofSeconds(2);
+                List<SendEntry> unwritable =
+                    List.of(
+                        new SendEntry(
+                            SendMessageBatchRequestEntry.builder().id("0").build(),
+                            "x".repeat(16 << 20).getBytes(UTF_8)));
+
+                assertThatThrownBy(() -> receiving.direct().receive(RECEIVE, limit, abandoning))
+                    .isInstanceOf(SdkException.class);
+                assertThatThrownBy(() -> sending.direct().send(URL, unwritable, limit))
+                    .isInstanceOf(ApiCallTimeoutException.class);
+              }
+            });
+      }
+    }
+  }
+
+  private static Map<String, String> trusting(TlsMaterial tls) {
+    return Map.of(
+        "javax.net.ssl.trustStore",
+        tls.trustStore().toString(),
+        "javax.net.ssl.trustStorePassword",
+        tls.password());
+  }
+
+  @Test
+  void failsAsAnOutageOnceClosed() {
+    clients.close();
+
+    SdkException failure = catchThrowableOfType(SdkException.class, () -> delete(clients));
+
+    assertThat(clients.failure("deleting", failure).isRetriable()).isTrue();
+  }
+
+  @Test
   void usesTheProxyThatTheJvmNames() throws Exception {
     try (ScriptedAws proxy = ScriptedAws.accepting()) {
       withProperties(
@@ -373,9 +443,7 @@ class DirectClientTest {
         assertThatThrownBy(() -> open(named)).hasMessageContaining("certificate is not trusted");
 
         withProperties(
-            Map.of(
-                "javax.net.ssl.trustStore", tls.trustStore().toString(),
-                "javax.net.ssl.trustStorePassword", tls.password()),
+            trusting(tls),
             () -> {
               assertThatThrownBy(() -> open("https://127.0.0.1:" + secure.port()))
                   .hasMessageContaining("certificate is for another host");

@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.sqs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,22 +20,32 @@ class SqsTextTest {
         "\ud83d\ude80",
         "\ud83f\udffe"
       })
-  void textThatSqsTakesComesBackAsItWas(String text) {
-    assertThat(SqsText.ofBody(text.getBytes(UTF_8))).isEqualTo(text);
+  void acceptsWhatSqsAccepts(String text) {
+    assertThat(SqsText.isLegal(text.getBytes(UTF_8))).isTrue();
     assertThat(SqsText.isLegal(text)).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"\u0000", "a\u0001", "\u000b", "\f", "\u001f b", "\ufffe", "x\uffff"})
   void anyOtherCharacterIsFound(String text) {
-    assertThat(SqsText.ofBody(text.getBytes(UTF_8))).isNull();
+    assertThat(SqsText.isLegal(text.getBytes(UTF_8))).isFalse();
     assertThat(SqsText.isLegal(text)).isFalse();
   }
 
   @Test
-  void bytesThatAreNoUtf8AreNotReplaced() {
-    assertThat(SqsText.ofBody(new byte[] {'a', (byte) 0xff})).isNull();
-    assertThat(SqsText.ofBody(new byte[] {(byte) 0xed, (byte) 0xa0, (byte) 0x80})).isNull();
+  void judgesEveryCharacterAlikeAsBytesAndAsText() {
+    assertThat(
+            IntStream.rangeClosed(0, Character.MAX_CODE_POINT)
+                .filter(c -> Character.getType(c) != Character.SURROGATE)
+                .mapToObj(Character::toString)
+                .filter(text -> SqsText.isLegal(text) != SqsText.isLegal(text.getBytes(UTF_8))))
+        .isEmpty();
+  }
+
+  @Test
+  void refusesMalformedText() {
+    assertThat(SqsText.isLegal(new byte[] {'a', (byte) 0xff})).isFalse();
+    assertThat(SqsText.isLegal(new byte[] {(byte) 0xed, (byte) 0xa0, (byte) 0x80})).isFalse();
     assertThat(SqsText.isLegal("\ud83d")).isFalse();
   }
 

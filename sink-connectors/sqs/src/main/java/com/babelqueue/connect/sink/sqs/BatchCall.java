@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.broker.sqs.internal.BatchResult;
+import com.babelqueue.connect.broker.sqs.internal.SendEntry;
 import com.babelqueue.connect.sink.GroupedSends;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Duration;
@@ -19,7 +20,6 @@ import java.util.stream.Collectors;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
-import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
 /**
  * Sends up to ten messages of a queue in one call, and reports each outcome. Thread-safe.
@@ -94,9 +94,10 @@ final class BatchCall {
   }
 
   private BatchResult call(ResolvedQueue queue, List<BatchEntry> batch) {
-    List<SendMessageBatchRequestEntry> entries = new ArrayList<>(batch.size());
+    List<SendEntry> entries = new ArrayList<>(batch.size());
     for (int i = 0; i < batch.size(); i++) {
-      entries.add(batch.get(i).request().id(Integer.toString(i)).build());
+      BatchEntry entry = batch.get(i);
+      entries.add(new SendEntry(entry.request().id(Integer.toString(i)).build(), entry.body()));
     }
     return clients.direct().send(queue.url(), entries, limit);
   }

@@ -12,6 +12,7 @@ import com.babelqueue.connect.broker.sqs.SqsText;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,16 +51,11 @@ final class EntryFactory {
   @Nullable BatchEntry entry(Send send, ResolvedQueue queue) {
     OutboundMessage message = send.message();
     boolean packs = SqsSinkConfig.PACK.of(config);
-    String body = SqsText.ofBody(message.body());
-    int bodyBytes = message.body().length;
-    if (body == null) {
-      body = SqsText.ofEscapedJson(message.body());
-      bodyBytes = body == null ? 0 : SqsText.size(body);
-    }
-    boolean encoded = packs && (body == null || (body.isEmpty() && message.isRaw()));
+    byte[] body =
+        SqsText.isLegal(message.body()) ? message.body() : SqsText.ofEscapedJson(message.body());
+    boolean encoded = packs && (body == null || (body.length == 0 && message.isRaw()));
     if (encoded) {
-      body = PackedAttribute.encode(message.body());
-      bodyBytes = body.length();
+      body = PackedAttribute.encode(message.body()).getBytes(StandardCharsets.US_ASCII);
     }
     if (body == null) {
       return reject(
@@ -69,7 +65,7 @@ final class EntryFactory {
               + SqsSinkConfig.PACK
               + "=true to send it as Base64");
     }
-    if (body.isEmpty()) {
+    if (body.length == 0) {
       return reject(send, "empty_body", "SQS refuses a message without a body");
     }
     SqsProjection projection = project(message, packs, encoded ? message.body() : null);
@@ -77,12 +73,12 @@ final class EntryFactory {
       return reject(
           send, "illegal_characters", projection.illegal() + " holds a character that SQS refuses");
     }
-    int bytes = bodyBytes + projection.size();
+    int bytes = body.length + projection.size();
     if (bytes > queue.maxMessageBytes() && message.isRaw() && packs) {
       // Drop the id attribute, so that a message from an SQS queue with the same size limit still
       // fits. SQS assigns a new id.
       projection = projection.withoutId();
-      bytes = bodyBytes + projection.size();
+      bytes = body.length + projection.size();
     }
     if (bytes > queue.maxMessageBytes()) {
       return reject(
@@ -96,14 +92,12 @@ final class EntryFactory {
               + queue.name());
     }
     SendMessageBatchRequestEntry.Builder request =
-        SendMessageBatchRequestEntry.builder()
-            .messageBody(body)
-            .messageAttributes(projection.attributes());
+        SendMessageBatchRequestEntry.builder().messageAttributes(projection.attributes());
     addTrace(message, request);
     BatchEntry entry =
         queue.fifo()
-            ? ordered(send, queue, request, bytes)
-            : unordered(send, queue, request, bytes);
+            ? ordered(send, queue, request, body, bytes)
+            : unordered(send, queue, request, body, bytes);
     if (entry != null) {
       count(message, projection);
       warnOfPacking(message, projection.packed(), encoded);
@@ -145,7 +139,11 @@ final class EntryFactory {
 
   /** Builds an entry for a standard queue, where a group gives fair queuing but no order. */
   private @Nullable BatchEntry unordered(
-      Send send, ResolvedQueue queue, SendMessageBatchRequestEntry.Builder request, int bytes) {
+      Send send,
+      ResolvedQueue queue,
+      SendMessageBatchRequestEntry.Builder request,
+      byte[] body,
+      int bytes) {
     Duration delay = send.message().delay();
     if (delay != null && send.message().isDelayed()) {
       long seconds = secondsUp(delay);
@@ -165,11 +163,15 @@ final class EntryFactory {
       request.delaySeconds((int) seconds);
     }
     request.messageGroupId(group(send.message()));
-    return new BatchEntry(send, queue, BatchEntry.UNORDERED, request, bytes);
+    return new BatchEntry(send, queue, BatchEntry.UNORDERED, request, body, bytes);
   }
 
   private @Nullable BatchEntry ordered(
-      Send send, ResolvedQueue queue, SendMessageBatchRequestEntry.Builder request, int bytes) {
+      Send send,
+      ResolvedQueue queue,
+      SendMessageBatchRequestEntry.Builder request,
+      byte[] body,
+      int bytes) {
     if (send.message().isDelayed()) {
       return reject(send, DELAY, "a FIFO queue cannot delay individual messages");
     }
@@ -178,7 +180,7 @@ final class EntryFactory {
     if (!SqsSinkConfig.CONTENT_DEDUPLICATION.of(config)) {
       request.messageDeduplicationId(FifoIds.legal(deduplicationId(send.message())));
     }
-    return new BatchEntry(send, queue, group, request, bytes);
+    return new BatchEntry(send, queue, group, request, body, bytes);
   }
 
   /**

@@ -1,7 +1,5 @@
 package com.babelqueue.connect.sink.sqs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
@@ -51,7 +49,7 @@ public final class SqsSinkPreview extends SinkPreview {
                   .build(),
               SqsBinding.headers(
                   Message.builder().messageAttributes(request.messageAttributes()).build()),
-              request.messageBody().getBytes(UTF_8));
+              entry.body());
     }
   }
 

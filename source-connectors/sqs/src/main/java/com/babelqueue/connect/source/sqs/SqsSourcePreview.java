@@ -7,6 +7,7 @@ import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.SampleMessage;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourcePreview;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,8 +22,8 @@ public final class SqsSourcePreview extends SourcePreview {
   @Override
   protected void read(SourceConfig config, SampleMessage sample, DeliveryBuilder reading) {
 
-    String body = SqsText.ofBody(sample.bytes());
-    if (body == null || body.isEmpty()) {
+    byte[] body = sample.bytes();
+    if (body.length == 0 || !SqsText.isLegal(body)) {
       throw new IllegalArgumentException(
           "SQS does not accept a message body that is empty, is binary or contains control characters");
     }
@@ -43,7 +44,7 @@ public final class SqsSourcePreview extends SourcePreview {
             Message.builder()
                 .messageId(Preview.ID)
                 .receiptHandle("")
-                .body(body)
+                .body(new String(body, StandardCharsets.UTF_8))
                 .attributes(system)
                 .messageAttributes(attributes)
                 .build(),

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,9 @@ import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 public final class DirectClient {
   private static final JsonFactory JSON = new JsonFactory();
 
+  /** The expected JSON size of one entry, without a message body. */
+  private static final int ENTRY_BYTES = 768;
+
   private final SignedCalls calls;
 
   /**
@@ -46,13 +50,16 @@ public final class DirectClient {
   }
 
   public List<Message> receive(ReceiveMessageRequest request, Duration limit, ResponseGate gate) {
-    byte[] body = body(request.queueUrl(), request, DirectClient::write);
+    ByteBuffer body = body(request.queueUrl(), request, ENTRY_BYTES, DirectClient::write);
     return calls.call(SignedCalls.RECEIVE, body, limit, gate, ResponseJson::messages);
   }
 
   /** Sends up to ten messages. */
-  public BatchResult send(String url, List<SendMessageBatchRequestEntry> entries, Duration limit) {
-    return batch("SendMessageBatch", url, entries, limit, DirectClient::write);
+  public BatchResult send(String url, List<SendEntry> entries, Duration limit) {
+    int bodyBytes = entries.stream().mapToInt(entry -> entry.body().length).sum();
+    // The extra quarter is for escapes, such as those of a JSON body's quotation marks.
+    int escapedBytes = bodyBytes + bodyBytes / 4;
+    return batch("SendMessageBatch", url, entries, escapedBytes, limit, DirectClient::write);
   }
 
   /** Deletes up to ten messages. */
@@ -62,6 +69,7 @@ public final class DirectClient {
         "DeleteMessageBatch",
         url,
         entries,
+        0,
         limit,
         (json, entry) -> {
           text(json, "Id", entry.id());
@@ -76,6 +84,7 @@ public final class DirectClient {
         "ChangeMessageVisibilityBatch",
         url,
         entries,
+        0,
         limit,
         (json, entry) -> {
           text(json, "Id", entry.id());
@@ -85,11 +94,17 @@ public final class DirectClient {
   }
 
   private <E> BatchResult batch(
-      String action, String url, List<E> entries, Duration limit, Members<E> members) {
-    byte[] body =
+      String action,
+      String url,
+      List<E> entries,
+      int bodyBytes,
+      Duration limit,
+      Members<E> members) {
+    ByteBuffer body =
         body(
             url,
             entries,
+            bodyBytes + entries.size() * ENTRY_BYTES,
             (json, all) -> {
               json.writeArrayFieldStart("Entries");
               for (E entry : all) {
@@ -102,8 +117,8 @@ public final class DirectClient {
     return calls.call(action, body, limit, null, ResponseJson::batchResult);
   }
 
-  private static <T> byte[] body(String url, T value, Members<T> members) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+  private static <T> ByteBuffer body(String url, T value, int expectedBytes, Members<T> members) {
+    RequestBuffer bytes = new RequestBuffer(expectedBytes);
     try (JsonGenerator json = JSON.createGenerator(bytes)) {
       json.writeStartObject();
       text(json, "QueueUrl", url);
@@ -112,7 +127,7 @@ public final class DirectClient {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return bytes.toByteArray();
+    return bytes.written();
   }
 
   private static void write(JsonGenerator json, ReceiveMessageRequest request) throws IOException {
@@ -124,10 +139,11 @@ public final class DirectClient {
     text(json, "ReceiveRequestAttemptId", request.receiveRequestAttemptId());
   }
 
-  private static void write(JsonGenerator json, SendMessageBatchRequestEntry entry)
-      throws IOException {
+  private static void write(JsonGenerator json, SendEntry message) throws IOException {
+    SendMessageBatchRequestEntry entry = message.fields();
     text(json, "Id", entry.id());
-    text(json, "MessageBody", entry.messageBody());
+    json.writeFieldName("MessageBody");
+    json.writeUTF8String(message.body(), 0, message.body().length);
     number(json, "DelaySeconds", entry.delaySeconds());
     text(json, "MessageDeduplicationId", entry.messageDeduplicationId());
     text(json, "MessageGroupId", entry.messageGroupId());
@@ -180,6 +196,17 @@ public final class DirectClient {
       json.writeString(value);
     }
     json.writeEndArray();
+  }
+
+  /** A buffer whose content can be read without a copy. */
+  private static final class RequestBuffer extends ByteArrayOutputStream {
+    RequestBuffer(int capacity) {
+      super(capacity);
+    }
+
+    ByteBuffer written() {
+      return ByteBuffer.wrap(buf, 0, count);
+    }
   }
 
   /** Writes the members of a JSON object. */

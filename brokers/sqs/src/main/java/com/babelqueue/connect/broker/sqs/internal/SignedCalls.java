@@ -86,11 +86,16 @@ final class SignedCalls {
   /**
    * Makes one call, with retries.
    *
+   * @param body the request, from the start of its array to its limit
    * @param limit the timeout for all attempts together
    * @param gate null to read the response at once
    */
   <R> R call(
-      String action, byte[] body, Duration limit, @Nullable ResponseGate gate, Reader<R> reader) {
+      String action,
+      ByteBuffer body,
+      Duration limit,
+      @Nullable ResponseGate gate,
+      Reader<R> reader) {
     long deadline = System.nanoTime() + limit.toNanos();
     RetryToken token = retries.acquireInitialToken(RETRY_SCOPE).token();
     try {
@@ -141,11 +146,11 @@ final class SignedCalls {
    * Returns the signed request. An identical receive request within the same second reuses the last
    * signature.
    */
-  private HttpExecuteRequest signed(String action, byte[] body) {
+  private HttpExecuteRequest signed(String action, ByteBuffer body) {
     Unsigned call =
         new Unsigned(
             action,
-            ByteBuffer.wrap(body),
+            body,
             endpoint.get(),
             credentials.resolveCredentials(),
             clock.instant().minus(skew).truncatedTo(ChronoUnit.SECONDS));
@@ -153,19 +158,20 @@ final class SignedCalls {
     if (last != null && last.from().equals(call)) {
       return last.request();
     }
-    HttpExecuteRequest request = sign(call, body);
+    HttpExecuteRequest request = sign(call);
     if (action.equals(RECEIVE)) {
       lastReceive = new Signed(call, request);
     }
     return request;
   }
 
-  private HttpExecuteRequest sign(Unsigned call, byte[] body) {
+  private HttpExecuteRequest sign(Unsigned call) {
     ObservedEndpoint.Endpoint at = call.endpoint();
-    ContentStreamProvider content = () -> new ByteArrayInputStream(body);
+    int length = call.body().limit();
+    ContentStreamProvider content = () -> new ByteArrayInputStream(call.body().array(), 0, length);
     SdkHttpRequest request =
         at.post().toBuilder()
-            .putHeader("Content-Length", Integer.toString(body.length))
+            .putHeader("Content-Length", Integer.toString(length))
             .putHeader("X-Amz-Target", "AmazonSQS." + call.action())
             .build();
     SdkHttpRequest signed =
@@ -191,7 +197,7 @@ final class SignedCalls {
     boolean complete = false;
     TIMEOUTS.add(request, deadline);
     try {
-      HttpExecuteResponse response = request.call();
+      HttpExecuteResponse response = execute(request);
       SdkHttpResponse head = response.httpResponse();
       InputStream body =
           response
@@ -223,6 +229,15 @@ final class SignedCalls {
       if (!complete) {
         request.abort();
       }
+    }
+  }
+
+  private static HttpExecuteResponse execute(ExecutableHttpRequest request) throws IOException {
+    try {
+      return request.call();
+    } catch (IllegalStateException e) {
+      // Apache's client shuts its pool down when it is closed, and also after an OutOfMemoryError.
+      throw new IOException("the connection pool is closed", e);
     }
   }
 
