@@ -54,22 +54,6 @@ public record DeadLetter(
   }
 
   /**
-   * Creates a block with the message and class name of an exception.
-   *
-   * @param cause null if there was none
-   */
-  public static DeadLetter of(
-      Reason reason, @Nullable Throwable cause, long failedAt, String originalQueue, int attempts) {
-    return new DeadLetter(
-        reason,
-        cause == null ? null : cause.getMessage(),
-        cause == null ? null : cause.getClass().getName(),
-        failedAt,
-        originalQueue,
-        attempts);
-  }
-
-  /**
    * Returns the block as JSON in the contract's key order (ENV-1), with {@code lang} set to java
    * (META-3).
    */

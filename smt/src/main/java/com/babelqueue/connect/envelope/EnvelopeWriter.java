@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes new envelopes (META-1 to META-4): {@code writer.envelope("urn:babel:orders:created")
- * .data(order).queue("orders").toBytes()}.
+ * .rawData(order).queue("orders").toBytes()}.
  *
  * <p>Immutable; one writer serves any number of threads.
  */
@@ -92,19 +92,6 @@ public final class EnvelopeWriter {
 
     private Draft(String urn) {
       this.urn = urn;
-    }
-
-    /**
-     * Sets the payload.
-     *
-     * @param members maps, lists, text, numbers, booleans, nulls, byte arrays (as base64 text),
-     *     Structs and dates (as milliseconds since the epoch), nested in any way; null for an empty
-     *     object
-     * @throws IllegalArgumentException for a number that is not finite (ENC-4) and for other types
-     */
-    public Draft data(@Nullable Map<String, ?> members) {
-      data = members == null ? "{}" : JsonEncoder.value(members);
-      return this;
     }
 
     /**

@@ -1,8 +1,6 @@
 package com.babelqueue.connect.envelope;
 
-import com.babelqueue.connect.envelope.PayloadText.Fragment;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,11 +53,6 @@ public final class JsonScalars {
    *     steps and the text is neither an object nor an array; the message needs a prefix such as
    *     "The body"
    */
-  public static @Nullable Object valueAt(byte[] json, List<String> path) {
-    return valueAt(json, MemberPath.ofNames(path));
-  }
-
-  /** Works like {@link #valueAt(byte[], List)}, for a parsed path. */
   public static @Nullable Object valueAt(byte[] json, MemberPath path) {
     JsonReader reader = new JsonReader(json);
     try {
@@ -84,39 +77,10 @@ public final class JsonScalars {
   }
 
   /**
-   * One member of an object, or item of an array.
-   *
-   * @param step a name, or a position counted from 0
-   * @return a String for a string, and a {@link Fragment} for any other value; null for JSON's
-   *     null, when there is no such value, or when the bytes are not one JSON text in UTF-8
-   */
-  public static @Nullable Object child(byte[] json, String step) {
-    return child(json, step, at -> textOrFragment(json, at));
-  }
-
-  /** Whether the member or item that {@link #child} would read exists, even if it is null. */
-  public static boolean has(byte[] json, String step) {
-    return child(json, step, JsonReader::type) != null;
-  }
-
-  private static @Nullable Object child(
-      byte[] json, String step, Function<JsonReader, @Nullable Object> read) {
-    JsonReader reader = new JsonReader(json);
-    try {
-      reader.readValue();
-      Object found = walk(reader, MemberPath.ofNames(List.of(step)), read);
-      reader.finish();
-      return found != null && Utf8.isValid(json) ? found : null;
-    } catch (BrokenJson e) {
-      return null;
-    }
-  }
-
-  /**
    * Consumes the reader's current value, and applies {@code read} to the value at the path within
    * it.
    */
-  private static <T> @Nullable T walk(
+  static <T> @Nullable T walk(
       JsonReader reader, MemberPath path, Function<JsonReader, @Nullable T> read)
       throws BrokenJson {
     List<MemberPath.Choice> choices = path.choices();
@@ -138,14 +102,6 @@ public final class JsonScalars {
       }
     }
     return found;
-  }
-
-  private static @Nullable Object textOrFragment(byte[] json, JsonReader reader) {
-    return switch (reader.type()) {
-      case NULL -> null;
-      case STRING -> reader.text();
-      default -> new Fragment(Arrays.copyOfRange(json, reader.valueStart(), reader.valueEnd()));
-    };
   }
 
   /**

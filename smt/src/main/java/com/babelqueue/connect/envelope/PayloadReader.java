@@ -80,21 +80,13 @@ public final class PayloadReader {
    * @param dropsUnknown true to drop members that a Struct's schema lacks, false to refuse them
    */
   public PayloadReader(InexactNumbers inexactNumbers, boolean dropsUnknown) {
-    this(inexactNumbers, dropsUnknown, false);
-  }
-
-  /**
-   * Creates a reader without a limit of absent fields.
-   *
-   * @param needsUtf8 whether an unpaired surrogate in a Struct's text is an error
-   */
-  public PayloadReader(InexactNumbers inexactNumbers, boolean dropsUnknown, boolean needsUtf8) {
-    this(inexactNumbers, dropsUnknown, needsUtf8, Integer.MAX_VALUE);
+    this(inexactNumbers, dropsUnknown, false, Integer.MAX_VALUE);
   }
 
   /**
    * Creates a reader.
    *
+   * @param needsUtf8 whether an unpaired surrogate in a Struct's text is an error
    * @param maxAbsentFields the most schema fields that one body may omit; a field with a text, list
    *     or map default counts once per character of that default
    */
@@ -130,16 +122,6 @@ public final class PayloadReader {
     return envelope.dataStart() < 0
         ? new byte[] {'{', '}'}
         : Arrays.copyOfRange(envelope.body(), envelope.dataStart(), envelope.dataEnd());
-  }
-
-  /**
-   * One value inside {@code data}: the text of a string, or a number or boolean as it is written.
-   *
-   * @param path member names and array indexes (from 0), outermost first
-   * @return null when there is no such value, or when it is null, an object or an array
-   */
-  public static @Nullable String text(Envelope envelope, List<String> path) {
-    return JsonScalars.at(bytes(envelope), path);
   }
 
   /**
@@ -263,39 +245,14 @@ public final class PayloadReader {
   }
 
   /**
-   * Reads {@code data} as a Struct.
+   * Reads a JSON object as a Struct, and records the members that it drops.
    *
    * @param schema made of optional and required fields of STRING, BOOLEAN, INT64, FLOAT64, Decimal,
    *     Timestamp, Date, ARRAY, MAP, STRUCT and {@link #JSON}, and of texts named {@link
    *     #NUMBER_TEXT} or {@link #SENSITIVE}; its {@link JsonHints} are followed
-   * @throws IllegalArgumentException if the data does not match the schema
-   */
-  public Struct struct(Envelope envelope, Schema schema) {
-    return struct(bytes(envelope), schema, null, false, new DroppedMembers(false));
-  }
-
-  /**
-   * Reads any JSON object as a Struct.
-   *
-   * @throws IllegalArgumentException also if the text is not a JSON object
-   */
-  public Struct struct(byte[] json, Schema schema) {
-    return struct(json, schema, null);
-  }
-
-  /**
-   * Reads a JSON object as a Struct whose schema may come from Avro.
-   *
    * @param names the Avro schema's aliases and unions; null if the schema is not from Avro
-   */
-  public Struct struct(byte[] json, Schema schema, @Nullable AvroMembers names) {
-    return struct(json, schema, names, false, new DroppedMembers(true));
-  }
-
-  /**
-   * Reads a JSON object as a Struct, and records the members that it drops.
-   *
    * @param closed whether to refuse a non-empty object if none of its members is in the schema
+   * @throws IllegalArgumentException if the text is not a JSON object that matches the schema
    */
   public Struct struct(
       byte[] json,

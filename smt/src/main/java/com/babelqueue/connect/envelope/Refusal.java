@@ -21,11 +21,6 @@ public enum Refusal {
   TOO_DEEP("the body is nested deeper than the limit"),
   /** The body is JSON, but not an object (DEC-1). */
   NOT_AN_OBJECT("the body is not a JSON object"),
-  /**
-   * A key occurs twice. No longer reported: only releases before 1.2.0 refused such an envelope
-   * (DEC-3).
-   */
-  DUPLICATE_KEY("a contract key occurs more than once"),
   /** Neither {@code job} nor {@code urn} names the message (A1, ALIAS-3, DEC-4). */
   MISSING_URN("neither job nor urn identifies the message"),
   /** {@code meta} is absent or not an object (A2). */
@@ -59,6 +54,6 @@ public enum Refusal {
 
   /** Whether a body with this refusal is still a valid JSON object, and so can be edited. */
   boolean isAfterDecoding() {
-    return compareTo(DUPLICATE_KEY) > 0;
+    return compareTo(NOT_AN_OBJECT) > 0;
   }
 }

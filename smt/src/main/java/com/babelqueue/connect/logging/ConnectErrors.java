@@ -2,7 +2,6 @@ package com.babelqueue.connect.logging;
 
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
-import org.apache.kafka.connect.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,15 +59,6 @@ public final class ConnectErrors {
    */
   public static DataException data(String message, @Nullable Throwable cause) {
     return new DataException(printable(message), EscapedThrowable.of(cause));
-  }
-
-  /**
-   * Returns an exception for a transient failure, which makes Connect repeat the call.
-   *
-   * @param cause null if there is none
-   */
-  public static RetriableException retriable(String message, @Nullable Throwable cause) {
-    return new RetriableException(printable(message), EscapedThrowable.of(cause));
   }
 
   private static String printable(String message) {

@@ -249,7 +249,6 @@ class AcceptanceTest {
             "invalid_utf8",
             "too_deep",
             "not_an_object",
-            "duplicate_key",
             "missing_urn",
             "missing_meta",
             "unsupported_schema_version",

@@ -87,14 +87,14 @@ class EnvelopeEditTest {
   @Test
   void writesTheCauseOfADeadLetter() {
     DeadLetter block =
-        DeadLetter.of(DeadLetter.Reason.UNKNOWN_URN, new IllegalStateException("why"), 5, "q", 1);
+        new DeadLetter(
+            DeadLetter.Reason.UNKNOWN_URN, "why", "java.lang.IllegalStateException", 5, "q", 1);
     assertThat(edit("{}", edit -> edit.deadLetter(block)))
         .contains("\"reason\":\"unknown_urn\",\"error\":\"why\"")
         .contains("\"exception\":\"java.lang.IllegalStateException\",\"failed_at\":5");
-    assertThat(DeadLetter.of(DeadLetter.Reason.POISON, null, 5, "q", 1).error()).isNull();
-    assertThatThrownBy(() -> DeadLetter.of(DeadLetter.Reason.POISON, null, 5, " ", 1))
+    assertThatThrownBy(() -> new DeadLetter(DeadLetter.Reason.POISON, null, null, 5, " ", 1))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> DeadLetter.of(DeadLetter.Reason.POISON, null, 5, "q", -1))
+    assertThatThrownBy(() -> new DeadLetter(DeadLetter.Reason.POISON, null, null, 5, "q", -1))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

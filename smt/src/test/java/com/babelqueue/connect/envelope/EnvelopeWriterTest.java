@@ -37,7 +37,7 @@ class EnvelopeWriterTest {
   private String data(Object value) {
     Map<String, Object> members = new LinkedHashMap<>();
     members.put("v", value);
-    String text = text(writer.envelope("urn:a").data(members));
+    String text = text(writer.envelope("urn:a").rawData(PayloadText.of(members).getBytes(UTF_8)));
     return text.substring(text.indexOf("{\"v\":") + 5, text.indexOf("},\"meta\""));
   }
 
@@ -59,7 +59,7 @@ class EnvelopeWriterTest {
             .scan(
                 writer
                     .envelope("urn:a")
-                    .data(Map.of("a", 1))
+                    .rawData("{\"a\":1}".getBytes(UTF_8))
                     .queue("orders")
                     .traceId(" t ")
                     .id("i")
@@ -76,7 +76,7 @@ class EnvelopeWriterTest {
 
   @Test
   void takesBlankSettingsAsAbsent() {
-    String text = text(writer.envelope("urn:a").data(null).queue(" ").traceId("\t").id(""));
+    String text = text(writer.envelope("urn:a").queue(" ").traceId("\t").id(""));
     assertThat(text)
         .contains("\"data\":{}")
         .contains("\"queue\":\"default\"")

@@ -30,7 +30,12 @@ class PayloadReaderTest {
   }
 
   private static Struct struct(InexactNumbers numbers, Schema schema, String data) {
-    return new PayloadReader(numbers, true).struct(envelope(data), schema);
+    return struct(new PayloadReader(numbers, true), envelope(data), schema);
+  }
+
+  private static Struct struct(PayloadReader reader, Envelope envelope, Schema schema) {
+    return reader.struct(
+        PayloadReader.bytes(envelope), schema, null, false, new DroppedMembers(false));
   }
 
   private static Schema one(SchemaBuilder field) {
@@ -65,7 +70,9 @@ class PayloadReaderTest {
       })
   void findsOneValueByItsPath(String path, String data, String value) {
     assertThat(
-            PayloadReader.text(envelope(data.replace('\'', '"')), List.of(path.split("\\.", -1))))
+            JsonScalars.at(
+                PayloadReader.bytes(envelope(data.replace('\'', '"'))),
+                List.of(path.split("\\.", -1))))
         .isEqualTo(value);
   }
 
@@ -284,11 +291,11 @@ class PayloadReaderTest {
   void refusesUnknownMembersWhenTold() {
     Schema schema = one(SchemaBuilder.int64());
     PayloadReader strict = new PayloadReader(InexactNumbers.FAIL, false);
-    assertThatThrownBy(() -> strict.struct(envelope("{\"a\":1,\"canary\":2}"), schema))
+    assertThatThrownBy(() -> struct(strict, envelope("{\"a\":1,\"canary\":2}"), schema))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("does not name")
         .hasMessageNotContaining("canary");
-    assertThat(strict.struct(envelope("{\"a\":1}"), schema).get("a")).isEqualTo(1L);
+    assertThat(struct(strict, envelope("{\"a\":1}"), schema).get("a")).isEqualTo(1L);
   }
 
   @Test

@@ -20,8 +20,7 @@ class ConnectErrorsTest {
     for (ConnectException error :
         List.of(
             ConnectErrors.fatal("reading " + FORGED, cause),
-            ConnectErrors.data("reading " + FORGED, cause),
-            ConnectErrors.retriable("reading " + FORGED, cause))) {
+            ConnectErrors.data("reading " + FORGED, cause))) {
       StringWriter status = new StringWriter();
       error.printStackTrace(new PrintWriter(status));
 

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.transforms;
 
+import com.babelqueue.connect.envelope.JsonChildren;
 import com.babelqueue.connect.envelope.JsonHints;
 import com.babelqueue.connect.envelope.JsonScalars;
 import com.babelqueue.connect.envelope.MemberPath;
@@ -114,7 +115,7 @@ final class CopyingPaths {
       return struct.schema().field(name) != null;
     }
     byte[] json = json(parent);
-    return json != null && JsonScalars.has(json, name);
+    return json != null && JsonChildren.has(json, name);
   }
 
   private static SchemaAndValue child(SchemaAndValue parent, String name) {
@@ -135,7 +136,7 @@ final class CopyingPaths {
       return position < list.size() ? present(schema, list.get(position)) : null;
     }
     byte[] json = json(value);
-    Object member = json == null ? null : JsonScalars.child(json, name);
+    Object member = json == null ? null : JsonChildren.child(json, name);
     return present(member instanceof String ? Schema.STRING_SCHEMA : null, member);
   }
 

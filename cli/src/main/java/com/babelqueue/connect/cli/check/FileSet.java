@@ -31,10 +31,7 @@ final class FileSet {
   private final Terminal terminal;
   private final List<FileFindings> files = new ArrayList<>();
 
-  /**
-   * Whether exactly one file was named. Output and errors then keep the single-file format of
-   * earlier releases.
-   */
+  /** Whether exactly one file was named. Output and errors then have the single-file format. */
   private final boolean single;
 
   /** The topology of the files' connectors; {@link #addDeployed} adds the worker's connectors. */

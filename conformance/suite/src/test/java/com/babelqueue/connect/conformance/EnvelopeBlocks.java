@@ -11,6 +11,7 @@ import com.babelqueue.connect.envelope.EnvelopeEdit;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.EnvelopeWriter;
 import com.babelqueue.connect.envelope.ForbiddenKey;
+import com.babelqueue.connect.envelope.PayloadText;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -21,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.apache.kafka.connect.data.SchemaAndValue;
 import org.junit.jupiter.api.Assumptions;
 
 /** The blocks that need no broker: reading, changing and making envelopes. */
@@ -95,7 +97,7 @@ final class EnvelopeBlocks {
       DeadLetter.Reason reason =
           DeadLetter.Reason.valueOf(block.get("reason").asText().toUpperCase(Locale.ROOT));
       again.deadLetter(
-          DeadLetter.of(reason, null, 1, block.get("original_queue").asText(), expected));
+          new DeadLetter(reason, null, null, 1, block.get("original_queue").asText(), expected));
     }
     assertWrittenAgain(fields, again.toBytes());
   }
@@ -122,7 +124,7 @@ final class EnvelopeBlocks {
         new EnvelopeWriter(Clock.systemUTC())
             .envelope(fields.text("urn"))
             .queue(fields.text("queue"))
-            .data(asMap(fields.object("data")));
+            .rawData(payload(fields));
     if (fields.has("meta_entries")) {
       fields
           .value("meta_entries")
@@ -147,7 +149,7 @@ final class EnvelopeBlocks {
             new EnvelopeWriter(Clock.systemUTC())
                 .envelope(fields.text("urn"))
                 .queue(fields.text("queue"))
-                .data(asMap(fields.object("data")))
+                .rawData(payload(fields))
                 .toBytes();
         Envelope envelope = SCANNER.scan(body);
         assertThat(envelope.refusal()).as("refusal").isNull();
@@ -191,6 +193,11 @@ final class EnvelopeBlocks {
     }
     assertSame(Suite.parseBody(again), expected);
     assertThat(SCANNER.scan(again).warnings()).isEmpty();
+  }
+
+  /** Encodes a case's data as the transforms encode a record's value. */
+  private static byte[] payload(Fields fields) {
+    return PayloadText.object(new SchemaAndValue(null, asMap(fields.object("data"))), null);
   }
 
   private static Map<String, Object> asMap(ObjectNode node) {

@@ -90,7 +90,7 @@ class SdkJudgeTest {
       byte[] theirs = verdict.get("letter").asText().getBytes(UTF_8);
       assertThat(PoisonRecord.original(SCANNER.scan(theirs))).isEqualTo(body);
       byte[] letter =
-          PoisonRecord.of(body, DeadLetter.of(DeadLetter.Reason.POISON, null, 1, "shop", 0))
+          PoisonRecord.of(body, new DeadLetter(DeadLetter.Reason.POISON, null, null, 1, "shop", 0))
               .value();
       assertThat(withoutBlock(letter)).isEqualTo(withoutBlock(theirs));
       return;

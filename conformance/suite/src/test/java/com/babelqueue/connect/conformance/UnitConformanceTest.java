@@ -63,7 +63,7 @@ class UnitConformanceTest {
   private static Optional<byte[]> deadLetterOf(byte[] body) {
     EnvelopeScanner scanner = new EnvelopeScanner().lenient();
     PoisonRecord letter =
-        PoisonRecord.of(body, DeadLetter.of(DeadLetter.Reason.POISON, null, 1, "orders", 0));
+        PoisonRecord.of(body, new DeadLetter(DeadLetter.Reason.POISON, null, null, 1, "orders", 0));
     assertThat(PoisonRecord.original(scanner.scan(letter.value()), letter.encoding()))
         .isEqualTo(body);
     return scanner.scan(body).isAcceptable() ? Optional.empty() : Optional.of(letter.value());

@@ -112,28 +112,13 @@ public abstract class SourceContract extends SourceTest {
     return keepsOrder();
   }
 
-  /** Has no effect: exactly-once is always tested. */
-  protected boolean alwaysTriesExactlyOnce() {
-    return false;
-  }
-
   /** Whether the broker gives each message a number by which its redelivery is known. */
   protected boolean numbersMessages() {
     return true;
   }
 
-  /** Has no effect: faults always strike amid a backlog. */
-  protected boolean alwaysTriesRepeats() {
-    return true;
-  }
-
   /** Whether a task that needs no messages does not notice that its broker is gone. */
   protected boolean missesAnOutageWhileIdle() {
-    return false;
-  }
-
-  /** Has no effect: list each type of queue in a {@link DeploymentContract}. */
-  protected boolean createClassicQueue(TestBroker at, String name) throws Exception {
     return false;
   }
 

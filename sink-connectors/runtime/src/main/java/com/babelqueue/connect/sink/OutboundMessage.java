@@ -286,19 +286,10 @@ public final class OutboundMessage {
     }
 
     /**
-     * Marks the message as raw (not an envelope).
-     *
-     * @param messageId its id, even if the broker has no field for it; null for none
-     */
-    public Builder raw(@Nullable String messageId) {
-      return rawWithId(messageId);
-    }
-
-    /**
      * Marks the message as raw (not an envelope), with an id of any type that {@link
-     * MessageProperties} allows.
+     * MessageProperties} allows, or null.
      */
-    public Builder rawWithId(@Nullable Object messageId) {
+    public Builder raw(@Nullable Object messageId) {
       this.raw = true;
       this.id = messageId;
       return this;

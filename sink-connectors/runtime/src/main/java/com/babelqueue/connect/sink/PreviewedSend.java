@@ -94,11 +94,6 @@ public final class PreviewedSend implements Send {
   }
 
   @Override
-  public boolean isOvertaken() {
-    return false;
-  }
-
-  @Override
   public void sent() {}
 
   @Override

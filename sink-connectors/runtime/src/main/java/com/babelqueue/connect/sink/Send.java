@@ -10,12 +10,6 @@ public interface Send {
   /** Returns the record's position in Kafka, for brokers that deduplicate by offset. */
   RecordOrigin origin();
 
-  /**
-   * Whether later messages may have been sent before this message. If so, a higher offset stored at
-   * the broker does not prove that this message arrived.
-   */
-  boolean isOvertaken();
-
   /** Reports that the broker has confirmed the message. */
   void sent();
 

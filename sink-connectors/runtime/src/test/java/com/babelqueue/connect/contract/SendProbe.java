@@ -61,11 +61,6 @@ public final class SendProbe implements Send {
   }
 
   @Override
-  public boolean isOvertaken() {
-    return false;
-  }
-
-  @Override
   public void sent() {
     outcome.complete(new Outcome(Kind.SENT, null, null));
   }

@@ -110,7 +110,7 @@ class SinkSimulationTest {
     long offset = send.origin().offset();
     if (returning) {
       send.retry("an earlier message failed");
-    } else if (guarantee.equals("exactly-once") && !send.isOvertaken() && offset <= remembered) {
+    } else if (guarantee.equals("exactly-once") && offset <= remembered) {
       send.sent();
     } else if (offsets(true).contains(offset)) {
       returning = true;

@@ -82,18 +82,6 @@ public final class Delivery {
   }
 
   /**
-   * Returns a builder for a delivery.
-   *
-   * @param queue the queue as the settings name it
-   * @param body the body's bytes, exactly as received; not copied
-   * @param handle what the receiver needs to settle the message; opaque to the engine
-   * @param epoch the {@link Receiver#epoch()} in which the handle is valid
-   */
-  public static DeliveryBuilder of(String queue, byte[] body, Object handle, long epoch) {
-    return new DeliveryBuilder(queue, handle, epoch).body(body);
-  }
-
-  /**
    * Builds a delivery from a client's message. Never fails on a malformed message, since that would
    * block later messages. An exception from {@code reading} becomes the delivery's {@link #fault},
    * and the fields read before it are kept. So read the body first, then the ids.

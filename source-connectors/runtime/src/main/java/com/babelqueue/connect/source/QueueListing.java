@@ -36,19 +36,18 @@ public interface QueueListing {
    * @param config the connector's settings, with example names in place of each pattern
    * @param pattern a name in which {@code *} stands for any text; the result may also hold queues
    *     that do not match
+   * @param skipped receives each match that is left out, apart from internal queues; with {@link
+   *     SkipReason#DEAD_LETTERS} only if no other reason applies, since the user may choose to read
+   *     such queues
    * @throws BrokerException when the broker is unavailable or denies the request
    */
-  Collection<String> list(SourceConfig config, String pattern) throws BrokerException;
-
-  /**
-   * Lists the matching queues, and reports why it skips any; by default it reports none. The
-   * connectors' internal queues need not be reported. Report {@link SkipReason#DEAD_LETTERS} only
-   * if no other reason applies, since the user may choose to read such queues.
-   */
-  default Collection<String> list(
+  Collection<String> list(
       SourceConfig config, String pattern, BiConsumer<String, SkipReason> skipped)
-      throws BrokerException {
-    return list(config, pattern);
+      throws BrokerException;
+
+  /** Lists the matching queues without reporting those that are skipped. */
+  default Collection<String> list(SourceConfig config, String pattern) throws BrokerException {
+    return list(config, pattern, (queue, reason) -> {});
   }
 
   /**

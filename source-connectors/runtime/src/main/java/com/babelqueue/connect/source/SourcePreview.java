@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Implements the CLI's {@code preview} inside the plugin: turns a sample into a delivery and maps
  * it as a task does, without any I/O. The command line calls {@link #open} by reflection, so its
  * signature must not change (see {@link Preview}). For a connector named XConnector, the command
- * line uses the subclass XPreview if there is one. This class has no compatibility guarantee. Not
- * thread-safe.
+ * line uses the subclass XPreview if there is one. Not thread-safe.
  */
 public class SourcePreview {
 

@@ -249,7 +249,7 @@ class PullReceiverTest {
       for (int i = 0; i < count; i++) {
         String id = "m" + next++;
         produced.add(id);
-        deliveries.add(Delivery.of("q", new byte[bytes], id, 1).messageId(id).build());
+        deliveries.add(Deliveries.of("q", new byte[bytes], id, 1).messageId(id).build());
       }
       answers.add(deliveries);
     }

@@ -1,11 +1,13 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.harness.Await;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 
 /** A broker's answers to who looks for queues, written by the test's thread. */
 final class ScriptedListing implements QueueListing {
@@ -23,7 +25,9 @@ final class ScriptedListing implements QueueListing {
   }
 
   @Override
-  public Collection<String> list(SourceConfig config, String pattern) throws BrokerException {
+  public Collection<String> list(
+      SourceConfig config, String pattern, BiConsumer<String, SkipReason> skipped)
+      throws BrokerException {
     looks.incrementAndGet();
     List<String> odd = once;
     once = null;

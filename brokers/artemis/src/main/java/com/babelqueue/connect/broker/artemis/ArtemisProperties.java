@@ -150,7 +150,7 @@ public final class ArtemisProperties {
     return fields.write(new MessageHead(head.properties(), headers));
   }
 
-  /** Converts a decimal header to a number, even if an earlier release stored it as raw bits. */
+  /** Converts a decimal header to a number, even if an old record has its raw bits. */
   private static NativeHeader asNumber(NativeHeader header) {
     return header.value() instanceof LabeledValue labeled && AmqpValues.isDecimal(labeled)
         ? new NativeHeader(header.name(), VALUES.typed(VALUES.amqp(labeled)))

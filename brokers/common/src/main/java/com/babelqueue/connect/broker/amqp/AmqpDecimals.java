@@ -51,7 +51,7 @@ final class AmqpDecimals {
 
   /**
    * Encodes a labeled value as an AMQP decimal. The value may also be bytes with the decimal's raw
-   * bits, as earlier releases wrote them.
+   * bits, as old records have them.
    *
    * @return null if the label names no decimal type, or that type cannot hold the value exactly
    */

@@ -70,7 +70,7 @@ public final class IdempotencyKeys {
     return key == null || timestamp == null ? key : TIMESTAMP + timestamp + " " + key;
   }
 
-  /** Returns a key, followed by the keys under which earlier releases stored the same message. */
+  /** Returns a key, followed by the former keys under which a store may hold the same message. */
   public static List<String> withFormer(String key) {
     if (key.startsWith(TIMESTAMP) && key.contains(VERSION)) {
       String plain = key.substring(key.indexOf(VERSION));

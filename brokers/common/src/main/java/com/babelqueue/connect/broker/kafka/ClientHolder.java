@@ -20,10 +20,7 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
    */
   static final Duration RENEWAL = Duration.ofMinutes(4);
 
-  /**
-   * A wrapper for a Kafka client. It is an abstract class instead of an interface, so that its
-   * methods stay out of the public API.
-   */
+  /** A wrapper for a Kafka client. */
   abstract static class Client {
     /**
      * Whether the client must be replaced before the next request, as after a credential rotation.

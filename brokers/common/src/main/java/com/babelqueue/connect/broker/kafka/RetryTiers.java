@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -23,17 +22,10 @@ public final class RetryTiers {
   /** The maximum delay, low enough to rule out overflow. */
   private static final long MAX_MILLIS = 365L * 86_400_000L;
 
-  private static final RetryTiers NONE = new RetryTiers(List.of());
-
   private final List<Duration> delays;
 
   private RetryTiers(List<Duration> delays) {
     this.delays = delays;
-  }
-
-  /** Returns an empty set of tiers, with which no record can be delayed (TIER-4). */
-  public static RetryTiers none() {
-    return NONE;
   }
 
   /**
@@ -103,16 +95,6 @@ public final class RetryTiers {
           "internal error: cannot choose a retry topic, since retry.tiers is empty");
     }
     return Math.min(Math.max(attemptsBefore, 0), delays.size() - 1) + 1;
-  }
-
-  /**
-   * Returns the tier for a delayed publish: the shortest tier that covers the delay (DEL-1); empty
-   * if all are too short.
-   */
-  public OptionalInt atLeast(Duration requested) {
-    return IntStream.rangeClosed(1, count())
-        .filter(tier -> delay(tier).compareTo(requested) >= 0)
-        .findFirst();
   }
 
   /** The names of every retry topic of a work topic, in the order of the tiers. */

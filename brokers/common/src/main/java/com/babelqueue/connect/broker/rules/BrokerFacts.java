@@ -382,17 +382,6 @@ public record BrokerFacts(
     return sink.has(Keys.DELIVERY) && sink.is(Keys.DELIVERY, get(OFFSET_GUARANTEE));
   }
 
-  /** Compares by identity, for compatibility with earlier releases. */
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return this == other;
-  }
-
-  @Override
-  public int hashCode() {
-    return System.identityHashCode(this);
-  }
-
   @Override
   public String toString() {
     return prefix();

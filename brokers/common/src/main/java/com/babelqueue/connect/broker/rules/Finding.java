@@ -20,8 +20,8 @@ public record Finding(String setting, String cause, String remedy, Severity seve
     /** The connector may work, so nothing refuses it. */
     WARNING,
     /**
-     * The command line refuses the connector. A worker still accepts it, for compatibility with
-     * earlier releases.
+     * The command line refuses the connector. A worker still accepts it, since a deployed connector
+     * may work in spite of it.
      */
     PROBLEM,
     /** Both the command line and a worker's validation refuse the connector. */

@@ -91,12 +91,6 @@ public final class UnknownSettings {
 
   private static final String EXCLUDE = "queues.exclude";
 
-  /**
-   * Keys that {@link #beginsLikeOurs} ignores. Before 1.6.0, Pulsar's source accepted unknown keys
-   * that begin with {@code queues.}, and it must still accept them.
-   */
-  private static final Set<String> ADDED_IN_1_6 = Set.of(EXCLUDE, "queues.include.dead.letters");
-
   private UnknownSettings() {}
 
   /**
@@ -224,8 +218,7 @@ public final class UnknownSettings {
 
   private static boolean beginsLikeOurs(String key, Set<String> ours) {
     String first = segment(key, 0);
-    return ours.stream()
-            .anyMatch(own -> segment(own, 0).equals(first) && !ADDED_IN_1_6.contains(own))
+    return ours.stream().anyMatch(own -> segment(own, 0).equals(first))
         && Stream.concat(FRAMEWORK.stream(), FRAMEWORK_PREFIXES.stream())
             .noneMatch(own -> !first.equals("kafka") && segment(own, 0).equals(first));
   }

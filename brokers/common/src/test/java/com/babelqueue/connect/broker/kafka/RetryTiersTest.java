@@ -35,16 +35,6 @@ class RetryTiersTest {
         .isEqualTo(1);
   }
 
-  @Test
-  void aDelayTakesTheShortestTierThatIsLongEnough() {
-    assertThat(FOUR.atLeast(Duration.ofMillis(1))).hasValue(1);
-    assertThat(FOUR.atLeast(Duration.ofSeconds(5))).hasValue(1);
-    assertThat(FOUR.atLeast(Duration.ofMillis(5_001))).hasValue(2);
-    assertThat(FOUR.atLeast(Duration.ofMinutes(30))).hasValue(4);
-    assertThat(FOUR.atLeast(Duration.ofMillis(1_800_001))).isEmpty();
-    assertThat(RetryTiers.none().atLeast(Duration.ofMillis(1))).isEmpty();
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"", "s", "5 weeks", "-5s", "0", "1.5s", "366d", "99999999999999999999d"})
   void otherTextsAreRefusedByName(String text) {

@@ -166,11 +166,9 @@ class UnknownSettingsTest {
   @CsvSource({
     "pulsar.topics.exclude, true, use queues.exclude",
     "topics.exclude, false, use queues.exclude",
-    // Release 1.5.0 only warned of it, since no key of Pulsar's source began like it.
-    "queues.refresh.ms, false, remove it"
+    "queues.refresh.ms, true, remove it"
   })
-  void theWildcardSettingsAreOfferedAndCauseNoNewRefusal(
-      String key, boolean refused, String advice) {
+  void offersTheWildcardSettings(String key, boolean refused, String advice) {
     ConfigDef def = new ConfigDef();
     for (String own : List.of("pulsar.topics", "queues.exclude", "queues.include.dead.letters")) {
       def.define(own, ConfigDef.Type.STRING, "", ConfigDef.Importance.LOW, "");

@@ -49,7 +49,7 @@ final class RedisStore implements IdempotencyStore {
         .collect(Collectors.toSet());
   }
 
-  /** Returns an id's Redis key, and the keys that earlier releases used for the id. */
+  /** Returns an id's Redis key, and the former keys under which it may be stored. */
   private List<String> forms(String id) {
     return IdempotencyKeys.withFormer(id).stream().map(this::key).toList();
   }

@@ -19,9 +19,9 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>A delay queue with {@code x-expires} has to be classic, because only a classic queue restarts
  * its expiry timer when it is redeclared. A quorum queue's timer is restarted only by a fetch
- * (basic.get), which lets later messages overtake the fetched one. Releases up to 1.4.0 used the
- * virtual host's default queue type, so an existing delay queue may be a quorum queue. New messages
- * then go to a <em>substitute</em>: a classic queue with another name. Owned by the task's thread.
+ * (basic.get), which lets later messages overtake the fetched one. An existing delay queue may be a
+ * quorum queue, if it was declared with the virtual host's default queue type. New messages then go
+ * to a <em>substitute</em>: a classic queue with another name. Owned by the task's thread.
  */
 final class DelayQueueDeclaration {
   private static final EscapingLogger LOG = EscapingLogger.of(DelayQueueDeclaration.class);

@@ -19,8 +19,8 @@ record RedriveCheckpoint(String selection, int partitions, long end, long redriv
       Pattern.compile(";run/1:(\\w+):(\\d{1,9}):(\\d{1,18}):(\\d{1,18})");
 
   /**
-   * Parses an offset's metadata. The result is empty if an earlier release or an operator set the
-   * offset.
+   * Parses an offset's metadata. The result is empty if the offset has no checkpoint, as when an
+   * operator set it.
    */
   static Optional<RedriveCheckpoint> in(String metadata) {
     Matcher stored = STORED.matcher(metadata);

@@ -28,7 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
@@ -61,14 +61,24 @@ class ReinjectConformanceTest {
     c.fields().passOver("name");
   }
 
+  /** The case's topic is the first in which the re-injector holds a new record long enough. */
   private static void tierOfDelay(Case c) {
     RetryTiers tiers = tiers(c.shared());
+    SettableClock clock = new SettableClock();
+    Reinjection reinjection = new Reinjection(tiers, Set.of(), clock);
+    long earliest = clock.now + c.fields().integer("delay_ms");
 
-    OptionalInt tier = tiers.atLeast(Duration.ofMillis(c.fields().integer("delay_ms")));
+    Optional<String> first =
+        tiers.topics("orders").stream()
+            .filter(
+                topic -> {
+                  Parcel parcel = Parcel.at(topic, 0, 7).timestamp(clock.now);
+                  return reinjection.decide(parcel.partition(), parcel.record()).dueMillis()
+                      >= earliest;
+                })
+            .findFirst();
 
-    JsonNode topic = c.fields().value("topic");
-    assertThat(tier.isPresent()).isEqualTo(!topic.isNull());
-    tier.ifPresent(n -> assertThat(tiers.topics("orders").get(n - 1)).isEqualTo(topic.textValue()));
+    assertThat(first.orElse(null)).isEqualTo(c.fields().value("topic").textValue());
     c.fields().passOver("name");
   }
 

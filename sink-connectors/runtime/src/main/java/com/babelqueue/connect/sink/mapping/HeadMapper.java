@@ -98,8 +98,7 @@ final class HeadMapper {
       return mistyped;
     }
     if (raw) {
-      message.rawWithId(
-          (overrides.fixesId() ? own.properties() : properties).get(MessageProperty.ID));
+      message.raw((overrides.fixesId() ? own.properties() : properties).get(MessageProperty.ID));
       if (overrides.givesPositionAsId(variables)) {
         message.idTimestamp(record.timestamp());
       }

@@ -55,11 +55,6 @@ final class SendAttempt implements Send {
   }
 
   @Override
-  public boolean isOvertaken() {
-    return pending.overtaken;
-  }
-
-  @Override
   public void sent() {
     report(() -> pipeline.sent(this));
   }

@@ -9,7 +9,7 @@ import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
-import com.babelqueue.connect.source.SelectiveListing;
+import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
 import jakarta.jms.JMSException;
@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Finds a broker's anycast queues through its management address. Stateless. */
-final class ArtemisQueueListing implements SelectiveListing {
+final class ArtemisQueueListing implements QueueListing {
 
   private static final String QUEUE = "queue://";
   private static final String TOPIC = "topic://";

@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.rabbitmq.ManagementApi;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
-import com.babelqueue.connect.source.SelectiveListing;
+import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the queues of a virtual host through RabbitMQ's management plugin. Stateless. */
-final class RabbitMqQueueListing implements SelectiveListing {
+final class RabbitMqQueueListing implements QueueListing {
   /**
    * Matches the names of a sink's delay queues, whose messages must stay unread until they expire
    * into the target queue.

@@ -9,7 +9,7 @@ import com.babelqueue.connect.broker.rules.JobIdLists;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.WildcardPattern;
-import com.babelqueue.connect.source.SelectiveListing;
+import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.Collection;
 import java.util.HashSet;
@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * Finds queues among a server's keys. Redis deletes empty lists, so a list is found only while it
  * has messages, or this connector has unsettled messages from it. Stateless.
  */
-final class RedisQueueListing implements SelectiveListing {
+final class RedisQueueListing implements QueueListing {
   /** Matches other consumers' processing lists and Laravel's notification lists (RED-2, 9, 10). */
   private static final Pattern SIDE_LISTS =
       Pattern.compile(".+(:processing|:notify)", Pattern.DOTALL);

@@ -105,7 +105,7 @@ class UnacknowledgedElementsTest {
 
   private static List<Delivery> deliveries(String... texts) {
     return elements(texts).stream()
-        .map(element -> Delivery.of("queue", element, element, 0).build())
+        .map(element -> Delivery.read("queue", element, 0, reading -> reading.body(element)))
         .toList();
   }
 

@@ -55,7 +55,7 @@ public final class MessageIdentity {
     return (delivery.identity() == null ? CONTENT : DIGESTED) + VERSION + "." + text(digest);
   }
 
-  /** Returns the identity that release 1.0.0 gave the delivery. */
+  /** Returns the delivery's identity in version 1, which stored offsets may still have. */
   static String ofVersion1(Delivery delivery) {
     String own = delivery.identity();
     if (own == null) {
@@ -98,9 +98,7 @@ public final class MessageIdentity {
     return identity.charAt(0) == CONTENT;
   }
 
-  /**
-   * Whether the identity is a digest of body and message id alone, which only release 1.0.0 made.
-   */
+  /** Whether the identity is a digest of body and message id alone, as only version 1 has it. */
   static boolean isOfContentInVersion1(String identity) {
     return isOfContent(identity) && identity.indexOf('.') < 0;
   }

@@ -56,8 +56,8 @@ final class NumberedMessages {
   }
 
   /**
-   * Like {@link #find}, for a message that release 1.0.0 stored under its sender's id as if that id
-   * were unique.
+   * Like {@link #find}, for a message that an offset of version 1 has under its sender's id as if
+   * that id were unique.
    */
   @Nullable RecordedMessage findBySendersId(Delivery delivery) {
     if (known.isEmpty() || !delivery.isIdentityFromSender() || !delivery.isRedelivered()) {

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;
 import java.util.List;
 import java.util.function.Predicate;
@@ -26,7 +27,7 @@ class DeliveryBudgetTest {
         IntStream.rangeClosed(1, 30)
             .mapToObj(
                 count ->
-                    Delivery.of("q", new byte[0], count, 0)
+                    Deliveries.of("q", new byte[0], count, 0)
                         .deliveryCount(count)
                         .deliveryLimit(limit)
                         .keptAtLimit(kept)
@@ -48,7 +49,7 @@ class DeliveryBudgetTest {
   @CsvSource({"5, true, true", "0, true, false", "5, false, false"})
   void aDeadLetterQueueTakesALimitAtWhichTheMessageIsKept(int limit, boolean kept, boolean ends) {
     Delivery delivery =
-        Delivery.of("q", new byte[0], 1, 0).deliveryLimit(limit).keptAtLimit(kept).build();
+        Deliveries.of("q", new byte[0], 1, 0).deliveryLimit(limit).keptAtLimit(kept).build();
 
     assertThat(DeliveryBudget.endsInDeadLetterQueue(delivery)).isEqualTo(ends);
   }

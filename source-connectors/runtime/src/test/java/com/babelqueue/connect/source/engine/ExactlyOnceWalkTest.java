@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.ScriptedBroker;
 import com.babelqueue.connect.source.TestEnvelopes;
@@ -312,7 +313,7 @@ class ExactlyOnceWalkTest {
         return;
       }
       String body = sent.get(random.nextInt(sent.size()));
-      Delivery alike = Delivery.of("q", body.getBytes(ISO_8859_1), 0, 0).build();
+      Delivery alike = Deliveries.of("q", body.getBytes(ISO_8859_1), 0, 0).build();
       boolean isForgotten =
           kafka.records.contains(body) && !kafka.named().contains(MessageIdentity.of(alike));
       if (numbered || isForgotten) {

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
 import java.time.Duration;
@@ -101,7 +102,7 @@ final class LimitedQueues implements Receiver {
         "{\"job\":\"urn:a\",\"trace_id\":\"t\",\"data\":{\"to\":\"%s\"},\"meta\":{\"id\":\"#%d#\",\"schema_version\":1},\"attempts\":0}"
             .formatted(message.topic, message.number);
     message.delivery =
-        Delivery.of(message.queue, body.getBytes(UTF_8), message, epoch)
+        Deliveries.of(message.queue, body.getBytes(UTF_8), message, epoch)
             .messageId("m" + message.number)
             .identity("m" + message.number)
             .lockedGroup(groups || message.grouped ? message.key : null)

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.ScriptedBroker;
 import com.babelqueue.connect.source.TestSourceConfig;
 import com.babelqueue.connect.source.TestTicker;
@@ -92,7 +92,7 @@ class RecordHandoffTest {
 
   static InFlightMessage message(String body) {
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-    InFlightMessage message = new InFlightMessage(Delivery.of("q", bytes, 0, 0).build(), 0, 0);
+    InFlightMessage message = new InFlightMessage(Deliveries.of("q", bytes, 0, 0).build(), 0, 0);
     message.mapped(List.of(new SourceRecord(null, null, "orders", null, bytes)), "");
     return message;
   }

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.TestTicker;
 import com.babelqueue.connect.source.engine.InFlightMessage.State;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
@@ -84,6 +84,6 @@ class RedeliveryCheckTest {
   }
 
   private static InFlightMessage message(String queue) {
-    return new InFlightMessage(Delivery.of(queue, new byte[1], 0, 0).build(), 0, 0);
+    return new InFlightMessage(Deliveries.of(queue, new byte[1], 0, 0).build(), 0, 0);
   }
 }

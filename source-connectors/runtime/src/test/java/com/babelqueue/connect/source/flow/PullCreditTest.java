@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,7 +154,7 @@ class PullCreditTest {
   }
 
   private static Delivery message(String id) {
-    return Delivery.of("q", new byte[0], id, 1).messageId(id).build();
+    return Deliveries.of("q", new byte[0], id, 1).messageId(id).build();
   }
 
   private static CompletableFuture<Void> thread(Waiting work) {

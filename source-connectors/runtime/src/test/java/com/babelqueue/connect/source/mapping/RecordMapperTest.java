@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.envelope.PutAsideHeaders;
+import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.SourceConfig;
@@ -371,7 +372,7 @@ class RecordMapperTest {
   }
 
   private static DeliveryBuilder delivery(byte[] body) {
-    return Delivery.of("q", body, "handle", 1).messageId("id-1");
+    return Deliveries.of("q", body, "handle", 1).messageId("id-1");
   }
 
   private static RecordMapper mapper(String... settings) {

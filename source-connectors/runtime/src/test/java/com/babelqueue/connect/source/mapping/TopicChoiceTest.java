@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.envelope.PutAsideHeaders;
+import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.TestEnvelopes;
@@ -254,7 +255,7 @@ class TopicChoiceTest {
                 "message.format",
                 "raw"));
     Delivery delivery =
-        Delivery.of(queue, new byte[1], "handle", 0)
+        Deliveries.of(queue, new byte[1], "handle", 0)
             .metadata(List.of(new NativeHeader("redis.stream.id", "1500-3")))
             .build();
     SourceRecord record =

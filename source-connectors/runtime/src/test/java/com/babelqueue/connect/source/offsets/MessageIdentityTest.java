@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.ScriptedBroker;
@@ -30,7 +31,7 @@ class MessageIdentityTest {
   private final TransactionsOfConnect kafka = new TransactionsOfConnect();
 
   private static DeliveryBuilder ping() {
-    return Delivery.of("q", PING, 0, 0);
+    return Deliveries.of("q", PING, 0, 0);
   }
 
   private static DeliveryBuilder withHeader(String name, Object value) {
@@ -62,8 +63,8 @@ class MessageIdentityTest {
     Stream<DeliveryBuilder> messages =
         Stream.of(
             ping(),
-            Delivery.of("q", new byte[0], 0, 0),
-            Delivery.of("q", new byte[0], 0, 0).nullBody(),
+            Deliveries.of("q", new byte[0], 0, 0),
+            Deliveries.of("q", new byte[0], 0, 0).nullBody(),
             ping().senderIdentity("a"),
             ping().senderIdentity("b"),
             withHeader("attempts", 1).senderIdentity("a"),

@@ -10,6 +10,7 @@ import com.babelqueue.connect.broker.message.LabeledValue;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.contract.GoldenFile;
+import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.ScriptedBroker;
@@ -56,8 +57,8 @@ class OffsetGoldenTest {
   private static List<Delivery> unnumbered() {
     byte[] body = "{\"ping\":1}".getBytes(UTF_8);
     return List.of(
-        Delivery.of("q", body, 0, 0).redelivered(true).build(),
-        Delivery.of("q", body, 0, 0)
+        Deliveries.of("q", body, 0, 0).redelivered(true).build(),
+        Deliveries.of("q", body, 0, 0)
             .redelivered(true)
             .messageId("m-1")
             .headers(
@@ -133,7 +134,7 @@ class OffsetGoldenTest {
 
   @Test
   void streamOffsetIsUnchanged() {
-    Delivery delivery = Delivery.of("events", new byte[0], 0, 0).position(4_999_999_999L).build();
+    Delivery delivery = Deliveries.of("events", new byte[0], 0, 0).position(4_999_999_999L).build();
     Map.Entry<Map<String, String>, Map<String, Object>> written =
         new LogTracking(CLOCK).offsetOf(new TestDelivery(delivery), true);
 
@@ -191,7 +192,7 @@ class OffsetGoldenTest {
   }
 
   private static DeliveryBuilder redelivery(String body) {
-    return Delivery.of("q", body.getBytes(UTF_8), 0, 0).redelivered(true);
+    return Deliveries.of("q", body.getBytes(UTF_8), 0, 0).redelivered(true);
   }
 
   private static List<Delivery> redeliveries(String... bodies) {
@@ -296,7 +297,7 @@ class OffsetGoldenTest {
     store("exactly-once partition", "offset with digests of version 1");
     ExactlyOnceTracking offsets = start();
     Delivery again = unnumbered().get(0);
-    TestDelivery copy = new TestDelivery(Delivery.of("q", again.body(), 0, 0).build());
+    TestDelivery copy = new TestDelivery(Deliveries.of("q", again.body(), 0, 0).build());
     assertThat(offsets.skips(copy, () -> {})).isFalse();
     offsets.record(copy, "");
 
@@ -317,7 +318,7 @@ class OffsetGoldenTest {
   }
 
   private static Delivery fromSender(String body, boolean redelivered) {
-    return Delivery.of("q", body.getBytes(UTF_8), 0, 0)
+    return Deliveries.of("q", body.getBytes(UTF_8), 0, 0)
         .senderIdentity("1767225600000-7")
         .redelivered(redelivered)
         .build();

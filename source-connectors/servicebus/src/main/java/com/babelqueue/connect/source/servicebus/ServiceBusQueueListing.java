@@ -7,7 +7,7 @@ import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.config.WildcardPattern;
-import com.babelqueue.connect.source.SelectiveListing;
+import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Lists a namespace's readable queues whose use of sessions matches the settings. Stateless. */
-final class ServiceBusQueueListing implements SelectiveListing {
+final class ServiceBusQueueListing implements QueueListing {
   private static final Set<EntityStatus> READABLE =
       Set.of(EntityStatus.ACTIVE, EntityStatus.SEND_DISABLED);
 

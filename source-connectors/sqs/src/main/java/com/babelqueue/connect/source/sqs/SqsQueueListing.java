@@ -33,7 +33,9 @@ final class SqsQueueListing implements QueueListing {
   }
 
   @Override
-  public Collection<String> list(SourceConfig config, String pattern) throws BrokerException {
+  public Collection<String> list(
+      SourceConfig config, String pattern, BiConsumer<String, SkipReason> skipped)
+      throws BrokerException {
     ListQueuesRequest request =
         ListQueuesRequest.builder()
             .queueNamePrefix(pattern.substring(0, pattern.indexOf('*')))

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PollWaitsTest {
-  private static final Delivery MESSAGE = Delivery.of("q", new byte[0], "receipt", 0).build();
+  private static final Delivery MESSAGE =
+      Delivery.read("q", "receipt", 0, reading -> reading.body(new byte[0]));
   private static final Duration LONG = Duration.ofSeconds(32);
 
   private final PollWaits waits = new PollWaits(Duration.ofSeconds(20));

@@ -51,12 +51,11 @@ class SqsSettlementTest {
     open("deleted", SqsSourceConfig.SETTLE_THREADS.key(), "3");
     List<Delivery> received = receiver.receiveAll(44);
     Delivery bogus =
-        Delivery.of(
-                "deleted",
-                new byte[0],
-                new Receipt(Receipt.of(received.get(0)).queue(), "bogus", 0, 0),
-                receiver.get().epoch())
-            .build();
+        Delivery.read(
+            "deleted",
+            new Receipt(Receipt.of(received.get(0)).queue(), "bogus", 0, 0),
+            receiver.get().epoch(),
+            reading -> reading.body(new byte[0]));
     received.add(17, bogus);
 
     List<Unsettled> unsettled = receiver.get().accept(received);

@@ -120,9 +120,9 @@ final class ConvertedLetter {
   }
 
   /**
-   * Extracts the body of a transform's dead letter that lacks the {@code bq-error-body} header.
-   * Dead letters from earlier releases and third-party sources lack it. Without a checksum, the
-   * value must exactly match a known converter format.
+   * Extracts the body of a transform's dead letter that lacks the {@code bq-error-body} header. Old
+   * dead letters and those of third-party sources lack it. Without a checksum, the value must
+   * exactly match a known converter format.
    */
   private static byte @Nullable [] ofRouted(byte[] value, String reason) {
     String start = new String(value, 0, Math.min(value.length, JSON_FRAME.length()), ISO_8859_1);

@@ -98,8 +98,7 @@ public final class Recipients {
           "No running sink with consumer group %s reads topic %s.".formatted(named.group(), work));
     } catch (BrokerException e) {
       if (!e.isRetriable() && chosen.isEmpty()) {
-        // Skip checking that the sink is running: ACLs set up for earlier releases lack Describe on
-        // the group.
+        // Skip checking that the sink is running: existing ACLs may lack Describe on the group.
         warnings.add(
             "Kafka denies access to group %s, so that sink's dead letters reach every sink of topic %s. Grant Describe on that group."
                 .formatted(named.group(), named.topic()));
