@@ -69,11 +69,14 @@ class OldestKafkaIT {
       missing(newest.get(name), oldest).forEach(what -> tooNew.add(name + " uses " + what));
     }
 
-    // WorkerMetrics catches the LinkageError of workers without KIP-877.
+    // WorkerMetrics and ConsumerGroups catch the LinkageError of older workers.
     assertThat(tooNew)
         .as("the guarded use, which shows that this test finds one")
         .anyMatch(use -> use.endsWith("SourceTaskContext.pluginMetrics"))
-        .filteredOn(use -> !use.matches(".*\\.WorkerMetrics(\\$Registration)? uses .*"))
+        .filteredOn(
+            use ->
+                !use.matches(
+                    ".*\\.(WorkerMetrics(\\$Registration)?|ConsumerGroups\\$Listing) uses .*"))
         .as("unguarded uses of what is newer than kafka.oldest.version")
         .isEmpty();
   }

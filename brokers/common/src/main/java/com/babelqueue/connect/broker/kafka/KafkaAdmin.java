@@ -482,11 +482,8 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /** The consumer groups that this user may see. */
-  @SuppressWarnings("removal") // The replacement for listConsumerGroups needs Kafka 4.1.
   public List<String> groups() throws BrokerException, InterruptedException {
-    return await("listing groups", admin().listConsumerGroups().valid()).stream()
-        .map(group -> group.groupId())
-        .toList();
+    return await("listing groups", ConsumerGroups.list(admin()));
   }
 
   /** Requests the members of each group. A group that does not exist has no members. */
