@@ -146,14 +146,12 @@ public final class AllowedNames {
   public static final class Validator implements ConfigDef.Validator {
     @Override
     public void ensureValid(String setting, Object value) {
-      if (value instanceof List<?> patterns) {
-        for (Object pattern : patterns) {
-          if (pattern.toString().codePoints().noneMatch(Character::isLetterOrDigit)) {
-            throw new ConfigException(
-                setting,
-                value,
-                "an entry is empty or matches every name; list names, or patterns such as orders-*");
-          }
+      for (String pattern : NameList.ofParsed(value)) {
+        if (pattern.codePoints().noneMatch(Character::isLetterOrDigit)) {
+          throw new ConfigException(
+              setting,
+              value,
+              "an entry is empty or matches every name; list names, or patterns such as orders-*");
         }
       }
     }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.transforms;
 
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.config.Setting;
@@ -105,7 +106,8 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
   }
 
   private static void checkValues(String setting, @Nullable Object value) {
-    if (!(value instanceof List<?> list) || list.isEmpty() || list.contains("")) {
+    List<String> list = NameList.ofParsed(value);
+    if (list.isEmpty() || list.contains("")) {
       throw new ConfigException(setting, value, "must list at least one value, and no empty value");
     }
   }

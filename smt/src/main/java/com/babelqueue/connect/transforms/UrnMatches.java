@@ -1,5 +1,6 @@
 package com.babelqueue.connect.transforms;
 
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
@@ -38,9 +39,8 @@ public final class UrnMatches<R extends ConnectRecord<R>> extends EnvelopePredic
   private List<WildcardPattern> urns = List.of();
 
   private static void checkUrns(String setting, @Nullable Object value) {
-    List<?> patterns = value instanceof List<?> list ? list : List.of();
-    if (patterns.isEmpty()
-        || patterns.stream().anyMatch(pattern -> AsciiWhitespace.isBlank((String) pattern))) {
+    List<String> patterns = NameList.ofParsed(value);
+    if (patterns.isEmpty() || patterns.stream().anyMatch(AsciiWhitespace::isBlank)) {
       throw new ConfigException(setting, value, "must name at least one URN, and no blank URN");
     }
   }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.transforms;
 
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.envelope.Envelope;
@@ -68,10 +69,9 @@ record UrnRoute(WildcardPattern urns, TopicTemplate topic) {
     return context ? urn.substring(URN_PREFIX.length(), separator) : urn.substring(separator + 1);
   }
 
-  @SuppressWarnings("unchecked") // The type of the setting is LIST.
   static void check(String setting, @Nullable Object value) {
-    List<String> texts = (List<String>) value;
-    if (texts == null || texts.isEmpty()) {
+    List<String> texts = NameList.ofParsed(value);
+    if (texts.isEmpty()) {
       throw new ConfigException(setting, value, "must name at least one route");
     }
     parse(setting, texts);

@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.config.NameList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,17 +23,17 @@ public final class QueueNames implements ConfigDef.Validator {
   }
 
   public static List<String> of(List<String> setting) {
-    return setting.stream().map(String::strip).toList();
+    return setting.stream().map(String::strip).distinct().toList();
   }
 
   @Override
   public void ensureValid(String name, Object value) {
-    if (!(value instanceof List<?> queues) || queues.isEmpty()) {
+    List<String> queues = NameList.ofParsed(value);
+    if (queues.isEmpty()) {
       throw new ConfigException(name + " must name at least one queue");
     }
     Set<String> seen = new HashSet<>();
-    for (Object entry : queues) {
-      String queue = String.valueOf(entry).strip();
+    for (String queue : queues) {
       if (queue.isEmpty()) {
         throw new ConfigException(name + " has an empty entry; remove the extra comma");
       }
@@ -40,7 +41,8 @@ public final class QueueNames implements ConfigDef.Validator {
         throw new ConfigException(
             name, value, "a name is longer than the broker's limit of " + maxBytes + " bytes");
       }
-      if (!seen.add(queue)) {
+      // Names with a comma may differ in the spaces after it, which a validator does not get.
+      if (!seen.add(queue) && !queue.contains(",")) {
         throw new ConfigException(name, value, "queue " + queue + " is named twice; remove one");
       }
     }

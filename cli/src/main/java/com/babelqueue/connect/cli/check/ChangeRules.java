@@ -106,7 +106,7 @@ final class ChangeRules {
       String key = change.key();
       if (key.equals(before.queueKey())
           || key.matches("(?!redrive|work)\\w+\\.(queues?|entity|exchange)")) {
-        before.list(key).stream()
+        before.destinations(key).stream()
             .filter(
                 queue ->
                     successors(key).noneMatch(kept -> new WildcardPattern(kept).matches(queue)))
@@ -126,11 +126,11 @@ final class ChangeRules {
    */
   private Stream<String> successors(String key) {
     if (before.isOurs()) {
-      return after.list(key).stream();
+      return after.destinations(key).stream();
     }
     // If we have no equivalent setting, the old queues count as still used.
     return ForeignSettings.ours(key, before.isSource())
-        .map(after::list)
+        .map(after::destinations)
         .orElse(before.list(key))
         .stream();
   }

@@ -320,7 +320,7 @@ final class FileFindings {
     return SurveyResult.in(
         validation,
         Stream.of(connector.queueKey(), broker.get(PATTERN_KEY), broker.get(EXCHANGE_KEY))
-            .flatMap(key -> connector.list(key).stream())
+            .flatMap(key -> connector.destinations(key).stream())
             .toList());
   }
 

@@ -181,7 +181,8 @@ final class Topology {
             planned.stream().filter(other -> !other.name().equals(connector.name())))
         .flatMap(
             other ->
-                other.list(other.queueKey()).stream().map(name -> QueueAddress.of(other, name)))
+                other.destinations(other.queueKey()).stream()
+                    .map(name -> QueueAddress.of(other, name)))
         .anyMatch(other -> other.isOnBrokerOf(wanted) && other.name().equals(wanted.name()));
   }
 

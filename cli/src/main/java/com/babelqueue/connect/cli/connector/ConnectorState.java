@@ -196,6 +196,11 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return view.list(key);
   }
 
+  /** Returns the queues or exchanges in a setting. Our sinks name one, which may have a comma. */
+  public List<String> destinations(String key) {
+    return isOurs() && !isSource() && view.has(key) ? List.of(view.text(key)) : list(key);
+  }
+
   public boolean isReinjector() {
     return view.isReinjector();
   }

@@ -12,6 +12,7 @@ import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ public final class TopicSurvey {
       Map<String, String> resolved = new HashMap<>(connector.config());
       resolved.put(
           settings.broker().queuesKey(),
-          queues.used().map(queue -> queue.name).collect(Collectors.joining(",")));
+          NameList.join(queues.used().map(queue -> queue.name).toList()));
       Map<String, String> topics =
           new SourceTopics(settings).named(new ConnectorSettings(resolved).queues());
       names =

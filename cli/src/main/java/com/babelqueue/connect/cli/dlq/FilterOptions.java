@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.dlq;
 
 import com.babelqueue.connect.cli.console.Times;
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,7 +23,8 @@ final class FilterOptions {
   @Option(
       names = "--urn",
       order = 2,
-      split = ",",
+      split = NameList.SEPARATOR,
+      splitSynopsisLabel = ",",
       paramLabel = "URN",
       description = "Only envelopes with these URNs; * is a wildcard.")
   List<String> urns = new ArrayList<>();
@@ -30,7 +32,8 @@ final class FilterOptions {
   @Option(
       names = "--queue",
       order = 3,
-      split = ",",
+      split = NameList.SEPARATOR,
+      splitSynopsisLabel = ",",
       paramLabel = "NAME",
       description =
           "Only dead letters from these queues or topics, such as orders or sqs:orders; * is a wildcard.")
@@ -61,7 +64,7 @@ final class FilterOptions {
   }
 
   private static List<String> stripped(List<String> names) {
-    return names.stream().map(String::strip).toList();
+    return names.stream().map(String::strip).map(NameList::unescape).toList();
   }
 
   private static @Nullable Instant time(

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.migration;
 
 import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -49,7 +50,7 @@ final class RabbitMqConversion {
   /** Sets a source's queues from {@code --queue}, or else from the old setting. */
   static void queues(Conversion conversion, String old) {
     String queues = conversion.redirection.hasQueue() ? conversion.redirection.queue() : old;
-    conversion.setQueues(String.join(",", OldSettings.split(queues)));
+    conversion.setQueues(NameList.join(OldSettings.split(queues)));
     if (queues.contains("*")) {
       conversion.askFor(
           "rabbitmq.management.url",

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.config.NameList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -51,7 +52,8 @@ public record Redirection(String queue, String topic) {
 
   private void setQueue(Conversion conversion) {
     String setting = conversion.queueSetting();
-    conversion.setQueues(conversion.isSqs() ? sqsQueue(conversion.queues()) : queue);
+    String name = conversion.source ? queue : NameList.unescape(queue);
+    conversion.setQueues(conversion.isSqs() ? sqsQueue(conversion.queues()) : name);
     conversion
         .ours
         .keySet()

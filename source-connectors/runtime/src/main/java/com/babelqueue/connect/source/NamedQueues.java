@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source;
 
+import com.babelqueue.connect.config.NameList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +18,13 @@ public final class NamedQueues {
 
   static Map<String, String> addTo(Map<String, String> props, List<String> names) {
     Map<String, String> noted = new HashMap<>(props);
-    noted.put(KEY, String.join(",", names));
+    noted.put(KEY, NameList.join(names));
     return noted;
   }
 
   /** Whether a task reads this queue only because a wildcard matches it. */
   public static boolean isMatch(SourceConfig task, String queue) {
     return task.originals().get(KEY) instanceof String names
-        && !List.of(names.split(",", -1)).contains(queue);
+        && !NameList.split(names).contains(queue);
   }
 }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source;
 
+import com.babelqueue.connect.config.NameList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ public final class TestSourceConfig extends SourceConfig {
 
   @Override
   public List<String> queues() {
-    return getList("scripted.queues");
+    return NameList.of(this, "scripted.queues");
   }
 
   @Override

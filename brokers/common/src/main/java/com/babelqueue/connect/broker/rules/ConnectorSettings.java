@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.Collections;
 import java.util.HashMap;
@@ -77,10 +78,7 @@ public final class ConnectorSettings {
 
   /** The entries of a list setting's value, without empty ones. */
   public static List<String> entries(String list) {
-    return Stream.of(list.split(",", -1))
-        .map(String::strip)
-        .filter(entry -> !entry.isEmpty())
-        .toList();
+    return NameList.split(list).stream().filter(entry -> !entry.isEmpty()).toList();
   }
 
   /**

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.settings;
 
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.StrictValidator;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -32,11 +33,7 @@ public record ValueCheck<T>(
   /** Returns a list validator, which treats a missing list as empty. */
   public static ValueCheck<List<String>> ofList(
       String description, BiConsumer<String, List<String>> valid) {
-    return new ValueCheck<>(description, ValueCheck::entries, valid, (key, value) -> {});
-  }
-
-  private static List<String> entries(@Nullable Object value) {
-    return value instanceof List<?> list ? list.stream().map(String::valueOf).toList() : List.of();
+    return new ValueCheck<>(description, NameList::ofParsed, valid, (key, value) -> {});
   }
 
   /**

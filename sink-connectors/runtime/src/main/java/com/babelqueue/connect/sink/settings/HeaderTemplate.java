@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.settings;
 
 import com.babelqueue.connect.broker.message.CarrierHeaders;
 import com.babelqueue.connect.broker.settings.ValueCheck;
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import java.util.ArrayList;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record HeaderTemplate(String name, String text, NameTemplate template) {
 
-  /** The setting is a string, since an entry of a Connect list cannot contain a comma. */
   public static final Setting<String> SETTING =
       Setting.text(
               "headers.set", "", ValueCheck.ofText("name=template, ...", HeaderTemplate::parse))
@@ -35,7 +35,7 @@ public record HeaderTemplate(String name, String text, NameTemplate template) {
     if (text == null || text.isBlank()) {
       return entries;
     }
-    for (String entry : text.split("(?<!\\\\),", -1)) {
+    for (String entry : NameList.split(text)) {
       int equals = entry.indexOf('=');
       String name = entry.substring(0, Math.max(0, equals)).strip();
       if (name.isEmpty() || name.contains("*") || name.contains("${")) {
@@ -50,7 +50,7 @@ public record HeaderTemplate(String name, String text, NameTemplate template) {
             entry,
             "names a header that the connectors rely on; to set a message property, use a setting such as message.type or message.delay.ms");
       }
-      String template = entry.substring(equals + 1).strip().replace("\\,", ",");
+      String template = entry.substring(equals + 1).strip();
       entries.add(
           new HeaderTemplate(
               name, template, NameTemplate.parse(key, template, TemplateVariables.ALL)));

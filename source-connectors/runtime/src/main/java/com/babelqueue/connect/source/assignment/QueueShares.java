@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.assignment;
 
 import com.babelqueue.connect.broker.settings.TaskSettings;
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.source.QueueReader;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ public final class QueueShares {
     List<Map<String, String>> configs = TaskSettings.numbered(settings, tasks);
     for (int i = 0; i < tasks; i++) {
       Map<String, String> task = configs.get(i);
-      String share = String.join(",", shares.get(i));
+      String share = NameList.join(shares.get(i));
       task.put(config.queuesSetting(), share);
       task.put(SourceConfig.TASK_SHARE + config.queuesSetting(), share);
       task.put(SourceConfig.TASK_READERS, readers(shares, i));
@@ -51,7 +52,7 @@ public final class QueueShares {
   /** Returns a task's settings reduced to these queues, each of which keeps its reader number. */
   static Map<String, String> only(SourceConfig task, List<String> queues) {
     Map<String, String> settings = new HashMap<>(task.originalsStrings());
-    settings.put(SourceConfig.TASK_SHARE + task.queuesSetting(), String.join(",", queues));
+    settings.put(SourceConfig.TASK_SHARE + task.queuesSetting(), NameList.join(queues));
     List<String> all = task.queues();
     settings.computeIfPresent(
         SourceConfig.TASK_READERS,
