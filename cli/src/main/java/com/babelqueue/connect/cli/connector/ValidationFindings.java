@@ -7,21 +7,29 @@ import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.validation.ClusterCheck;
+import com.babelqueue.connect.config.NameList;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the result of a worker's or an offline validation into findings. Stateless. */
 public final class ValidationFindings {
   private static final String REQUIRED = "Missing required configuration";
+
+  /** Matches Connect's refusal of a client override, with the policy and the client's key. */
+  private static final Pattern FORBIDDEN_OVERRIDE =
+      Pattern.compile("The '([^']+)' policy does not allow '([^']+)'");
 
   private ValidationFindings() {}
 
@@ -118,7 +126,7 @@ public final class ValidationFindings {
   private static Optional<String> similarQueue(ConfigValue refused, ConnectorState connector) {
     Set<String> others =
         refused.recommendedValues().stream()
-            .map(String::valueOf)
+            .map(queue -> NameList.unescape(queue.toString()))
             .collect(Collectors.toCollection(HashSet::new));
     List<String> named =
         refused.name().equals(connector.broker().queuesKey())
@@ -126,8 +134,19 @@ public final class ValidationFindings {
             : List.of();
     List<String> missing = named.stream().filter(queue -> !others.contains(queue)).toList();
     named.forEach(others::remove);
-    return missing.stream()
-        .flatMap(queue -> TopicRules.misspelt(queue, others).stream())
+    Stream<String> unescaped =
+        others.stream()
+            .filter(
+                queue ->
+                    queue.contains(",")
+                        && Collections.indexOfSubList(named, NameList.split(queue)) >= 0)
+            .map(
+                queue ->
+                    "Commas separate queues. Write %s, with the backslash twice in JSON or .properties."
+                        .formatted(NameList.escape(queue)));
+    return Stream.concat(
+            unescaped,
+            missing.stream().flatMap(queue -> TopicRules.misspelt(queue, others).stream()))
         .findFirst();
   }
 
@@ -144,8 +163,12 @@ public final class ValidationFindings {
     if (message.matches("(?s)Invalid value .*: Class .* could not be found.*")) {
       return "Correct the class name, or install its plugin on the worker.";
     }
-    if (message.contains("client config override policy")) {
-      return "Remove this setting, or allow it with the worker's connector.client.config.override.policy.";
+    Matcher forbidden = FORBIDDEN_OVERRIDE.matcher(message);
+    if (forbidden.find()) {
+      return forbidden.group(1).equals("Allowlist")
+          ? "Remove this setting, or add %s to the worker's connector.client.config.override.allowlist."
+              .formatted(forbidden.group(2))
+          : "Remove this setting, or allow it with the worker's connector.client.config.override.policy.";
     }
     return message.startsWith("Invalid value") && !purpose.isEmpty()
         ? "Correct the value. " + purpose

@@ -7,6 +7,12 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
+import org.apache.kafka.connect.connector.policy.AllowlistConnectorClientConfigOverridePolicy;
+import org.apache.kafka.connect.connector.policy.ConnectorClientConfigOverridePolicy;
+import org.apache.kafka.connect.connector.policy.ConnectorClientConfigRequest;
+import org.apache.kafka.connect.connector.policy.ConnectorClientConfigRequest.ClientType;
+import org.apache.kafka.connect.connector.policy.NoneConnectorClientConfigOverridePolicy;
+import org.apache.kafka.connect.health.ConnectorType;
 import org.junit.jupiter.api.Test;
 
 class ValidationFindingsTest {
@@ -25,6 +31,41 @@ class ValidationFindingsTest {
     assertThat(ValidationFindings.in(result, ConnectorState.ofFile(Map.of()), key -> ""))
         .map(finding -> finding.setting())
         .containsExactlyInAnyOrder("rabbitmq.queue", "kafka.topic");
+  }
+
+  @Test
+  void showsHowToEscapeTheCommaOfAnExistingQueue() {
+    ConfigValue queues = new ConfigValue("rabbitmq.queues");
+    queues.addErrorMessage("queue Paid does not exist");
+    queues.recommendedValues(List.of("Paid\\, Shop", "Sent\\, Shop"));
+    ConnectorState source =
+        ConnectorState.ofFile(
+            Map.of("connector.class", "RabbitMqSource", "rabbitmq.queues", "Paid, Shop"));
+
+    assertThat(ValidationFindings.in(List.of(queues), source, key -> "").get(0).remedy())
+        .contains("Write Paid\\, Shop,");
+  }
+
+  @Test
+  void namesTheOverrideToRemoveOrToAllow() {
+    Map<String, Object> overrides = Map.of("batch.size", "65536");
+    List<ConfigValue> result = new ArrayList<>();
+    for (ConnectorClientConfigOverridePolicy policy :
+        List.of(
+            new AllowlistConnectorClientConfigOverridePolicy(),
+            new NoneConnectorClientConfigOverridePolicy())) {
+      policy.configure(Map.of());
+      result.addAll(
+          policy.validate(
+              new ConnectorClientConfigRequest(
+                  "a", ConnectorType.SOURCE, null, overrides, ClientType.PRODUCER)));
+    }
+
+    assertThat(ValidationFindings.in(result, ConnectorState.ofFile(Map.of()), key -> ""))
+        .map(finding -> finding.remedy())
+        .containsExactly(
+            "Remove this setting, or add batch.size to the worker's connector.client.config.override.allowlist.",
+            "Remove this setting, or allow it with the worker's connector.client.config.override.policy.");
   }
 
   @Test
