@@ -63,12 +63,11 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Those definitions parse a plugin's version with it. -->
+    <!-- Connect parses a plugin's version with it. -->
     <dependency>
       <groupId>org.apache.maven</groupId>
       <artifactId>maven-artifact</artifactId>
       <version>3.9.15</version>
-      <scope>runtime</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>

@@ -2,7 +2,6 @@ package com.babelqueue.connect.cli.offline;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.TextFile;
 import com.babelqueue.connect.config.NearestName;
@@ -16,7 +15,6 @@ import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -24,9 +22,9 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.maven.artifact.versioning.DefaultArtifactVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +39,10 @@ public final class PluginPath implements AutoCloseable {
 
   PluginPath(String path) {
     this.path = path;
-    for (String entry : ConnectorSettings.entries(path)) {
+    for (String entry : path.strip().split("\\s*,\\s*", -1)) {
+      if (entry.isEmpty()) {
+        continue;
+      }
       try {
         Path top = Path.of(entry);
         if (Files.isRegularFile(top)) {
@@ -116,7 +117,7 @@ public final class PluginPath implements AutoCloseable {
                     (Class<?> type) ->
                         !version.isEmpty() && VersionRules.allows(version, versionOf(type)))
                 .thenComparing(type -> type.getClassLoader().equals(preferred))
-                .thenComparing(type -> numbersIn(versionOf(type)), Arrays::compare));
+                .thenComparing(type -> new DefaultArtifactVersion(versionOf(type))));
   }
 
   private static Optional<Class<?>> in(ClassLoader loader, String name, Class<?> kind) {
@@ -158,14 +159,6 @@ public final class PluginPath implements AutoCloseable {
   public static String versionOf(Class<?> type) {
     return Objects.requireNonNullElse(
         type.getPackage().getImplementationVersion(), "of unknown version");
-  }
-
-  static long[] numbersIn(String version) {
-    return Pattern.compile("\\d{1,18}")
-        .matcher(version)
-        .results()
-        .mapToLong(number -> Long.parseLong(number.group()))
-        .toArray();
   }
 
   static Object newInstance(Class<?> type) {

@@ -5,20 +5,21 @@ import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.connect.runtime.isolation.PluginUtils;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.apache.kafka.connect.transforms.predicates.Predicate;
+import org.apache.maven.artifact.versioning.DefaultArtifactVersion;
+import org.apache.maven.artifact.versioning.InvalidVersionSpecificationException;
+import org.apache.maven.artifact.versioning.VersionRange;
 
 /**
  * Validates the settings whose effect depends on the version of a plugin or of Kafka. Stateless.
@@ -26,10 +27,6 @@ import org.apache.kafka.connect.transforms.predicates.Predicate;
 public final class VersionRules {
   private static final String PIN = "plugin.version";
   private static final String SYNTAX = "field.syntax.version";
-
-  /** One interval in Maven's notation, which Connect uses: [1.2], [1.2,2) or (,1.5]. */
-  private static final Pattern RANGE =
-      Pattern.compile("([\\[(])([^,\\])]*)(?:,([^\\])]*))?([\\])])");
 
   /** ReplaceField's settings that Kafka 4.0 removed, and their successors. */
   private static final Map<String, String> REMOVED =
@@ -74,27 +71,12 @@ public final class VersionRules {
 
   /** Whether a version satisfies the value of a {@code plugin.version} setting. */
   static boolean allows(String pin, String version) {
-    return pin.equals("latest")
-        || RANGE
-            .matcher(pin.matches("[\\[(].*") ? pin : "[" + pin + "]")
-            .results()
-            .anyMatch(range -> contains(range, version));
-  }
-
-  private static boolean contains(MatchResult range, String version) {
-    String from = range.group(2);
-    String to = range.group(3) == null ? from : range.group(3);
-    return (from.isBlank() || compare(version, from) >= (range.group(1).equals("[") ? 0 : 1))
-        && (to.isBlank() || compare(to, version) >= (range.group(4).equals("]") ? 0 : 1));
-  }
-
-  private static int compare(String version, String other) {
-    return Arrays.compare(numbers(version), numbers(other));
-  }
-
-  /** Returns a version's numbers, padded with zeros, since 1.2 is 1.2.0. */
-  private static long[] numbers(String version) {
-    return Arrays.copyOf(PluginPath.numbersIn(version), 4);
+    try {
+      VersionRange range = PluginUtils.connectorVersionRequirement(pin);
+      return range == null || range.containsVersion(new DefaultArtifactVersion(version));
+    } catch (InvalidVersionSpecificationException e) {
+      return false;
+    }
   }
 
   /**
@@ -148,7 +130,8 @@ public final class VersionRules {
     // field.syntax.version does not affect a plain field name.
     boolean mayWork =
         value.contains("${")
-            || (name.equals(SYNTAX) && own.getOrDefault("field", "").matches("[^.`]*"));
+            || (name.equals(SYNTAX)
+                && own.getOrDefault("field", own.getOrDefault("fields", "")).matches("[^.`]*"));
     return value.equalsIgnoreCase(String.valueOf(key.defaultValue))
         ? Optional.empty()
         : Optional.of(
