@@ -49,6 +49,17 @@ class PreviewTest {
             .toArray());
   }
 
+  @Test
+  void saysThatAPropertyInUtf8IsAmbiguous() throws IOException {
+    Files.writeString(connector, Files.readString(connector) + "city=München\n");
+    Path body = file(new byte[] {'a'});
+
+    assertThat(preview(body, "--json").exits(0).json().path("unknown").toString())
+        .contains("city: The value is ambiguous", "u00fc", "JSON");
+    assertThat(preview(body, "--json", "--set", "city=Köln").exits(0).out())
+        .doesNotContain("ambiguous");
+  }
+
   private Path file(byte[] content) throws IOException {
     return Files.write(folder.resolve("samples"), content);
   }

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files as people save them, and responses that a real worker is hard to provoke into. */
 class WorkerCommandsTest {
@@ -132,7 +133,7 @@ class WorkerCommandsTest {
             "kind: KafkaConnect\r\n---\r\nkind: KafkaConnector\r\nmetadata:\r\n  name: n\r\nspec:\r\n  class: C\r\n  tasksMax: 2\r\n  config:\r\n    q: ü\r\n");
     for (Map.Entry<String, String> file : files.entrySet()) {
       assertThat(check(file.getKey(), (mark + file.getValue()).getBytes(encoding)).exits(0).out())
-          .contains("no problems");
+          .containsPattern("no problems|n.properties: 1 warning");
       assertThat(new ObjectMapper().readTree(request))
           .isEqualTo(new ObjectMapper().readTree(BARE.replace("2", "\"2\"")));
     }
@@ -160,11 +161,29 @@ class WorkerCommandsTest {
         .doesNotContain("hunter2");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"München\n", "Café"})
+  void onlyPropertiesMayBeLatin1(String value) throws IOException {
+    assertThat(
+            check("a.properties", ("connector.class=C\nq=" + value).getBytes(ISO_8859_1))
+                .exits(0)
+                .out())
+        .doesNotContain("ambiguous");
+    assertThat(request).contains(value.strip());
+    assertThat(check("a.json", BARE.getBytes(ISO_8859_1)).failure(1)).contains("as UTF-8");
+    assertThat(check("a.yaml", ("q: " + value).getBytes(ISO_8859_1)).failure(1))
+        .contains("as UTF-8");
+  }
+
   @Test
-  void onlyPropertiesMayBeLatin1() throws IOException {
-    check("a.properties", "connector.class=C\nq=ü".getBytes(ISO_8859_1)).exits(0);
-    assertThat(request).contains("ü");
-    assertThat(check("a.json", BARE.getBytes(ISO_8859_1)).failure(1)).contains("not valid UTF-8");
+  void aPropertyInUtf8IsAmbiguousButAnEscapeIsNot() throws IOException {
+    String file = "# für alle\nconnector.class=C\ncity=München\nescaped=M\\u00fcnchen\n";
+
+    assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).out())
+        .containsOnlyOnce("ambiguous")
+        .contains("city", "\\u00fc", "JSON")
+        .doesNotContain("escaped");
+    assertThat(request).contains("\"city\":\"München\"");
   }
 
   @Test

@@ -2,7 +2,7 @@ package com.babelqueue.connect.transforms;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.config.TextEncoding;
+import com.babelqueue.connect.config.UnicodeText;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.HeaderText;
@@ -153,23 +153,12 @@ final class ContentVariable {
   private @Nullable Object field(@Nullable Schema schema, @Nullable Object value) {
     byte[] json = value instanceof String text ? text.getBytes(UTF_8) : PlainData.bytes(value);
     if (json != null) {
-      return inJson(json);
+      return JsonScalars.valueAt(UnicodeText.toUtf8(json), path);
     }
     if (value == null || value instanceof Struct || value instanceof Map || value instanceof List) {
       return inData(schema, value, path);
     }
     throw new IllegalArgumentException("is not JSON, a map or a Struct");
-  }
-
-  private @Nullable Object inJson(byte[] json) {
-    try {
-      return JsonScalars.valueAt(json, path);
-    } catch (IllegalArgumentException e) {
-      if (TextEncoding.explain(json).isEmpty()) {
-        throw e;
-      }
-      return JsonScalars.valueAt(TextEncoding.decode(json).getBytes(UTF_8), path);
-    }
   }
 
   private static @Nullable Object inData(

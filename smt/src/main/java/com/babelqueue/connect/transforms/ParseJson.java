@@ -1,9 +1,7 @@
 package com.babelqueue.connect.transforms;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.babelqueue.connect.config.Setting;
-import com.babelqueue.connect.config.TextEncoding;
+import com.babelqueue.connect.config.UnicodeText;
 import com.babelqueue.connect.envelope.AvroMembers;
 import com.babelqueue.connect.envelope.DroppedMembers;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
@@ -311,16 +309,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
    * and headers.
    */
   private @Nullable R parse(R record, byte[] body, Headers headers) {
-    byte[] json = body;
-    try {
-      // Skips encoding detection if the body begins with a brace and a quote in UTF-8.
-      boolean utf8 = json.length > 1 && json[0] == '{' && json[1] == '"';
-      if (!utf8 && TextEncoding.explain(json).isPresent()) {
-        json = TextEncoding.decode(json).getBytes(UTF_8);
-      }
-    } catch (IllegalArgumentException e) {
-      return refuse(record, Refusal.INVALID_UTF8);
-    }
+    byte[] json = UnicodeText.toUtf8(body);
     // The refusals up to NOT_AN_OBJECT concern the JSON itself; later refusals only matter to
     // envelopes.
     Refusal refusal = scanner.scan(json).refusal();

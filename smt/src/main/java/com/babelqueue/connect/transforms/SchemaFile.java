@@ -1,6 +1,5 @@
 package com.babelqueue.connect.transforms;
 
-import com.babelqueue.connect.config.TextEncoding;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
@@ -70,7 +69,9 @@ final class SchemaFile {
   /** Parses a file with any JSON into a tree, whose numbers keep their digits. */
   static JsonNode tree(Path file) {
     try {
-      return tree(TextEncoding.decode(Files.readAllBytes(file)));
+      return LENIENT.readTree(Files.readAllBytes(file));
+    } catch (JsonProcessingException e) {
+      throw malformed(e, ", and save the file as UTF-8");
     } catch (NoSuchFileException e) {
       throw new IllegalArgumentException("does not exist; put it on every worker", e);
     } catch (IOException e) {
@@ -84,21 +85,26 @@ final class SchemaFile {
     try {
       return LENIENT.readTree(text);
     } catch (JsonProcessingException e) {
-      JsonLocation at = e.getLocation();
-      throw new IllegalArgumentException(
-          "is not valid JSON"
-              + (at == null ? "" : " in line " + at.getLineNr() + ", column " + at.getColumnNr())
-              + ": "
-              + cause(e),
-          e);
+      throw malformed(e, "");
     }
+  }
+
+  private static IllegalArgumentException malformed(
+      JsonProcessingException e, String syntaxAdvice) {
+    JsonLocation at = e.getLocation();
+    return new IllegalArgumentException(
+        "is not valid JSON"
+            + (at == null ? "" : " in line " + at.getLineNr() + ", column " + at.getColumnNr())
+            + ": "
+            + cause(e, syntaxAdvice),
+        e);
   }
 
   /**
    * Describes a parse error without Jackson's message, which quotes the file. A setting can name
    * any file on the worker, so quoting could leak secrets.
    */
-  private static String cause(JsonProcessingException e) {
+  private static String cause(JsonProcessingException e, String syntaxAdvice) {
     if (e instanceof JsonEOFException) {
       return "the JSON ends too early; close every quote, brace and bracket";
     }
@@ -107,6 +113,6 @@ final class SchemaFile {
     }
     return e instanceof MismatchedInputException
         ? "something follows the schema; remove the trailing text"
-        : "check the commas, colons, double quotes and values there";
+        : "check the commas, colons, double quotes and values there" + syntaxAdvice;
   }
 }

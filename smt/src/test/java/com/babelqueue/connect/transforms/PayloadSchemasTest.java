@@ -103,7 +103,8 @@ class PayloadSchemasTest {
     assertFault("a.json, which is not valid JSON in line 3");
 
     Files.write(directory.resolve("a.json"), "{\n\"const\": \"café\"}".getBytes(ISO_8859_1));
-    assertFault("a.json, which is not valid UTF-8 in line 2");
+    assertFault("a.json, which is not valid JSON in line 2");
+    assertFault("save the file as UTF-8");
   }
 
   @Test

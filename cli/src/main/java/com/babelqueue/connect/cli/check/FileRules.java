@@ -25,7 +25,7 @@ final class FileRules {
 
   static List<Finding> in(ConnectorFile.Entry entry) {
     ConnectorState connector = entry.connector();
-    List<Finding> problems = new ArrayList<>();
+    List<Finding> problems = new ArrayList<>(entry.ambiguities());
     if (entry.form() == ConnectorFile.Form.UNNAMED_REQUEST) {
       problems.add(
           Finding.problem(

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.connector;
 
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.TextFile;
@@ -60,8 +61,10 @@ public final class ConnectorFile {
    * One connector of a file.
    *
    * @param initialState the requested state, such as PAUSED; empty for none
+   * @param ambiguities a warning for each value that a standalone worker would read differently
    */
-  public record Entry(Map<String, String> settings, Form form, String initialState) {
+  public record Entry(
+      Map<String, String> settings, Form form, String initialState, List<Finding> ambiguities) {
     public ConnectorState connector() {
       return ConnectorState.ofFile(settings);
     }
@@ -86,7 +89,7 @@ public final class ConnectorFile {
   public static boolean isMeantAsOne(TextFile saved) {
     try {
       // An empty YAML file is skipped, as Kubernetes does.
-      return (saved.text().isBlank() && formOf(saved) != Form.RESOURCE)
+      return (saved.outline().isBlank() && formOf(saved) != Form.RESOURCE)
           || documents(saved, formOf(saved)).stream()
               .flatMap(ConnectorFile::resources)
               .anyMatch(
@@ -98,7 +101,7 @@ public final class ConnectorFile {
                               && formOf(saved) == Form.JSON
                               && root.valueStream().anyMatch(ConnectorFile::hasSettings)));
     } catch (CommandFailure e) {
-      return CONNECTOR_HINTS.matcher(saved.text()).find();
+      return CONNECTOR_HINTS.matcher(saved.outline()).find();
     }
   }
 
@@ -112,10 +115,10 @@ public final class ConnectorFile {
 
   private static Form formOf(TextFile saved) {
     String name = String.valueOf(saved.file().getFileName()).toLowerCase(Locale.ROOT);
-    if (saved.text().stripLeading().matches("(?s)[{\\[].*") || name.endsWith(".json")) {
+    if (saved.outline().stripLeading().matches("(?s)[{\\[].*") || name.endsWith(".json")) {
       return Form.JSON;
     }
-    return RESOURCE.matcher(saved.text()).find() || name.matches(".*\\.ya?ml")
+    return RESOURCE.matcher(saved.outline()).find() || name.matches(".*\\.ya?ml")
         ? Form.RESOURCE
         : Form.PROPERTIES;
   }
@@ -130,13 +133,14 @@ public final class ConnectorFile {
 
   private static List<Entry> parse(TextFile saved) {
     Path file = saved.file();
-    if (saved.text().isBlank()) {
+    if (saved.outline().isBlank()) {
       throw new CommandFailure(
           file + " is empty. Create a connector file with babelqueue-connect init.");
     }
     List<Entry> connectors =
         switch (formOf(saved)) {
-          case PROPERTIES -> List.of(new Entry(saved.properties(), Form.PROPERTIES, ""));
+          case PROPERTIES ->
+              List.of(new Entry(saved.properties(), Form.PROPERTIES, "", ambiguities(saved)));
           case RESOURCE -> ofResources(file, readYaml(saved));
           default -> ofJson(file, readJson(saved));
         };
@@ -152,9 +156,20 @@ public final class ConnectorFile {
     return connectors;
   }
 
+  private static List<Finding> ambiguities(TextFile saved) {
+    return saved.ambiguousProperties().stream()
+        .map(
+            key ->
+                Finding.warning(
+                    key,
+                    "The value is ambiguous: this command reads it as UTF-8, but a standalone worker reads a .properties file as ISO 8859-1, and gets other characters",
+                    "Write each character outside ASCII as a \\u escape, such as \\u00fc, or use a JSON file."))
+        .toList();
+  }
+
   private static JsonNode readJson(TextFile saved) {
-    try (JsonParser keys = JSON.createParser(saved.text())) {
-      JsonNode root = JSON.readTree(saved.text());
+    try (JsonParser keys = JSON.createParser(saved.open())) {
+      JsonNode root = JSON.readTree(saved.open());
       Set<String> seen = new HashSet<>();
       while (keys.nextToken() != null) {
         if (keys.currentToken() == JsonToken.FIELD_NAME
@@ -166,7 +181,7 @@ public final class ConnectorFile {
       return root;
     } catch (IOException e) {
       throw new CommandFailure(
-          "%s is not valid JSON%s. Check commas, quotes and braces, and remove comments."
+          "%s is not valid JSON%s. Check commas, quotes and braces, remove comments, and save the file as UTF-8."
               .formatted(
                   saved.file(),
                   where(e instanceof JsonProcessingException parse ? parse.getLocation() : null)),
@@ -219,7 +234,8 @@ public final class ConnectorFile {
     return new Entry(
         settings,
         wrapped && !root.hasNonNull("name") ? Form.UNNAMED_REQUEST : Form.JSON,
-        wrapped ? root.path("initial_state").asText("") : "");
+        wrapped ? root.path("initial_state").asText("") : "",
+        List.of());
   }
 
   /** The items of a Kubernetes list, or else the document itself. */
@@ -265,7 +281,7 @@ public final class ConnectorFile {
       settings.put("tasks.max", spec.path("tasksMax").asText());
     }
     String state = spec.path("state").asText(spec.path("pause").asBoolean() ? "paused" : "");
-    return new Entry(settings, Form.RESOURCE, state.toUpperCase(Locale.ROOT));
+    return new Entry(settings, Form.RESOURCE, state.toUpperCase(Locale.ROOT), List.of());
   }
 
   private static Map<String, String> settings(Path file, JsonNode object) {

@@ -16,7 +16,7 @@ import com.babelqueue.connect.cli.offline.OfflineConnector;
 import com.babelqueue.connect.cli.offline.PluginOptions;
 import com.babelqueue.connect.cli.offline.PluginPath;
 import com.babelqueue.connect.cli.offline.VersionRules;
-import com.babelqueue.connect.config.TextEncoding;
+import com.babelqueue.connect.config.UnicodeText;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -132,8 +132,12 @@ public final class PreviewCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Map<String, String> settings =
-        new LinkedHashMap<>(ConnectorFile.named(TextFile.read(file)).settings());
+    ConnectorFile.Entry entry = ConnectorFile.named(TextFile.read(file));
+    entry.ambiguities().stream()
+        .filter(value -> !changes.containsKey(value.setting()))
+        .forEach(
+            value -> unknown.add(value.setting() + ": " + value.cause() + ". " + value.remedy()));
+    Map<String, String> settings = new LinkedHashMap<>(entry.settings());
     terminal.secrets().addSettings(settings);
     changes.forEach(
         (name, value) -> settings.compute(name, (same, old) -> value.isEmpty() ? null : value));
@@ -193,7 +197,7 @@ public final class PreviewCommand implements Callable<Integer> {
       terminal.note("Reading the sample's body from standard input.");
     }
     byte[] bytes = SampleFile.bytes(body == null ? SampleFile.STANDARD_INPUT : body);
-    if (TextEncoding.explain(bytes).isPresent()) {
+    if (UnicodeText.needsRecoding(bytes)) {
       unknown.add(
           "The body has a byte order mark or is UTF-16, and is used unchanged. If an editor changed the encoding, save the file as plain UTF-8.");
     }

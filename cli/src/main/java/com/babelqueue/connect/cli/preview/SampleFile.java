@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.TextFile;
-import com.babelqueue.connect.config.TextEncoding;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -87,15 +86,9 @@ final class SampleFile {
    * @param defaults the values for fields that a sample omits
    */
   static List<Sample> read(String file, Sample defaults) {
-    String text;
-    try {
-      text = TextEncoding.decode(bytes(file));
-    } catch (IllegalArgumentException e) {
-      throw new CommandFailure(name(file) + " " + e.getMessage() + ".", e);
-    }
     List<Sample> samples = new ArrayList<>();
     int line = 1;
-    try (JsonParser parser = JSON.createParser(text)) {
+    try (JsonParser parser = JSON.createParser(bytes(file))) {
       while (parser.nextToken() != null) {
         line = parser.currentTokenLocation().getLineNr();
         if (samples.size() == MAX_SAMPLES) {
@@ -110,7 +103,7 @@ final class SampleFile {
               ? parse.getLocation().getLineNr()
               : line;
       throw new CommandFailure(
-          "%s, line %d: this is not valid JSON, repeats a field, or is nested too deeply. Write one object on each line."
+          "%s, line %d: this is not valid JSON, repeats a field, or is nested too deeply. Write one object on each line, and save the file as UTF-8."
               .formatted(name(file), at),
           e);
     } catch (IllegalArgumentException e) {

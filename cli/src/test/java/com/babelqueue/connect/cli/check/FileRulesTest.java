@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,8 @@ class FileRulesTest {
             "predicates.unwanted.type",
             "org.apache.kafka.connect.transforms.predicates.RecordIsTombstone");
 
-    assertThat(FileRules.in(new ConnectorFile.Entry(settings, ConnectorFile.Form.JSON, "")))
+    assertThat(
+            FileRules.in(new ConnectorFile.Entry(settings, ConnectorFile.Form.JSON, "", List.of())))
         .filteredOn(Finding::isProblem)
         .extracting(Finding::setting)
         .isEqualTo(Collections.nCopies(problems, "transforms.drop.predicate"));
@@ -45,7 +47,8 @@ class FileRulesTest {
       String[] parts = pair.replaceFirst("^t\\.", "transforms.t.").split("=", 2);
       settings.put(parts[0], parts[1]);
     }
-    return FileRules.in(new ConnectorFile.Entry(settings, ConnectorFile.Form.JSON, "")).stream();
+    return FileRules.in(new ConnectorFile.Entry(settings, ConnectorFile.Form.JSON, "", List.of()))
+        .stream();
   }
 
   @ParameterizedTest

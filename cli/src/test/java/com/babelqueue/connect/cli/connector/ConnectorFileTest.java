@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.connector;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,7 @@ class ConnectorFileTest {
       "{kind: KafkaConnector, metadata: {name: a}, spec: {class: C, config: {%s}}}";
 
   private static List<ConnectorFile.Entry> read(String text) {
-    return ConnectorFile.read(new TextFile(Path.of("a.yaml"), "---\n" + text, true));
+    return ConnectorFile.read(new TextFile(Path.of("a.yaml"), ("---\n" + text).getBytes(UTF_8)));
   }
 
   @ParameterizedTest

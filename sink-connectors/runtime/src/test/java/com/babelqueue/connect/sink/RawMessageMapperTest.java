@@ -96,7 +96,7 @@ class RawMessageMapperTest {
   @ParameterizedTest
   @CsvSource({
     "dead-letter,UTF-8,byte order mark (BOM)",
-    "dead-letter-topic,UTF-16LE,the body is UTF-16LE"
+    "dead-letter-topic,UTF-16LE,the body is UTF-16"
   })
   void aDeadLetterNamesTheEncoding(String policy, String charset, String detail) throws Exception {
     byte[] body = ("\uFEFF" + Records.body("a")).getBytes(charset);

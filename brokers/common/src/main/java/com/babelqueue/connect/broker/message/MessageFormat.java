@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.message;
 
 import com.babelqueue.connect.config.Setting;
-import com.babelqueue.connect.config.TextEncoding;
+import com.babelqueue.connect.config.UnicodeText;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.MemberPath;
@@ -122,7 +122,9 @@ public enum MessageFormat {
               : "");
     }
     return "not a BabelQueue envelope: "
-        + TextEncoding.explain(scanned.body()).orElse(refusal.description())
+        + (UnicodeText.needsRecoding(scanned.body())
+            ? "the body is UTF-16 or starts with a byte order mark (BOM); an envelope must be plain UTF-8"
+            : refusal.description())
         + ". To bridge ordinary messages set "
         + SETTING
         + "=raw";

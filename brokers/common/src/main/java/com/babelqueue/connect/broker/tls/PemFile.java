@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.tls;
 
-import com.babelqueue.connect.config.TextEncoding;
+import com.babelqueue.connect.config.AsciiText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -41,7 +41,7 @@ final class PemFile {
   private PemFile() {}
 
   static boolean is(byte[] file) {
-    return TextEncoding.decodeAscii(file).contains(BEGIN);
+    return AsciiText.of(file).contains(BEGIN);
   }
 
   /**
@@ -55,7 +55,7 @@ final class PemFile {
   static KeyStore read(byte[] file, char[] password) throws GeneralSecurityException, IOException {
     List<Certificate> certificates = new ArrayList<>();
     PrivateKey key = null;
-    Matcher block = BLOCK.matcher(TextEncoding.decodeAscii(file));
+    Matcher block = BLOCK.matcher(AsciiText.of(file));
     while (block.find()) {
       String kind = block.group(1);
       if (kind.equals(CERTIFICATE)) {

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.pulsar.internal.Decryption;
+import com.babelqueue.connect.config.AsciiText;
 import com.babelqueue.connect.config.Setting;
-import com.babelqueue.connect.config.TextEncoding;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -135,8 +135,7 @@ public final class EncryptionKeys implements CryptoKeyReader {
    */
   private byte @Nullable [] read(String file) {
     try {
-      byte[] read =
-          TextEncoding.decodeAscii(Files.readAllBytes(Path.of(file))).getBytes(ISO_8859_1);
+      byte[] read = AsciiText.of(Files.readAllBytes(Path.of(file))).getBytes(ISO_8859_1);
       PEMParser blocks = new PEMParser(new StringReader(new String(read, ISO_8859_1)));
       for (Object block = blocks.readObject(); block != null; block = blocks.readObject()) {
         boolean found =

@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.redis;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.OAuth2Login;
 import com.babelqueue.connect.broker.tls.TlsClient;
-import com.babelqueue.connect.config.TextEncoding;
+import com.babelqueue.connect.config.AsciiText;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -104,7 +104,7 @@ final class RedisTokens {
    */
   private String read() throws BrokerException {
     try (InputStream in = new FileInputStream(file)) {
-      String token = TextEncoding.decodeAscii(in.readNBytes(MAX_TOKEN_BYTES)).strip();
+      String token = AsciiText.of(in.readNBytes(MAX_TOKEN_BYTES)).strip();
       if (token.isEmpty()) {
         throw BrokerException.outage("the file in " + keys.tokenFile + " is empty", null);
       }
