@@ -15,6 +15,7 @@ import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Times;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import com.babelqueue.connect.cli.kafka.OffsetSnapshot.Subscription;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ final class BacklogRules {
     }
     Set<String> committed = new TreeSet<>(topics);
     committed.removeIf(topic -> !offsets.hasOffsets(sink.group(), topic));
-    offsets.discountAborted(kafka, sink.group(), committed);
+    offsets.discountAborted(kafka, List.of(new Subscription(sink.group(), committed)));
 
     Set<String> fromStart = new TreeSet<>();
     if (!sink.view().has(Keys.OFFSET_RESET) || sink.view().is(Keys.OFFSET_RESET, "earliest")) {

@@ -11,12 +11,13 @@ import com.babelqueue.connect.cli.dlq.DeadLetterCounts.Age;
 import com.babelqueue.connect.cli.dlq.DeadLetterCounts.Group;
 import com.babelqueue.connect.cli.dlq.DeadLetterCounts.Line;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.babelqueue.connect.cli.kafka.Span;
 import com.babelqueue.connect.cli.kafka.Tally;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterJoiner;
 import com.babelqueue.connect.sink.reinject.deadletter.Diagnosis;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
-import com.babelqueue.connect.sink.reinject.redrive.Ledger;
+import com.babelqueue.connect.sink.reinject.redrive.LedgerState;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import com.babelqueue.connect.sink.reinject.redrive.TopicRange;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -75,10 +76,13 @@ final class ListCommand extends TopicCommand {
       throw usage("--limit must be between 0 and " + MAX_LIMIT);
     }
     TopicRange range = kafka.range(topic);
-    Ledger ledger = kafka.redriven(range);
+    LedgerState ledger = kafka.redriven(range);
     DeadLetterCounts counts = new DeadLetterCounts(context.clock().millis(), limit);
     ProgressBar bar = new ProgressBar(terminal, range);
-    for (TopicPartition partition : range.partitions()) {
+    List<Span> spans = Span.allOf(range);
+    kafka.reader().plan(spans);
+    for (Span span : spans) {
+      TopicPartition partition = span.partition();
       int number = partition.partition();
       // Reassembles split dead letters as a redrive does, since --urn needs the body.
       DeadLetterJoiner joiner =
@@ -86,15 +90,15 @@ final class ListCommand extends TopicCommand {
               partition,
               Redrive.largestBody(),
               letter -> count(letter, filter, ledger.contains(number, letter.offset()), counts));
-      kafka.read(
-          partition,
-          range.start(number),
-          range.end(number),
-          joiner,
-          offset -> {
-            bar.show(partition, offset, () -> Terminal.number(counts.all().count()) + " found");
-            return true;
-          });
+      kafka
+          .reader()
+          .read(
+              span,
+              joiner,
+              offset -> {
+                bar.show(partition, offset, () -> Terminal.number(counts.all().count()) + " found");
+                return true;
+              });
     }
     boolean unmarked =
         RetryTopic.workTopicOfDeadLetters(topic).isEmpty()

@@ -10,6 +10,7 @@ import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import com.babelqueue.connect.cli.kafka.Span;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
@@ -165,9 +167,11 @@ final class RedriveCommand extends TopicCommand {
         TopicLedger.read(kafka.admin(), kafka.writer(), range, context.clock())) {
       takeOver(kafka, ledger);
       try {
-        for (TopicPartition partition : range.partitions()) {
+        List<Span> spans = Span.allOf(range);
+        kafka.reader().plan(spans);
+        for (Span span : spans) {
           if (!stopping && !redrive.isSpent()) {
-            redrive(kafka, range, partition, redrive, ledger);
+            redrive(kafka, range, span, redrive, ledger);
           }
         }
       } catch (BrokerException e) {
@@ -247,12 +251,14 @@ final class RedriveCommand extends TopicCommand {
     // Other groups' offsets cause only a hint and are not imported: they may come from an earlier
     // redrive, or from a sink that forwards dead letters.
     try {
-      for (String id : kafka.admin().groups()) {
-        if (id.startsWith("connect-") && !ledger.offsetsWithoutLedger(id).isEmpty()) {
+      List<String> ids =
+          kafka.admin().groups().stream().filter(id -> id.startsWith("connect-")).toList();
+      for (var group : kafka.admin().committed(ids).entrySet()) {
+        if (!ledger.offsetsWithoutLedger(group.getValue().orElse(Map.of())).isEmpty()) {
 
           terminal.note(
               "Connector %1$s has read %2$s before. If it was a redrive that kept no ledger, add --after-connector %1$s, or the dead letters that it returned are redriven again."
-                  .formatted(id.substring("connect-".length()), topic));
+                  .formatted(group.getKey().substring("connect-".length()), topic));
         }
       }
     } catch (BrokerException e) {
@@ -262,30 +268,31 @@ final class RedriveCommand extends TopicCommand {
   }
 
   private void redrive(
-      KafkaSession kafka, TopicRange range, TopicPartition at, Redrive redrive, Ledger ledger)
+      KafkaSession kafka, TopicRange range, Span span, Redrive redrive, Ledger ledger)
       throws BrokerException, InterruptedException {
-    long end = range.end(at.partition());
-    PartitionRedrive partition = redrive.open(at, end, ledger);
+    TopicPartition at = span.partition();
+    PartitionRedrive partition = redrive.open(at, span.to(), ledger);
     ProgressBar bar = new ProgressBar(terminal, range);
-    kafka.read(
-        at,
-        range.start(at.partition()),
-        end,
-        records -> {
-          records.forEach(
-              record ->
-                  partition.add(record.offset(), record.timestamp(), KafkaSession.carried(record)));
-          flush(kafka, partition);
-          if (!records.isEmpty()) {
-            bar.show(
-                at,
-                records.get(records.size() - 1).offset() + 1,
-                () ->
-                    Terminal.number(redrive.report().totalRedriven())
-                        + (yes ? " redriven" : " found"));
-          }
-          return !stopping && !partition.isFinished();
-        });
+    kafka
+        .reader()
+        .read(
+            span,
+            records -> {
+              records.forEach(
+                  record ->
+                      partition.add(
+                          record.offset(), record.timestamp(), KafkaSession.carried(record)));
+              flush(kafka, partition);
+              if (!records.isEmpty()) {
+                bar.show(
+                    at,
+                    records.get(records.size() - 1).offset() + 1,
+                    () ->
+                        Terminal.number(redrive.report().totalRedriven())
+                            + (yes ? " redriven" : " found"));
+              }
+              return !stopping && !partition.isFinished();
+            });
     if (!stopping) {
       partition.finish();
     }

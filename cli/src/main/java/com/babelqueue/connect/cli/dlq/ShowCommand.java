@@ -5,6 +5,7 @@ import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.babelqueue.connect.cli.kafka.Span;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterJoiner;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
@@ -122,12 +123,12 @@ final class ShowCommand extends TopicCommand {
                 found.add(letter);
               }
             });
-    kafka.read(
-        partition,
-        from,
-        end,
-        joiner,
-        read -> found.isEmpty() && (read < offset || joiner.firstOpenOffset() <= offset));
+    kafka
+        .reader()
+        .read(
+            new Span(partition, from, end),
+            joiner,
+            read -> found.isEmpty() && (read < offset || joiner.firstOpenOffset() <= offset));
     if (found.isEmpty()) {
       throw new CommandFailure(
           "Topic %s has no record %s: it was deleted, or belongs to a transaction's marker or an aborted transaction."

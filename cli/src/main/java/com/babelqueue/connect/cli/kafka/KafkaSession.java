@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.kafka.CarriedRecord;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin.Response;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
@@ -11,25 +12,22 @@ import com.babelqueue.connect.broker.kafka.RejectedSettingsException;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Suggestion;
-import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterJoiner;
-import com.babelqueue.connect.sink.reinject.redrive.Ledger;
+import com.babelqueue.connect.sink.reinject.redrive.LedgerState;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
 import com.babelqueue.connect.sink.reinject.redrive.TopicRange;
 import java.net.ConnectException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 /** The Kafka clients of one command, each created on first use. For one thread. */
 public final class KafkaSession implements AutoCloseable {
   private static final String CLIENT_ID = "babelqueue-connect";
-  private static final Duration POLL = Duration.ofMillis(100);
 
   private final KafkaSettings settings;
   private final String address;
@@ -48,15 +45,7 @@ public final class KafkaSession implements AutoCloseable {
 
   private @Nullable KafkaAdmin admin;
   private @Nullable KafkaWriter writer;
-  private @Nullable Consumer<byte[], byte[]> consumer;
-
-  /** Handles the records of one poll. */
-  @FunctionalInterface
-  public interface Batch {
-    /** Returns whether to continue reading. */
-    boolean accept(List<ConsumerRecord<byte[], byte[]>> records)
-        throws BrokerException, InterruptedException;
-  }
+  private @Nullable SpanReader reader;
 
   /**
    * @param librdkafkaKeys the keys of {@code --command-config} that only librdkafka knows
@@ -126,7 +115,21 @@ public final class KafkaSession implements AutoCloseable {
    * @throws CommandFailure if there is no such topic
    */
   public TopicRange range(String topic) throws BrokerException, InterruptedException {
-    Optional<TopicRange> range = TopicRange.of(admin(), topic);
+    return range(topic, TopicRange.of(admin(), topic));
+  }
+
+  /** Looks up several topics together, with the results of {@link #range}, in the given order. */
+  public List<TopicRange> ranges(Collection<String> topics)
+      throws BrokerException, InterruptedException {
+    List<TopicRange> ranges = new ArrayList<>();
+    for (var topic : TopicRange.of(admin(), topics).entrySet()) {
+      ranges.add(range(topic.getKey(), topic.getValue().get()));
+    }
+    return ranges;
+  }
+
+  private TopicRange range(String topic, Optional<TopicRange> range)
+      throws BrokerException, InterruptedException {
     if (range.isEmpty()) {
       String advice = "babelqueue-connect status names the dead-letter topics.";
       throw new CommandFailure(
@@ -140,9 +143,41 @@ public final class KafkaSession implements AutoCloseable {
    * Reads the ledger of a topic's redriven dead letters. If access is denied, warns and returns an
    * empty ledger.
    */
-  public Ledger redriven(TopicRange range) throws BrokerException, InterruptedException {
-    try (TopicLedger ledger = TopicLedger.read(admin(), writer(), range, context.clock())) {
-      return ledger;
+  public LedgerState redriven(TopicRange range) throws BrokerException, InterruptedException {
+    return redriven(List.of(range)).get(0).get();
+  }
+
+  /** Looks up the ledgers of several topics together. Get the responses in their order. */
+  List<Response<LedgerState>> redriven(List<TopicRange> ranges)
+      throws BrokerException, InterruptedException {
+    var ledgers = TopicLedger.find(admin(), ranges.stream().map(TopicRange::topic).toList());
+    List<Span> entries = new ArrayList<>();
+    List<Response<LedgerState>> responses = new ArrayList<>();
+    for (TopicRange range : ranges) {
+      var ledger = Objects.requireNonNull(ledgers.get(range.topic()));
+      ledger.orElse(Optional.empty()).ifPresent(found -> entries.add(Span.allOf(found).get(0)));
+      responses.add(() -> replay(range, ledger));
+    }
+    reader().plan(entries);
+    return responses;
+  }
+
+  private LedgerState replay(TopicRange range, Response<Optional<TopicRange>> ledger)
+      throws BrokerException, InterruptedException {
+    LedgerState state = new LedgerState(range, context.clock());
+    try {
+      Optional<TopicRange> entries = ledger.get();
+      if (entries.isPresent()) {
+        reader()
+            .read(
+                Span.allOf(entries.get()).get(0),
+                records -> {
+                  for (ConsumerRecord<byte[], byte[]> entry : records) {
+                    state.apply(entry.offset(), entry.timestamp(), entry.value());
+                  }
+                  return true;
+                });
+      }
     } catch (BrokerException e) {
       if (!TopicLedger.isForbidden(e)) {
         throw e;
@@ -154,65 +189,15 @@ public final class KafkaSession implements AutoCloseable {
                 "Kafka denies access to topic %s, so redriven dead letters count as waiting. Grant Read on that topic."
                     .formatted(TopicLedger.topicOf(range.topic())));
       }
-      return Ledger.NONE;
     }
+    return state;
   }
 
-  /**
-   * Reads the committed records of a partition in order, one poll at a time.
-   *
-   * @param to the first offset that is not read
-   */
-  public void read(TopicPartition partition, long from, long to, Batch batch)
-      throws BrokerException, InterruptedException {
-    if (consumer == null) {
-      consumer = admin().consumer();
+  public SpanReader reader() throws BrokerException {
+    if (reader == null) {
+      reader = new SpanReader(admin());
     }
-    String attempted = "reading topic " + partition.topic();
-    try {
-      consumer.assign(List.of(partition));
-      consumer.seek(partition, from);
-      long progressAt = System.nanoTime();
-      for (long position = from; position < to; ) {
-        List<ConsumerRecord<byte[], byte[]>> records = consumer.poll(POLL).records(partition);
-        if (!batch.accept(records.stream().filter(record -> record.offset() < to).toList())) {
-          return;
-        }
-        long reached = consumer.position(partition, timeout);
-        if (reached != position) {
-          position = reached;
-          progressAt = System.nanoTime();
-        } else if (System.nanoTime() - progressAt > timeout.toNanos()) {
-          throw admin().timedOut(attempted);
-        }
-      }
-    } catch (KafkaException e) {
-      throw admin().failed(attempted, e);
-    }
-  }
-
-  /**
-   * Passes a partition's records to a joiner, which reassembles split dead letters.
-   *
-   * @param proceed gets the offset of each added record, and returns whether to continue
-   */
-  public void read(
-      TopicPartition partition, long from, long to, DeadLetterJoiner joiner, LongPredicate proceed)
-      throws BrokerException, InterruptedException {
-    read(
-        partition,
-        from,
-        to,
-        records -> {
-          for (ConsumerRecord<byte[], byte[]> record : records) {
-            joiner.add(record.offset(), record.timestamp(), carried(record));
-            if (!proceed.test(record.offset())) {
-              return false;
-            }
-          }
-          return true;
-        });
-    joiner.finish();
+    return reader;
   }
 
   public static CarriedRecord carried(ConsumerRecord<byte[], byte[]> record) {
@@ -283,8 +268,8 @@ public final class KafkaSession implements AutoCloseable {
 
   @Override
   public void close() {
-    if (consumer != null) {
-      KafkaAdmin.close(consumer);
+    if (reader != null) {
+      reader.close();
     }
     if (writer != null) {
       writer.close();

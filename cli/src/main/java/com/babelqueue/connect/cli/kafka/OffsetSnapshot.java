@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,14 +39,12 @@ public final class OffsetSnapshot {
    */
   private static final long MAX_READ = 20_000;
 
-  /** The most partitions that {@link #discountAborted} reads in total, since each costs a fetch. */
-  private static final int MAX_PARTITIONS_READ = 100;
-
   private static final int SAMPLED_PARTITIONS = 6;
 
   /** The records sampled per partition. All are in memory at once, and each may take 1 MiB. */
   private static final int SAMPLED_RECORDS = 5;
 
+  private final Map<String, List<TopicPartition>> partitions = new HashMap<>();
   private final Map<TopicPartition, Long> starts = new HashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
 
@@ -64,7 +63,8 @@ public final class OffsetSnapshot {
    */
   private final Map<String, Set<TopicPartition>> drained = new HashMap<>();
 
-  private int partitionsRead;
+  /** The topics that a consumer group reads. */
+  public record Subscription(String group, Set<String> topics) {}
 
   private OffsetSnapshot() {}
 
@@ -78,7 +78,8 @@ public final class OffsetSnapshot {
     OffsetSnapshot snapshot = new OffsetSnapshot();
     // Reads the groups first, so that no committed offset is beyond the end of its partition.
     snapshot.readGroups(kafka, groups);
-    Set<TopicPartition> partitions = snapshot.describe(kafka, topics);
+    snapshot.describe(kafka, topics);
+    List<TopicPartition> partitions = snapshot.partitions(topics).toList();
     var first = kafka.admin().offsets(partitions, OffsetSpec.earliest(), READ_COMMITTED);
     var last = kafka.admin().offsets(partitions, OffsetSpec.latest(), READ_COMMITTED);
     var high = kafka.admin().offsets(partitions, OffsetSpec.latest(), READ_UNCOMMITTED);
@@ -88,17 +89,16 @@ public final class OffsetSnapshot {
     return snapshot;
   }
 
-  private Set<TopicPartition> describe(KafkaSession kafka, Set<String> topics)
+  private void describe(KafkaSession kafka, Set<String> topics)
       throws BrokerException, InterruptedException {
-    Set<TopicPartition> partitions = new HashSet<>();
     for (var topic : kafka.admin().describe(topics).entrySet()) {
       String name = topic.getKey();
       try {
-        topic
-            .getValue()
-            .get()
-            .partitions()
-            .forEach(partition -> partitions.add(new TopicPartition(name, partition.partition())));
+        partitions.put(
+            name,
+            topic.getValue().get().partitions().stream()
+                .map(partition -> new TopicPartition(name, partition.partition()))
+                .toList());
       } catch (BrokerException e) {
         if (KafkaAdmin.isMissing(e)) {
           missing.add(name);
@@ -109,7 +109,6 @@ public final class OffsetSnapshot {
         }
       }
     }
-    return partitions;
   }
 
   private void readGroups(KafkaSession kafka, Set<String> groups)
@@ -136,34 +135,49 @@ public final class OffsetSnapshot {
    * Counts a group's lag as 0 if it consists only of aborted records and transaction markers. A
    * sink never receives those, so it commits no offset past them.
    */
-  public void discountAborted(KafkaSession kafka, String group, Set<String> topics)
-      throws InterruptedException {
-    Long lag = lag(group, topics);
-    if (lag == null || lag > MAX_READ) {
-      return;
-    }
-    List<TopicPartition> behind = behind(group, topics);
-    for (TopicPartition partition : behind) {
-      if (++partitionsRead > MAX_PARTITIONS_READ
-          || mayHaveRecords(kafka, partition, end(partition) - lag(group, partition))) {
-        return;
+  public void discountAborted(KafkaSession kafka, List<Subscription> subscriptions)
+      throws BrokerException, InterruptedException {
+    Map<Subscription, List<Span>> unread = new LinkedHashMap<>();
+    for (Subscription subscription : subscriptions) {
+      String group = subscription.group();
+      Long lag = lag(group, subscription.topics());
+      List<Span> spans =
+          behind(group, subscription.topics()).stream()
+              .map(at -> all(at).last(lag(group, at)))
+              .toList();
+      if (lag != null && lag <= MAX_READ && !spans.isEmpty()) {
+        unread.put(subscription, spans);
       }
     }
-    drained.computeIfAbsent(group, ignored -> new HashSet<>()).addAll(behind);
+    if (!unread.isEmpty()) {
+      kafka.reader().plan(unread.values().stream().flatMap(List::stream).toList());
+    }
+    for (var entry : unread.entrySet()) {
+      if (!mayHaveRecords(kafka.reader(), entry.getValue())) {
+        drained
+            .computeIfAbsent(entry.getKey().group(), ignored -> new HashSet<>())
+            .addAll(entry.getValue().stream().map(Span::partition).toList());
+      }
+    }
   }
 
-  private boolean mayHaveRecords(KafkaSession kafka, TopicPartition partition, long from)
+  public void discountAborted(KafkaSession kafka, String group, Set<String> topics)
+      throws BrokerException, InterruptedException {
+    discountAborted(kafka, List.of(new Subscription(group, topics)));
+  }
+
+  private static boolean mayHaveRecords(SpanReader reader, List<Span> spans)
       throws InterruptedException {
     AtomicBoolean found = new AtomicBoolean();
     try {
-      kafka.read(
-          partition,
-          from,
-          end(partition),
-          records -> {
-            found.set(!records.isEmpty());
-            return records.isEmpty();
-          });
+      for (int i = 0; i < spans.size() && !found.get(); i++) {
+        reader.read(
+            spans.get(i),
+            records -> {
+              found.set(!records.isEmpty());
+              return records.isEmpty();
+            });
+      }
       return found.get();
     } catch (BrokerException e) {
       // Assumes that the lag is real, since the status command must work without Read permission on
@@ -236,20 +250,23 @@ public final class OffsetSnapshot {
   public List<ConsumerRecord<byte[], byte[]>> sample(KafkaSession kafka, Set<String> topics)
       throws BrokerException, InterruptedException {
     List<ConsumerRecord<byte[], byte[]>> sample = new ArrayList<>();
-    for (TopicPartition partition :
+    List<Span> latest =
         partitions(topics)
             .filter(candidate -> start(candidate) < end(candidate))
             .sorted(Comparator.comparing(TopicPartition::partition))
             .limit(SAMPLED_PARTITIONS)
-            .toList()) {
-      kafka.read(
-          partition,
-          Math.max(start(partition), end(partition) - SAMPLED_RECORDS),
-          end(partition),
-          records -> {
-            records.stream().filter(record -> record.value() != null).forEach(sample::add);
-            return true;
-          });
+            .map(partition -> all(partition).last(SAMPLED_RECORDS))
+            .toList();
+    kafka.reader().plan(latest);
+    for (Span span : latest) {
+      kafka
+          .reader()
+          .read(
+              span,
+              records -> {
+                records.stream().filter(record -> record.value() != null).forEach(sample::add);
+                return true;
+              });
     }
     return sample;
   }
@@ -340,6 +357,10 @@ public final class OffsetSnapshot {
     return Math.max(0, end(partition) - Math.max(from, start(partition)));
   }
 
+  private Span all(TopicPartition partition) {
+    return new Span(partition, start(partition), end(partition));
+  }
+
   private long start(TopicPartition partition) {
     return starts.getOrDefault(partition, 0L);
   }
@@ -349,7 +370,7 @@ public final class OffsetSnapshot {
   }
 
   private Stream<TopicPartition> partitions(Set<String> topics) {
-    return ends.keySet().stream().filter(partition -> topics.contains(partition.topic()));
+    return topics.stream().flatMap(topic -> partitions.getOrDefault(topic, List.of()).stream());
   }
 
   private Stream<OffsetAndMetadata> offsets(String group, Set<String> topics) {

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.babelqueue.connect.cli.kafka.Span;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterJoiner;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
-import com.babelqueue.connect.sink.reinject.redrive.TopicRange;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,8 +17,9 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.kafka.common.TopicPartition;
+import java.util.function.Predicate;
 
 /**
  * Collects the latest records of topics as samples, within the limits of a {@link SampleFile}. It
@@ -83,22 +84,30 @@ final class LatestRecords {
   }
 
   /**
-   * Adds a topic's latest records.
+   * Adds the latest records of topics.
    *
-   * @param letters whether the topic holds dead letters, whose original messages are restored
+   * @param hasLetters whether a topic holds dead letters, whose original messages are restored
    */
-  void read(String topic, boolean letters) throws BrokerException, InterruptedException {
-    TopicRange range = kafka.range(topic);
-    for (TopicPartition partition : range.partitions()) {
-      long start = range.start(partition.partition());
-      long end = range.end(partition.partition());
-      Window own = new Window();
-      long from = end;
-      while (from > start && own.taken.size() < limit && !own.outOfSpace) {
-        from = Math.max(start, end - Math.max(limit, (end - from) * LOOKBACK_FACTOR));
-        own = letters ? letters(partition, from, end, from > start) : records(partition, from, end);
+  void read(Set<String> topics, Predicate<String> hasLetters)
+      throws BrokerException, InterruptedException {
+    List<Span> open =
+        kafka.ranges(topics).stream().flatMap(range -> Span.allOf(range).stream()).toList();
+    for (long count = limit; !open.isEmpty(); count *= LOOKBACK_FACTOR) {
+      long scanned = count;
+      kafka.reader().plan(open.stream().map(all -> all.last(scanned)).toList());
+      List<Span> again = new ArrayList<>();
+      for (Span all : open) {
+        Span last = all.last(scanned);
+        boolean hasOlder = last.from() > all.from();
+        Window own =
+            hasLetters.test(all.partition().topic()) ? letters(last, hasOlder) : records(last);
+        if (hasOlder && own.taken.size() < limit && !own.outOfSpace) {
+          again.add(all);
+        } else {
+          merge(own);
+        }
       }
-      merge(own);
+      open = again;
     }
   }
 
@@ -112,27 +121,25 @@ final class LatestRecords {
     latest = merged;
   }
 
-  private Window records(TopicPartition partition, long from, long end)
-      throws BrokerException, InterruptedException {
+  private Window records(Span span) throws BrokerException, InterruptedException {
     Window window = new Window();
-    kafka.read(
-        partition,
-        from,
-        end,
-        records -> {
-          records.forEach(record -> window.add(record.timestamp(), SampleLine.of(record)));
-          return true;
-        });
+    kafka
+        .reader()
+        .read(
+            span,
+            records -> {
+              records.forEach(record -> window.add(record.timestamp(), SampleLine.of(record)));
+              return true;
+            });
     return window;
   }
 
-  private Window letters(TopicPartition partition, long from, long end, boolean hasOlder)
-      throws BrokerException, InterruptedException {
+  private Window letters(Span span, boolean hasOlder) throws BrokerException, InterruptedException {
     Window window = new Window();
     DeadLetterJoiner joiner =
         new DeadLetterJoiner(
-            partition, Redrive.largestBody(), letter -> take(letter, hasOlder, window));
-    kafka.read(partition, from, end, joiner, offset -> true);
+            span.partition(), Redrive.largestBody(), letter -> take(letter, hasOlder, window));
+    kafka.reader().read(span, joiner, offset -> true);
     return window;
   }
 

@@ -114,11 +114,10 @@ final class TopicSamples {
             connector.isSource(),
             Objects.requireNonNullElse(limit, DEFAULT_LIMIT),
             unknown);
-    for (String name : topics) {
-      latest.read(
-          name,
-          connector.isSource() || (!own.contains(name) && isDeadLetterTopic(connector, name)));
-    }
+    latest.read(
+        topics,
+        name ->
+            connector.isSource() || (!own.contains(name) && isDeadLetterTopic(connector, name)));
     List<ObjectNode> lines = latest.lines();
     if (lines.isEmpty()) {
       throw new CommandFailure(

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
 import com.babelqueue.connect.broker.metrics.TaskReport;
@@ -40,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 public final class BridgeStatus {
   /** The minimum time between the two offset snapshots that are compared to detect flow. */
   private static final Duration WINDOW = Duration.ofSeconds(1);
+
+  private static final int PARALLEL_REQUESTS = 16;
 
   private final List<ConnectorState> connectors;
 
@@ -158,10 +161,13 @@ public final class BridgeStatus {
     Map<ConnectorState, Set<String>> topicsOf = new LinkedHashMap<>();
     Set<String> topics = new TreeSet<>();
     Set<String> groups = new TreeSet<>();
+    Map<String, Set<String>> used = usedTopics(worker);
     for (ConnectorState connector : connectors) {
       Set<String> own = new TreeSet<>(connector.namedTopics().keySet());
       own.addAll(
-          connector.isSource() ? usedTopics(worker, connector) : connector.topicsRead(existing));
+          connector.isSource()
+              ? used.getOrDefault(connector.name(), Set.of())
+              : connector.topicsRead(existing));
       topicsOf.put(connector, own);
       topics.addAll(own);
       topics.addAll(connector.namedDeadLetterTopics(existing));
@@ -171,11 +177,7 @@ public final class BridgeStatus {
     }
     OffsetSnapshot before = OffsetSnapshot.take(kafka, topics, groups);
     long end = System.nanoTime() + WINDOW.toNanos();
-    for (var connector : topicsOf.entrySet()) {
-      if (connector.getKey().namedDeadLetterTopics(existing).stream().noneMatch(before::isHidden)) {
-        addDeadLetters(kafka, connector.getKey(), existing, connector.getValue());
-      }
-    }
+    addDeadLetters(kafka, topicsOf, existing, before);
     Set<String> reporting = groups.isEmpty() ? Set.of() : pluginsThatReportStalls(worker);
     OffsetSnapshot after = before;
     if (connectors.stream().anyMatch(ConnectorState::isRunning)) {
@@ -184,6 +186,7 @@ public final class BridgeStatus {
     }
     after.failures().forEach(failure -> errors.add(kafka.explain(failure)));
     Movement movement = new Movement(before, after, clock);
+    movement.discountAborted(kafka, topicsOf);
     ClusterTopicRules rules = new ClusterTopicRules(kafka, existing, after, all);
     for (var entry : topicsOf.entrySet()) {
       ConnectorState connector = entry.getKey();
@@ -191,7 +194,6 @@ public final class BridgeStatus {
       String name = connector.name();
       topicProblems.put(name, rules.missing(connector));
       if (connector.hasLag()) {
-        movement.discountAborted(kafka, connector, own);
         Long lag = movement.lag(connector, own);
         if (lag != null) {
           lags.put(name, lag);
@@ -216,27 +218,29 @@ public final class BridgeStatus {
   }
 
   private void addDeadLetters(
-      KafkaSession kafka, ConnectorState connector, Set<String> existing, Set<String> used)
+      KafkaSession kafka,
+      Map<ConnectorState, Set<String>> used,
+      Set<String> existing,
+      OffsetSnapshot offsets)
       throws BrokerException, InterruptedException {
-    try {
-      Set<String> topics = connector.deadLetterTopics(existing, used);
-      for (String topic : topics) {
-        if (!backlogs.containsKey(topic)) {
-          backlogs.put(topic, DeadLetterBacklog.of(kafka, topic));
-        }
-      }
-      boolean found =
-          backlogs().stream()
-              .anyMatch(backlog -> topics.contains(backlog.topic()) && backlog.count() > 0);
-      if (found || connector.knowsDeadLetterTopics(!untracked.contains(connector.name()))) {
-        deadLetterTopics.put(connector.name(), topics);
-      }
-    } catch (BrokerException e) {
-      if (e.isRetriable()) {
-        throw e;
-      }
-      errors.add(kafka.explain(e));
-    }
+    Map<ConnectorState, Set<String>> topicsOf = new HashMap<>();
+    used.forEach(
+        (connector, topics) -> {
+          if (connector.namedDeadLetterTopics(existing).stream().noneMatch(offsets::isHidden)) {
+            topicsOf.put(connector, connector.deadLetterTopics(existing, topics));
+          }
+        });
+    Set<String> topics = new TreeSet<>();
+    topicsOf.values().forEach(topics::addAll);
+    backlogs.putAll(DeadLetterBacklog.of(kafka, topics, e -> errors.add(kafka.explain(e))));
+    topicsOf.forEach(
+        (connector, own) -> {
+          if (backlogs.keySet().containsAll(own)
+              && (own.stream().map(backlogs::get).anyMatch(backlog -> backlog.count() > 0)
+                  || connector.knowsDeadLetterTopics(!untracked.contains(connector.name())))) {
+            deadLetterTopics.put(connector.name(), own);
+          }
+        });
   }
 
   /** Returns the plugins that report stalls, as our brokers' sinks do since 1.1.0. */
@@ -371,24 +375,32 @@ public final class BridgeStatus {
   }
 
   /**
-   * Returns the topics that a source with dynamic topics has used; empty if the worker does not
-   * track them.
+   * Returns the topics that each source with dynamic topics has used, if the worker tracks them.
    */
-  private Set<String> usedTopics(Worker worker, ConnectorState connector)
-      throws InterruptedException {
-    if (!connector.hasDynamicTopics()) {
-      return Set.of();
+  private Map<String, Set<String>> usedTopics(Worker worker) throws BrokerException {
+    List<String> names =
+        connectors.stream()
+            .filter(connector -> connector.isSource() && connector.hasDynamicTopics())
+            .map(ConnectorState::name)
+            .toList();
+    Map<String, Set<String>> used = new HashMap<>();
+    if (!names.isEmpty()) {
+      ParallelCalls.ask(names, PARALLEL_REQUESTS, "topics", name -> usedTopics(worker, name))
+          .forEach(used::putAll);
     }
+    names.stream().filter(name -> !used.containsKey(name)).forEach(untracked::add);
+    return used;
+  }
+
+  private static Map<String, Set<String>> usedTopics(Worker worker, String name)
+      throws BrokerException {
     try {
-      JsonNode body = worker.get(Worker.connector(connector.name()) + "/topics");
-      return body.path(connector.name())
-          .path(Keys.TOPICS)
-          .valueStream()
-          .map(JsonNode::asText)
-          .collect(Collectors.toSet());
+      JsonNode topics = worker.get(Worker.connector(name) + "/topics").path(name).path(Keys.TOPICS);
+      return Map.of(name, topics.valueStream().map(JsonNode::asText).collect(Collectors.toSet()));
     } catch (CommandFailure e) {
-      untracked.add(connector.name());
-      return Set.of();
+      return Map.of();
+    } catch (InterruptedException e) {
+      throw BrokerException.interrupted("listing the topics of " + name, e);
     }
   }
 

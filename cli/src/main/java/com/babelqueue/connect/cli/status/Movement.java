@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.status;
 
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.StallReport;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
@@ -7,10 +8,13 @@ import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Times;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import com.babelqueue.connect.cli.kafka.OffsetSnapshot.Subscription;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -43,13 +47,19 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
     return hidden(topics).orElse(source.isOurs() ? Flow.IDLE : foreign());
   }
 
-  /** Removes aborted records from the lag of a sink whose offsets have not moved. */
-  void discountAborted(KafkaSession kafka, ConnectorState sink, Set<String> topics)
-      throws InterruptedException {
-    String group = sink.group();
-    if (after.read(group, topics) == before.read(group, topics) && mayReadCommitted(sink)) {
-      after.discountAborted(kafka, group, topics);
-    }
+  /** Removes aborted records from the lag of the sinks whose offsets have not moved. */
+  void discountAborted(KafkaSession kafka, Map<ConnectorState, Set<String>> topicsOf)
+      throws BrokerException, InterruptedException {
+    List<Subscription> unmoved = new ArrayList<>();
+    topicsOf.forEach(
+        (sink, topics) -> {
+          if (sink.hasLag()
+              && mayReadCommitted(sink)
+              && after.read(sink.group(), topics) == before.read(sink.group(), topics)) {
+            unmoved.add(new Subscription(sink.group(), topics));
+          }
+        });
+    after.discountAborted(kafka, unmoved);
   }
 
   /** Returns a sink's lag, including what open transactions hold back; null if it is unknown. */

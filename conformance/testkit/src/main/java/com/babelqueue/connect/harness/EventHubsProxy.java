@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -57,6 +58,7 @@ public final class EventHubsProxy implements AutoCloseable {
   private final ProxySockets sockets = new ProxySockets();
   private final ServerSocket listener;
   private final int kafkaPort;
+  private final AtomicInteger requests = new AtomicInteger();
 
   private EventHubsProxy(KafkaServer kafka) throws IOException {
     kafkaPort = URI.create("//" + kafka.bootstrapServers()).getPort();
@@ -77,6 +79,11 @@ public final class EventHubsProxy implements AutoCloseable {
   /** Returns host and port for clients, which stay behind the proxy from there on. */
   public String bootstrapServers() {
     return "127.0.0.1:" + listener.getLocalPort();
+  }
+
+  /** Returns how many requests all clients have sent. */
+  public int requests() {
+    return requests.get();
   }
 
   private void accept() {
@@ -115,7 +122,8 @@ public final class EventHubsProxy implements AutoCloseable {
     }
   }
 
-  private static ByteBuffer request(ByteBuffer frame, Map<Integer, RequestHeader> open) {
+  private ByteBuffer request(ByteBuffer frame, Map<Integer, RequestHeader> open) {
+    requests.incrementAndGet();
     RequestHeader header = RequestHeader.parse(frame.duplicate());
     open.put(header.correlationId(), header);
     return frame;

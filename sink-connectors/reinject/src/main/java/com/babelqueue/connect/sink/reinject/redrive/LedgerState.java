@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * unless another lock was granted since that offset. A writer requests a lock only when the
  * previous lock was released or has expired.
  */
-final class LedgerState {
+public final class LedgerState {
   /** How long the lock of a crashed redrive blocks other redrives. */
   static final Duration LEASE = Duration.ofSeconds(15);
 
@@ -47,7 +47,7 @@ final class LedgerState {
   /** A record of the ledger topic, which is compacted by key. */
   record Entry(String key, String value) {}
 
-  LedgerState(TopicRange range, Clock clock) {
+  public LedgerState(TopicRange range, Clock clock) {
     this.range = range;
     this.clock = clock;
   }
@@ -106,7 +106,7 @@ final class LedgerState {
    * @throws BrokerException for an entry of an unknown version, since ignoring it could duplicate
    *     records
    */
-  void apply(long offset, long timestamp, byte @Nullable [] value) throws BrokerException {
+  public void apply(long offset, long timestamp, byte @Nullable [] value) throws BrokerException {
     JsonNode entry = parse(value);
     if (!entry.path("topic_id").asText().equals(range.id())) {
       return;
@@ -154,7 +154,7 @@ final class LedgerState {
     }
   }
 
-  boolean contains(int partition, long offset) {
+  public boolean contains(int partition, long offset) {
     BitSet bits = redriven.get(partition);
     long index = offset - range.start(partition);
     return bits != null && index >= 0 && index < Integer.MAX_VALUE && bits.get((int) index);

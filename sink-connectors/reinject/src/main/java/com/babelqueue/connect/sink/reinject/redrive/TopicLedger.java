@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin.Response;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -118,7 +121,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
     TopicLedger ledger = new TopicLedger(kafka, writer, range, clock);
     boolean loaded = false;
     try {
-      Optional<TopicRange> entries = find(kafka, range.topic());
+      Optional<TopicRange> entries =
+          Objects.requireNonNull(find(kafka, List.of(range.topic())).get(range.topic())).get();
       if (entries.isPresent()) {
         ledger.log = new TopicPartition(entries.get().topic(), 0);
         ledger.readUpTo(entries.get().end(0));
@@ -132,19 +136,29 @@ public final class TopicLedger implements Ledger, AutoCloseable {
     }
   }
 
-  private static Optional<TopicRange> find(KafkaAdmin kafka, String deadLetterTopic)
+  /** Looks up the ledger topic of each dead-letter topic. A response throws if access is denied. */
+  public static Map<String, Response<Optional<TopicRange>>> find(
+      KafkaAdmin kafka, List<String> deadLetterTopics)
       throws BrokerException, InterruptedException {
-    Optional<TopicRange> usual = TopicRange.of(kafka, topicOf(deadLetterTopic));
-    try {
-      return usual.isPresent() ? usual : TopicRange.of(kafka, fallbackTopicOf(deadLetterTopic));
-    } catch (BrokerException e) {
-      if (!isForbidden(e)) {
-        throw e;
+    var usual = TopicRange.of(kafka, deadLetterTopics.stream().map(TopicLedger::topicOf).toList());
+    Map<String, Response<Optional<TopicRange>>> ledgers = new HashMap<>();
+    List<String> missing = new ArrayList<>();
+    for (String topic : deadLetterTopics) {
+      var ledger = Objects.requireNonNull(usual.get(topicOf(topic)));
+      ledgers.put(topic, ledger);
+      Response<Boolean> isMissing = () -> ledger.get().isEmpty();
+      if (isMissing.orElse(false)) {
+        missing.add(topic);
       }
-      // Ignore the denial: on a cluster that allows the usual ledger name, nobody grants access to
-      // the fallback topic.
-      return Optional.empty();
     }
+    var others = TopicRange.of(kafka, missing.stream().map(TopicLedger::fallbackTopicOf).toList());
+    for (String topic : missing) {
+      var ledger = Objects.requireNonNull(others.get(fallbackTopicOf(topic)));
+      // Ignore a denial: on a cluster that allows the usual ledger name, nobody grants access to
+      // the fallback topic.
+      ledgers.put(topic, () -> ledger.orElse(Optional.empty()));
+    }
+    return ledgers;
   }
 
   /** Whether a failure says that ACLs or a topic policy deny this user the ledger topic. */
@@ -210,7 +224,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
    */
   public boolean takeOver(String group, boolean store)
       throws BrokerException, InterruptedException {
-    Map<Integer, Long> offsets = offsetsWithoutLedger(group);
+    Map<Integer, Long> offsets = offsetsWithoutLedger(kafka.committed(group));
     for (Map.Entry<Integer, Long> offset : offsets.entrySet()) {
       int partition = offset.getKey();
       long last = offset.getValue() - 1;
@@ -223,22 +237,19 @@ public final class TopicLedger implements Ledger, AutoCloseable {
     return !offsets.isEmpty();
   }
 
-  /** The offsets of a group that {@link #takeOver} would add, by partition. */
-  public Map<Integer, Long> offsetsWithoutLedger(String group)
-      throws BrokerException, InterruptedException {
+  /** Returns those of a group's offsets that {@link #takeOver} would add, by partition. */
+  public Map<Integer, Long> offsetsWithoutLedger(Map<TopicPartition, OffsetAndMetadata> ofGroup) {
     Map<Integer, Long> offsets = new HashMap<>();
-    kafka
-        .committed(group)
-        .forEach(
-            (partition, committed) -> {
-              // A connector without a ledger commits its version as metadata; a manually set offset
-              // has none.
-              if (partition.topic().equals(range.topic())
-                  && committed.metadata().matches("\\d+\\.\\d+\\.\\d+\\S*")
-                  && !containsAllBefore(partition.partition(), committed.offset())) {
-                offsets.put(partition.partition(), committed.offset());
-              }
-            });
+    ofGroup.forEach(
+        (partition, committed) -> {
+          // A connector without a ledger commits its version as metadata; a manually set offset
+          // has none.
+          if (partition.topic().equals(range.topic())
+              && committed.metadata().matches("\\d+\\.\\d+\\.\\d+\\S*")
+              && !containsAllBefore(partition.partition(), committed.offset())) {
+            offsets.put(partition.partition(), committed.offset());
+          }
+        });
     return offsets;
   }
 
