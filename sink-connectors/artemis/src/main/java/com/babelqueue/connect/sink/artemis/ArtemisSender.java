@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * reconnection is not used, since it would resend its current message ahead of all unconfirmed
  * ones. A lost connection is an outage, and the engine reconnects.
  *
- * <p>All JMS calls except the final {@code close} run on the task thread; see {@link Sender}.
+ * <p>All JMS calls run on the task thread, except the final {@code close} and parallel attaches,
+ * which that thread awaits; see {@link Sender}.
  */
 final class ArtemisSender implements Sender {
   private static final EscapingLogger LOG = EscapingLogger.of(ArtemisSender.class);

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures.Undelivered;
 import com.babelqueue.connect.broker.artemis.RoutingType;
+import com.babelqueue.connect.broker.artemis.internal.SharedCompletions;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.Send;
@@ -24,8 +25,8 @@ import org.apache.qpid.jms.JmsConnection;
  * matches confirmations to sends across a session, by a number that is unique only within a
  * producer.
  *
- * <p>Owned by the task thread. Confirmations arrive on the session's thread, which makes no JMS
- * call.
+ * <p>Owned by the task thread. Confirmations arrive on the connection's completion thread, which
+ * makes no JMS call.
  */
 final class DestinationProducer {
   static final String NO_CREDIT = "the broker grants no credit: address or disk is full";
@@ -42,7 +43,7 @@ final class DestinationProducer {
   private Routes.Found found;
 
   /**
-   * The number of unconfirmed sends. The task thread increments it, and the session's thread
+   * The number of unconfirmed sends. The task thread increments it, and the completion thread
    * decrements it.
    */
   private final AtomicInteger pending = new AtomicInteger();
@@ -85,6 +86,7 @@ final class DestinationProducer {
    */
   static DestinationProducer open(
       JmsConnection connection,
+      SharedCompletions completions,
       String name,
       Routes.Found found,
       ArtemisSinkConfig config,
@@ -92,6 +94,7 @@ final class DestinationProducer {
       Losses losses)
       throws JMSException {
     Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+    completions.serve(session);
     boolean opened = false;
     try {
       Route route = found.route();
@@ -205,7 +208,7 @@ final class DestinationProducer {
     }
   }
 
-  /** Reports one send's outcome on the session's thread. */
+  /** Reports one send's outcome on the completion thread. */
   private final class Completion implements CompletionListener {
     private final Send send;
 

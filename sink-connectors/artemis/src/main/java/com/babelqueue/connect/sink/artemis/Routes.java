@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink.artemis;
 
+import com.babelqueue.connect.broker.BoundedMap;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.DestinationName;
@@ -39,7 +40,7 @@ final class Routes {
   private final Consumer<Finding> findings;
 
   /** The cached routes by unresolved destination name, oldest first. */
-  private final Map<String, Found> known = new LinkedHashMap<>();
+  private final Map<String, Found> known = BoundedMap.byInsertion(MAX_CACHED);
 
   private boolean lookupsEnabled;
 
@@ -84,11 +85,34 @@ final class Routes {
     if (!route.name().equals(written) && config.isReserved(route.name())) {
       throw BrokerException.unusable(SETTING, route.name() + " is reserved by the broker", null);
     }
-    if (known.size() == MAX_CACHED) {
-      known.remove(known.keySet().iterator().next());
-    }
+
     Found found = new Found(route, now);
     known.put(written, found);
+    return found;
+  }
+
+  /** Returns the routes to several names, without those that {@link #find} refuses. */
+  Map<String, Found> findAll(List<String> names, long now) throws JMSException {
+    List<DestinationName> unknown =
+        names.stream()
+            .filter(name -> !known.containsKey(name))
+            .map(name -> new DestinationName(null, name))
+            .toList();
+    try {
+      if (lookupsEnabled && !unknown.isEmpty()) {
+        lookup().preloadWithAddresses(unknown);
+      }
+    } catch (JMSException e) {
+      disableLookups(e);
+    }
+    Map<String, Found> found = new LinkedHashMap<>();
+    for (String name : names) {
+      try {
+        found.put(name, find(name, now));
+      } catch (BrokerException e) {
+        LOG.debug("Queue {} cannot be used", name, e);
+      }
+    }
     return found;
   }
 

@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.artemis;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
@@ -10,7 +11,9 @@ import com.babelqueue.connect.broker.artemis.ArtemisFailures.Undelivered;
 import com.babelqueue.connect.broker.artemis.ArtemisProjection;
 import com.babelqueue.connect.broker.artemis.ArtemisProjection.Fields;
 import com.babelqueue.connect.broker.artemis.ArtemisProperties;
+import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.broker.artemis.OutboundHeaders;
+import com.babelqueue.connect.broker.artemis.internal.SharedCompletions;
 import com.babelqueue.connect.broker.artemis.internal.WriteBatch;
 import com.babelqueue.connect.broker.kafka.PartitionIds;
 import com.babelqueue.connect.broker.message.MessageFormat;
@@ -18,6 +21,7 @@ import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.TaskSettings;
+import com.babelqueue.connect.sink.OpenDestinations;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.RecordOrigin;
 import com.babelqueue.connect.sink.Send;
@@ -29,10 +33,10 @@ import jakarta.jms.Message;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.policy.JmsDefaultPrefetchPolicy;
@@ -43,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class SendingConnection {
-  /** The limit of open producers. It is exceeded only while producers await confirmations. */
-  private static final int MAX_PRODUCERS = 50;
+  /** The most producers that are attached at once. */
+  private static final int PARALLEL_ATTACHES = 32;
 
   /** The maximum delay. AMQP gives delivery times as a signed 64-bit number of ms. */
   private static final Duration MAX_DELAY = Duration.ofDays(100 * 365L);
@@ -61,12 +65,13 @@ final class SendingConnection {
   private final Losses losses;
   private final JmsConnection connection;
   private final Routes routes;
+  private final SharedCompletions completions;
 
   /** The partition ids for duplicate detection, or null with at-least-once delivery. */
   private final @Nullable PartitionIds partitions;
 
-  /** The producers by destination, least recently used first. */
-  private final Map<String, DestinationProducer> producers = new LinkedHashMap<>(16, 0.75f, true);
+  /** The producers by destination. {@link #attachAhead} adds to them from several threads. */
+  private final Map<String, DestinationProducer> producers = new ConcurrentHashMap<>();
 
   private SendingConnection(
       ArtemisSinkConfig config,
@@ -78,6 +83,7 @@ final class SendingConnection {
       @Nullable PartitionIds partitions) {
     this.routes = new Routes(config, connection, findings);
     this.partitions = partitions;
+    this.completions = new SharedCompletions("artemis-completions-" + TaskSettings.name(config));
     this.config = config;
     this.failures = failures;
     this.projection = new ArtemisProjection(headers);
@@ -174,12 +180,59 @@ final class SendingConnection {
   void send(List<Send> sends, long now) throws BrokerException, InterruptedException {
     WriteBatch batch = WriteBatch.open();
     try {
-      sendEach(sends, now);
+      List<Send> sendable =
+          sends.stream().filter(send -> isSendable(config, isClassic(), send)).toList();
+      attachAhead(sendable, now);
+      sendEach(sendable, now);
     } finally {
       // Flush before ending the lookups: the write batch also holds the acknowledgements of
       // management replies.
       batch.close();
       routes.endLookups();
+    }
+  }
+
+  /**
+   * Attaches the missing producers in parallel, since each takes several round trips. A destination
+   * that the broker refuses is left to {@link #producer}, which reports the refusal.
+   */
+  private void attachAhead(List<Send> sends, long now)
+      throws BrokerException, InterruptedException {
+    List<String> names =
+        sends.stream()
+            .map(send -> send.message().destination())
+            .filter(name -> !producers.containsKey(name))
+            .distinct()
+            .limit(Math.max(0, OpenDestinations.LIMIT - producers.size()))
+            .toList();
+    if (names.size() < 2) {
+      return;
+    }
+    Map<String, Routes.Found> found;
+    try {
+      found = routes.findAll(names, now);
+    } catch (JMSException e) {
+      throwIfInterrupted(e);
+      throw failures.inUse("cannot look up queues", e);
+    }
+    if (!found.isEmpty()) {
+      ParallelCalls.ask(
+          List.copyOf(found.entrySet()),
+          PARALLEL_ATTACHES,
+          "artemis-attach",
+          route -> tryAttach(route.getKey(), route.getValue()));
+    }
+  }
+
+  private boolean tryAttach(String name, Routes.Found found) throws BrokerException {
+    try {
+      attach(name, found);
+      return true;
+    } catch (JMSException e) {
+      if (ManagementClient.isRefusal(e)) {
+        return false;
+      }
+      throw failures.queue(name, ArtemisSinkConfig.QUEUE.key(), e);
     }
   }
 
@@ -197,7 +250,7 @@ final class SendingConnection {
         send.retry(DestinationProducer.NO_CREDIT);
       } else if (refusals.containsKey(message.destination())) {
         send.refused("refused", refusals.get(message.destination()));
-      } else if (isSendable(config, isClassic(), send)) {
+      } else {
         DestinationProducer producer = producer(send, refusals, now);
         if (producer != null && !transmit(producer, send)) {
           withoutCredit.add(message.destination());
@@ -299,31 +352,16 @@ final class SendingConnection {
       producers.remove(name);
       known.close();
     }
-    closeIdleProducers();
+    OpenDestinations.evict(producers, OpenDestinations.LIMIT - 1, DestinationProducer::isIdle)
+        .forEach(DestinationProducer::close);
     return attach(name, found);
   }
 
   private DestinationProducer attach(String name, Routes.Found found) throws JMSException {
     DestinationProducer producer =
-        DestinationProducer.open(connection, name, found, config, failures, losses);
+        DestinationProducer.open(connection, completions, name, found, config, failures, losses);
     producers.put(name, producer);
     return producer;
-  }
-
-  private void closeIdleProducers() {
-    int tooMany = producers.size() - MAX_PRODUCERS + 1;
-    if (tooMany <= 0) {
-      return;
-    }
-    List<String> idle =
-        producers.entrySet().stream()
-            .filter(entry -> entry.getValue().isIdle())
-            .map(Map.Entry::getKey)
-            .limit(tooMany)
-            .toList();
-    for (String name : idle) {
-      producers.remove(name).close();
-    }
   }
 
   /** Sends a message, and returns whether there was credit. */
@@ -409,6 +447,7 @@ final class SendingConnection {
       connection.setCloseTimeout(MIN_TIMEOUT_MS);
     }
     ArtemisConnections.close(connection);
+    completions.end();
     if (partitions != null) {
       partitions.close();
     }

@@ -17,6 +17,7 @@ import jakarta.jms.MessageConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Queues, topics and full addresses of a real broker. */
@@ -125,20 +126,26 @@ class ArtemisDestinationTest extends SenderFixture {
   }
 
   @Test
-  void moreDestinationsThanProducersAreServed() throws Exception {
+  void keepsAProducerForEachOfManyQueuesWithoutAThreadForEach() throws Exception {
+    List<String> queues = IntStream.range(0, 120).mapToObj(i -> queue + "-" + i).toList();
+    for (String name : queues) {
+      broker.createQueue(name);
+    }
     open(Map.of("artemis.queue", "${meta.queue}"));
-    for (int i = 0; i < 120; i++) {
-      broker.createQueue(queue + "-" + i);
+
+    deliver(toEach(queues).toArray(SendProbe[]::new));
+    for (SendProbe alone : toEach(queues)) {
+      deliver(alone);
     }
 
-    for (int round = 0; round < 2; round++) {
-      for (int i = 0; i < 120; i++) {
-        deliver(SendProbe.of(queue + "-" + i, Envelopes.of(round).getBytes(UTF_8), List.of()));
-      }
-    }
-
-    for (int i = 0; i < 120; i++) {
-      assertThat(broker.unsettled(queue + "-" + i)).isEqualTo(2);
+    assertThat(broker.producers())
+        .filteredOn(queues::contains)
+        .containsExactlyInAnyOrderElementsOf(queues);
+    assertThat(Thread.getAllStackTraces().keySet())
+        .filteredOn(thread -> thread.getName().contains("completion"))
+        .hasSizeLessThan(5);
+    for (String name : queues) {
+      assertThat(broker.unsettled(name)).isEqualTo(2);
     }
   }
 

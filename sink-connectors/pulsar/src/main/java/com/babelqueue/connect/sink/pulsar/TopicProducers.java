@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink.pulsar;
 
+import com.babelqueue.connect.sink.OpenDestinations;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Iterator;
@@ -10,11 +11,9 @@ import java.util.function.Predicate;
 
 /**
  * A session's cache of producers, one for each {@link ProducerKey}. It closes long-idle producers,
- * and the least recently used producers beyond a limit. Owned by the task thread.
+ * and those beyond the limit of {@link OpenDestinations}. Owned by the task thread.
  */
 final class TopicProducers {
-  /** The limit of open producers. It is exceeded only while producers have messages in flight. */
-  static final int MAX_IDLE = 100;
 
   static final Duration IDLE_LIMIT = Duration.ofMinutes(5);
 
@@ -53,14 +52,17 @@ final class TopicProducers {
     Iterator<TopicProducer> eldest = producers.values().iterator();
     while (eldest.hasNext()) {
       TopicProducer producer = eldest.next();
-      boolean tooMany = producers.size() > MAX_IDLE;
-      if (!tooMany && producer.lastUsed() > longAgo) {
-        return;
+      if (producer.lastUsed() > longAgo) {
+        break;
       }
       if (producer.isIdle()) {
         eldest.remove();
         CompletableFuture<Void> unused = producer.retire();
       }
+    }
+    for (TopicProducer surplus :
+        OpenDestinations.evict(producers, OpenDestinations.LIMIT, TopicProducer::isIdle)) {
+      CompletableFuture<Void> unused = surplus.retire();
     }
   }
 

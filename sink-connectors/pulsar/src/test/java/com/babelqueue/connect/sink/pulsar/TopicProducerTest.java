@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.pulsar.client.api.MessageId;
@@ -58,6 +59,7 @@ class TopicProducerTest {
 
   private final List<Long> sequenceIds = new ArrayList<>();
   private int published;
+  private int created;
 
   /** How the cluster responds to each message. */
   private Supplier<CompletableFuture<MessageId>> response =
@@ -84,6 +86,21 @@ class TopicProducerTest {
 
     assertThat(published).isEqualTo(2);
     assertThat(sequenceIds).isEmpty();
+  }
+
+  @Test
+  void keepsTheProducersOfAThousandTopics() throws Exception {
+    SendingSession session = session();
+
+    for (int round = 0; round < 2; round++) {
+      session.send(
+          IntStream.range(0, 1_000)
+              .<Send>mapToObj(i -> SendProbe.of(TOPIC + i, new byte[1], List.of()))
+              .toList());
+    }
+
+    assertThat(published).isEqualTo(2_000);
+    assertThat(created).isEqualTo(1_000);
   }
 
   static List<NativeHeader> malformedHeaders() {
@@ -303,6 +320,10 @@ class TopicProducerTest {
   }
 
   private TopicProducer begin(ProducerKey key, boolean batched) throws Exception {
+    return TopicProducer.begin(session(), key, batched, CompletableFuture.completedFuture(null));
+  }
+
+  private SendingSession session() throws Exception {
     PulsarSinkConfig config =
         new PulsarSinkConfig(
             Map.of(
@@ -327,8 +348,7 @@ class TopicProducerTest {
             Clock.systemUTC(),
             lost,
             0);
-    return TopicProducer.begin(
-        (SendingSession) session, key, batched, CompletableFuture.completedFuture(null));
+    return (SendingSession) session;
   }
 
   /** Returns the client, or one of the producers and builders that it hands out. */
@@ -339,7 +359,10 @@ class TopicProducerTest {
         (proxy, method, arguments) ->
             switch (method.getName()) {
               case "getPartitionsForTopic" -> CompletableFuture.completedFuture(List.of(TOPIC));
-              case "createAsync" -> creation;
+              case "createAsync" -> {
+                created++;
+                yield creation;
+              }
               case "flushAsync", "closeAsync" -> CompletableFuture.completedFuture(null);
               case "getLastSequenceId" -> STORED;
               case "sequenceId" -> {

@@ -362,6 +362,12 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
     return count(queue, "consumerCount");
   }
 
+  /** Returns the address of each open producer of all clients. */
+  public List<String> producers() throws JMSException {
+    return ArtemisManagement.parse(management.call("listProducersInfoAsJSON").asText())
+        .findValuesAsText("destination");
+  }
+
   private long count(String queue, String attribute) throws JMSException {
     return management.attribute("queue." + queue(queue), attribute).longValue();
   }
