@@ -73,12 +73,13 @@ final class SchemaReferences {
   }
 
   /**
-   * Resolves a subschema's {@code $ref}. Until {@link #leave}, another reference to the same target
-   * counts as recursive.
+   * Checks a subschema's keywords, and resolves its {@code $ref}. Until {@link #leave}, another
+   * reference to the same target counts as recursive.
    *
    * @return the target; null if the reference is absent or recursive
    */
   @Nullable JsonNode enter(JsonNode schema) {
+    KeywordTypes.check(schema);
     String reference = schema.path("$ref").textValue();
     if (reference == null) {
       return null;
