@@ -37,7 +37,7 @@ public final class AllowedNames {
   private static final String INTERNAL = "__";
 
   /** The allowed patterns, or null to allow every name outside the deny-list. */
-  private final @Nullable List<WildcardPattern> allowed;
+  private final @Nullable WildcardList allowed;
 
   private final List<WildcardPattern> refused;
 
@@ -45,15 +45,13 @@ public final class AllowedNames {
   private final List<String> guarded;
 
   private AllowedNames(
-      @Nullable List<WildcardPattern> allowed,
-      List<WildcardPattern> refused,
-      List<String> guarded) {
+      @Nullable WildcardList allowed, List<WildcardPattern> refused, List<String> guarded) {
     this.allowed = allowed;
     this.refused = refused;
     this.guarded = guarded;
   }
 
-  private AllowedNames(@Nullable List<WildcardPattern> allowed, List<String> refused) {
+  private AllowedNames(@Nullable WildcardList allowed, List<String> refused) {
     this(
         allowed,
         refused.stream().map(name -> new WildcardPattern(folded(name))).toList(),
@@ -69,7 +67,7 @@ public final class AllowedNames {
    */
   public static AllowedNames of(List<String> allowed, List<String> refused) {
     return new AllowedNames(
-        allowed.stream().map(name -> new WildcardPattern(name.strip())).toList(), refused);
+        new WildcardList(allowed.stream().map(String::strip).toList()), refused);
   }
 
   /**
@@ -98,10 +96,10 @@ public final class AllowedNames {
         guarded.stream().filter(start -> folded.startsWith(folded(start))).findAny().orElse("");
     return allowed == null
         ? prefix.isEmpty()
-        : allowed.stream()
-            .anyMatch(
-                pattern ->
-                    pattern.toString().startsWith(prefix) && matchesWithinSegments(pattern, name));
+        : allowed.anyCandidate(
+            name,
+            pattern ->
+                pattern.toString().startsWith(prefix) && matchesWithinSegments(pattern, name));
   }
 
   /**
@@ -116,7 +114,7 @@ public final class AllowedNames {
     }
     return existing.stream()
         .filter(topic -> !allow(topic))
-        .filter(topic -> allowed.stream().anyMatch(name -> collides(name, topic)))
+        .filter(topic -> allowed.anyEntry(name -> collides(name, topic)))
         .sorted()
         .findFirst();
   }

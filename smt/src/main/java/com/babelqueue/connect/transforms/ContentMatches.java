@@ -4,7 +4,7 @@ import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.config.Setting;
-import com.babelqueue.connect.config.WildcardPattern;
+import com.babelqueue.connect.config.WildcardList;
 import com.babelqueue.connect.envelope.PlainNumbers;
 import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.envelope.RecordLocation;
@@ -91,7 +91,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
 
   private final Map<String, ContentVariable> variables = new LinkedHashMap<>();
   private NameTemplate content;
-  private List<WildcardPattern> patterns = List.of();
+  private WildcardList patterns = new WildcardList(List.of());
   private Set<String> numbers = Set.of();
   private boolean invert;
   private Outcome missing = Outcome.NO_MATCH;
@@ -122,7 +122,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
           variables.put(name, new ContentVariable(name));
           return name;
         });
-    patterns = VALUES.of(config).stream().map(WildcardPattern::new).toList();
+    patterns = new WildcardList(VALUES.of(config));
     numbers =
         VALUES.of(config).stream().map(ContentMatches::normalized).collect(Collectors.toSet());
     invert = INVERT.of(config);
@@ -166,8 +166,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
       return decide(
           record, missing, MISSING, "has no value for " + String.join(" or ", variables.keySet()));
     }
-    return (numeric && numbers.contains(text))
-        || patterns.stream().anyMatch(pattern -> pattern.matches(text));
+    return (numeric && numbers.contains(text)) || patterns.matches(text);
   }
 
   /**

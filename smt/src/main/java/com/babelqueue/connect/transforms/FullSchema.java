@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -202,8 +203,11 @@ final class FullSchema {
       name += "_";
     }
     SchemaBuilder record = SchemaBuilder.struct().name(name);
+    Set<String> required = requiredByAll(objects);
     memberSchemas(objects)
-        .forEach((member, schemas) -> addField(record, member, schemas, objects, place));
+        .forEach(
+            (member, schemas) ->
+                addField(record, member, required.contains(member), schemas, objects, place));
     if (objects.size() > 1) {
       describeAlternatives(record, objects);
     }
@@ -340,6 +344,7 @@ final class FullSchema {
   private void addField(
       SchemaBuilder record,
       String member,
+      boolean required,
       List<JsonNode> schemas,
       List<ObjectNode> objects,
       Place in) {
@@ -350,7 +355,6 @@ final class FullSchema {
       record.parameter(JsonHints.NAME + field, member);
       renamed.put(place.path(), field);
     }
-    boolean required = objects.stream().allMatch(object -> requires(object, member));
     boolean everywhere = objects.stream().allMatch(object -> object.path("properties").has(member));
     List<ObjectNode> all = choices.of(SchemaChoices.combined("anyOf", schemas));
     boolean nullable = allowsNull(all);
@@ -382,8 +386,13 @@ final class FullSchema {
     record.field(field, type.build());
   }
 
-  private static boolean requires(ObjectNode object, String member) {
-    return object.path("required").valueStream().anyMatch(name -> name.asText().equals(member));
+  private static Set<String> requiredByAll(List<ObjectNode> objects) {
+    Set<String> required = new HashSet<>(propertyNames(objects));
+    for (ObjectNode object : objects) {
+      required.retainAll(
+          object.path("required").valueStream().map(JsonNode::asText).collect(Collectors.toSet()));
+    }
+    return required;
   }
 
   /** Returns the default that all non-null alternatives share, or null if there is none. */

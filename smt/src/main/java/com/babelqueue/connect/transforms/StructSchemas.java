@@ -2,8 +2,10 @@ package com.babelqueue.connect.transforms;
 
 import com.babelqueue.connect.envelope.PayloadReader;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +57,8 @@ final class StructSchemas {
 
   private Schema struct(Map<String, Object> json, String name, boolean required) {
     SchemaBuilder builder = SchemaBuilder.struct().name(name);
-    Collection<?> requiredNames =
-        json.get("required") instanceof Collection<?> names ? names : List.of();
+    Set<?> requiredNames =
+        json.get("required") instanceof Collection<?> names ? new HashSet<>(names) : Set.of();
     if (json.get("properties") instanceof Map<?, ?> properties) {
       properties.forEach(
           (key, value) -> {

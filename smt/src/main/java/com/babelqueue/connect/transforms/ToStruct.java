@@ -8,6 +8,7 @@ import com.babelqueue.connect.envelope.RecordBody;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -76,9 +77,9 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
       return header == null && text == null;
     }
 
-    @Nullable Object of(ConnectRecord<?> record) {
+    @Nullable Object of(ConnectRecord<?> record, Map<String, @Nullable Object> headers) {
       if (header != null) {
-        return HeaderText.last(record.headers(), header);
+        return headers.get(header);
       }
       return text == null ? RecordBody.of(record).bytes() : text;
     }
@@ -144,9 +145,12 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
   @Nullable R transform(R record) {
     Struct value = new Struct(schema);
     Struct key = new Struct(keySchema);
-    Part unfit = fill(value, parts, record);
+    // If a header is repeated, its last value wins (KFK-5).
+    Map<String, @Nullable Object> headers = new HashMap<>();
+    record.headers().forEach(header -> headers.put(header.key(), header.value()));
+    Part unfit = fill(value, parts, record, headers);
     if (unfit == null) {
-      unfit = fill(key, keyParts, record);
+      unfit = fill(key, keyParts, record, headers);
     }
     if (unfit != null) {
       return refused.refuse(
@@ -174,10 +178,14 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
    * Fills the Struct. Returns the first field whose value does not match its type, or null if all
    * match.
    */
-  private static @Nullable Part fill(Struct struct, List<Part> parts, ConnectRecord<?> record) {
+  private static @Nullable Part fill(
+      Struct struct,
+      List<Part> parts,
+      ConnectRecord<?> record,
+      Map<String, @Nullable Object> headers) {
     for (Part part : parts) {
       try {
-        Object value = part.of(record);
+        Object value = part.of(record, headers);
         struct.put(part.name(), value == null ? null : typed(value, part.type()));
       } catch (IllegalArgumentException
           | DateTimeException

@@ -2,7 +2,7 @@ package com.babelqueue.connect.transforms;
 
 import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.Setting;
-import com.babelqueue.connect.config.WildcardPattern;
+import com.babelqueue.connect.config.WildcardList;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.Envelope;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class UrnMatches<R extends ConnectRecord<R>> extends EnvelopePredic
 
   public static final ConfigDef CONFIG_DEF = Setting.define(new ConfigDef(), URNS);
 
-  private List<WildcardPattern> urns = List.of();
+  private WildcardList urns = new WildcardList(List.of());
 
   private static void checkUrns(String setting, @Nullable Object value) {
     List<String> patterns = NameList.ofParsed(value);
@@ -47,13 +47,13 @@ public final class UrnMatches<R extends ConnectRecord<R>> extends EnvelopePredic
 
   @Override
   void read(AbstractConfig config) {
-    urns = URNS.of(config).stream().map(WildcardPattern::new).toList();
+    urns = new WildcardList(URNS.of(config));
   }
 
   @Override
   boolean test(Envelope envelope) {
     String urn = envelope.urn();
-    return urn != null && urns.stream().anyMatch(pattern -> pattern.matches(urn));
+    return urn != null && urns.matches(urn);
   }
 
   @Override

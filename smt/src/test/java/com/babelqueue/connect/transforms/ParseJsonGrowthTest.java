@@ -9,12 +9,19 @@ import com.babelqueue.connect.envelope.JsonHints;
 import com.babelqueue.connect.envelope.PayloadReader;
 import com.babelqueue.connect.envelope.PayloadReader.InexactNumbers;
 import com.babelqueue.connect.envelope.PlainData;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.AbstractList;
 import java.util.AbstractMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigException;
@@ -41,6 +48,60 @@ class ParseJsonGrowthTest {
   @Test
   void hintsGrowLinearlyWithTheTypes() throws IOException {
     assertThat(hints(1_000).size()).isLessThan(11 * hints(100).size());
+  }
+
+  @Test
+  void aRequiredNameIsReadOnceForAllProperties() {
+    AtomicInteger reads = new AtomicInteger();
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.putArray("required")
+        .add(
+            new TextNode("m0") {
+              @Override
+              public String asText() {
+                reads.incrementAndGet();
+                return super.asText();
+              }
+            });
+    IntStream.range(0, 100)
+        .forEach(
+            i -> json.withObjectProperty("properties").putObject("m" + i).put("type", "string"));
+    PayloadReader reader = new PayloadReader(PayloadReader.InexactNumbers.FAIL, true);
+
+    Schema schema =
+        new FullSchema(new SchemaReferences(json, "a.json"), true, false, "Union", reader)
+            .root("Order");
+
+    assertThat(schema.fields()).filteredOn(field -> !field.schema().isOptional()).hasSize(1);
+    assertThat(reads).hasValueLessThan(10);
+  }
+
+  @Test
+  void theBasicTypesDoNotSearchTheRequiredNamesForEachProperty() {
+    AtomicInteger reads = new AtomicInteger();
+    List<String> required =
+        new AbstractList<>() {
+          @Override
+          public String get(int index) {
+            reads.incrementAndGet();
+            return "m" + index;
+          }
+
+          @Override
+          public int size() {
+            return 100;
+          }
+        };
+    Map<String, Object> properties = new HashMap<>();
+    required.forEach(name -> properties.put(name, Map.of("type", "string")));
+
+    assertThat(
+            new StructSchemas(false)
+                .of(
+                    "Order",
+                    Map.of("type", "object", "properties", properties, "required", required)))
+        .isNotNull();
+    assertThat(reads).hasValueLessThan(500);
   }
 
   @Test

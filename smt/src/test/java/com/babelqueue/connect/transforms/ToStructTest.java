@@ -1,11 +1,18 @@
 package com.babelqueue.connect.transforms;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Iterator;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.header.ConnectHeaders;
+import org.apache.kafka.connect.header.Header;
+import org.apache.kafka.connect.header.Headers;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +34,36 @@ class ToStructTest {
           .containsExactly("héllo", 1500L, 3, null);
       record.headers().addString("n", "many");
       assertThat(transform.apply(record).topic()).isEqualTo("orders.dlq");
+    }
+  }
+
+  @Test
+  void readsTheHeadersOnceForAllFields() {
+    AtomicInteger passes = new AtomicInteger();
+    Headers headers =
+        new ConnectHeaders() {
+          @Override
+          public Iterator<Header> iterator() {
+            passes.incrementAndGet();
+            return super.iterator();
+          }
+
+          @Override
+          public Header lastWithName(String key) {
+            passes.incrementAndGet();
+            return super.lastWithName(key);
+          }
+        };
+    headers.addString("h7", "first").addString("h7", "last");
+    String fields =
+        IntStream.range(0, 100).mapToObj(",f%d:string=header.h%<d"::formatted).collect(joining());
+    try (ToStruct<SourceRecord> transform = new ToStruct<>()) {
+      transform.configure(Map.of("fields", "Body:string=body" + fields));
+      SourceRecord record =
+          new SourceRecord(null, null, "orders", null, null, null, null, "body", null, headers);
+
+      assertThat(((Struct) transform.apply(record).value()).get("f7")).isEqualTo("last");
+      assertThat(passes).hasValueLessThan(10);
     }
   }
 
