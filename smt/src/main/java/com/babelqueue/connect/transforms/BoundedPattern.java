@@ -14,7 +14,7 @@ final class BoundedPattern implements RegularExpression {
   /** What Java's matcher may read before the automaton takes over. */
   private static final long FIRST_READS = 1_000;
 
-  private static final long FIRST_READS_PER_CHARACTER = 100;
+  private static final long FIRST_READS_PER_CHARACTER = 20;
 
   /** What Java's matcher may read if the pattern has no automaton. */
   private static final long MAX_READS = 1_000_000;
@@ -26,15 +26,21 @@ final class BoundedPattern implements RegularExpression {
 
   private final Pattern pattern;
   private final ValidationBudget budget;
+  private final long firstReadsPerCharacter;
   private boolean automatonRequested;
   private @Nullable PatternAutomaton automaton;
 
-  /** The length of the shortest text that overflowed the stack, which is slow to repeat. */
+  /** Just under the shortest text that overflowed the stack, which is slow to repeat. */
   private int overflowLength = Integer.MAX_VALUE;
 
   BoundedPattern(String regex, ValidationBudget budget) {
     this.pattern = Pattern.compile(regex);
     this.budget = budget;
+    // The automaton is slow for a long pattern or a counted repetition, so Java gets longer.
+    this.firstReadsPerCharacter =
+        regex.contains("{")
+            ? MAX_READS_PER_CHARACTER
+            : Math.min(MAX_READS_PER_CHARACTER, FIRST_READS_PER_CHARACTER + 2L * regex.length());
   }
 
   /**
@@ -44,15 +50,16 @@ final class BoundedPattern implements RegularExpression {
    */
   @Override
   public boolean matches(String text) {
+    budget.step();
     long length = text.length();
     if (length < overflowLength) {
       try {
         return backtrack(
-            text, FIRST_READS + FIRST_READS_PER_CHARACTER * (length + pattern.pattern().length()));
+            text, FIRST_READS + firstReadsPerCharacter * (length + pattern.pattern().length()));
       } catch (TooManyReads e) {
         // The text is matched again below.
       } catch (StackOverflowError e) {
-        overflowLength = Math.max(text.length(), MIN_OVERFLOW_LENGTH);
+        overflowLength = Math.max(text.length() / 10 * 9, MIN_OVERFLOW_LENGTH);
       }
     }
     if (!automatonRequested) {

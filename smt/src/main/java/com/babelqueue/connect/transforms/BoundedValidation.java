@@ -6,7 +6,6 @@ import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class BoundedValidation extends ExecutionContext {
   private static final int MAX_CACHED_VERDICTS = 1_000_000;
+
+  /** How many character reads take about as long as storing a verdict in a large cache. */
+  private static final int READS_PER_CACHED_VERDICT = 50;
 
   private final ValidationBudget budget;
   private @Nullable IdentityHashMap<Schema, IdentityHashMap<JsonNode, Boolean>> verdicts;
@@ -38,21 +40,19 @@ final class BoundedValidation extends ExecutionContext {
     super.evaluationPathAddLast(token);
   }
 
+  /** Counts a step for an alternative, or for an item that has its own schema. */
+  @Override
+  public void evaluationPathAddLast(int token) {
+    budget.step();
+    super.evaluationPathAddLast(token);
+  }
+
   @Override
   public void addError(Error error) {
     budget.step();
     if (isFailFast() || getErrors().isEmpty()) {
       super.addError(error);
     }
-  }
-
-  /** Keeps only the first error, since {@code anyOf} passes on those of all its alternatives. */
-  @Override
-  public void setErrors(List<Error> errors) {
-    if (errors.size() > 1) {
-      errors.subList(1, errors.size()).clear();
-    }
-    super.setErrors(errors);
   }
 
   /** Returns whether the value is valid for the schema, or null if that is not cached. */
@@ -62,6 +62,7 @@ final class BoundedValidation extends ExecutionContext {
   }
 
   void cache(Schema schema, JsonNode value, boolean valid) {
+    budget.read(READS_PER_CACHED_VERDICT);
     if (verdicts == null || ++cachedVerdicts == MAX_CACHED_VERDICTS) {
       verdicts = new IdentityHashMap<>();
       cachedVerdicts = 0;

@@ -10,13 +10,16 @@ import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.Dialects;
 import com.networknt.schema.keyword.EnumValidator;
 import com.networknt.schema.keyword.Keyword;
+import com.networknt.schema.keyword.KeywordType;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.keyword.RefValidator;
 import com.networknt.schema.keyword.UniqueItemsValidator;
 import com.networknt.schema.path.NodePath;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -25,22 +28,47 @@ import org.jspecify.annotations.Nullable;
  * verdicts are the library's. They must run in a {@link BoundedValidation}. Stateless.
  */
 final class LinearKeywords {
-  static final Dialect DRAFT_7 =
-      Dialect.builder(Dialects.getDraft7())
-          .keyword(new Replacement("$ref", CachedRef::new))
-          .keyword(new Replacement("uniqueItems", SortedUniqueItems::new))
-          .keyword(new Replacement("enum", ShallowEnum::new))
-          .build();
+  static final Dialect DRAFT_7 = draftSeven();
 
   private LinearKeywords() {}
+
+  private static Dialect draftSeven() {
+    Map<String, Factory> factories = new HashMap<>();
+    factories.put("$ref", CachedRef::new);
+    factories.put("uniqueItems", HashedUniqueItems::new);
+    factories.put("enum", ShallowEnum::new);
+    for (KeywordType keyword : List.of(KeywordType.ONE_OF, KeywordType.ANY_OF)) {
+      factories.put(
+          keyword.getValue(),
+          (at, json, parent, context) -> new Alternatives(keyword, at, json, parent, context));
+    }
+    WeightedKeyword.WEIGHTS.forEach(
+        (name, weight) -> {
+          Factory plain = factories.getOrDefault(name, KeywordType.fromValue(name)::newValidator);
+          factories.put(
+              name,
+              (at, json, parent, context) ->
+                  new WeightedKeyword(
+                      plain.create(at, json, parent, context), json.size(), weight));
+        });
+    Dialect.Builder dialect = Dialect.builder(Dialects.getDraft7());
+    factories.forEach((name, factory) -> dialect.keyword(new Replacement(name, factory)));
+    return dialect.build();
+  }
 
   /**
    * An item of an array. A hash set orders items whose hashes collide, since they are comparable.
    */
   private record Item(JsonNode json, ValidationBudget budget) implements Comparable<Item> {
+    /** How many character reads take about as long as hashing or comparing one value. */
+    private static final int READS_PER_VALUE = 15;
+
+    /** The levels that are hashed, so that a deep value is not read again at each level. */
+    private static final int HASHED_LEVELS = 3;
+
     @Override
     public int compareTo(Item other) {
-      budget.read(1);
+      budget.read(READS_PER_VALUE * (1L + json.size()));
       return JsonOrder.BY_TYPE_AND_VALUE.compare(json, other.json);
     }
 
@@ -49,18 +77,28 @@ final class LinearKeywords {
       return other instanceof Item item && compareTo(item) == 0;
     }
 
-    /** Reads one level only, so that a deep value is not hashed again at each level. */
     @Override
     public int hashCode() {
-      int hash = shallowHash(json);
-      for (JsonNode part : json) {
-        hash += shallowHash(part);
-      }
-      return hash;
+      return hash(json, HASHED_LEVELS);
     }
 
-    private static int shallowHash(JsonNode value) {
-      return value.isContainerNode() ? value.size() : value.hashCode();
+    private int hash(JsonNode value, int levels) {
+      budget.read(READS_PER_VALUE);
+      if (!value.isContainerNode()) {
+        return value.hashCode();
+      }
+      int hash = value.size();
+      if (levels > 0 && value.isArray()) {
+        for (JsonNode item : value) {
+          hash = 1_000_003 * hash + hash(item, levels - 1);
+        }
+      } else if (levels > 0) {
+        for (Map.Entry<String, JsonNode> member : value.properties()) {
+          int name = 1_000_003 * member.getKey().hashCode();
+          hash += (name * name | 1) * (name + hash(member.getValue(), levels - 1));
+        }
+      }
+      return hash;
     }
   }
 
@@ -124,9 +162,12 @@ final class LinearKeywords {
     }
   }
 
-  /** A {@code uniqueItems} that sorts, since the hashes of JSON values collide easily. */
-  private static final class SortedUniqueItems extends UniqueItemsValidator {
-    SortedUniqueItems(SchemaLocation at, JsonNode json, Schema parent, SchemaContext context) {
+  /** A {@code uniqueItems} with its own hashes, since those of JSON values collide easily. */
+  private static final class HashedUniqueItems extends UniqueItemsValidator {
+    /** How many character reads take about as long as storing an item in a large set. */
+    private static final int READS_PER_ITEM = 30;
+
+    HashedUniqueItems(SchemaLocation at, JsonNode json, Schema parent, SchemaContext context) {
       super(at, json, parent, context);
     }
 
@@ -138,6 +179,7 @@ final class LinearKeywords {
       ValidationBudget budget = ((BoundedValidation) context).budget();
       Set<Item> seen = new HashSet<>();
       for (JsonNode item : value) {
+        budget.read(READS_PER_ITEM);
         if (!seen.add(new Item(item, budget))) {
           context.addError(
               error().instanceLocation(at).evaluationPath(context.getEvaluationPath()).build());

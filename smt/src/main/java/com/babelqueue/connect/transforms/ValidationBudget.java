@@ -5,8 +5,11 @@ package com.babelqueue.connect.transforms;
  * applies one keyword or property of a schema. Not thread-safe.
  */
 final class ValidationBudget {
-  private static final long BASE_STEPS = 20_000_000;
-  private static final long STEPS_PER_BYTE = 100;
+  /** Under a second of work. */
+  private static final long MAX_STEPS = 12_000_000;
+
+  /** The size beyond which the limit grows in proportion: Kafka's default limit for a record. */
+  private static final int USUAL_BYTES = 1 << 20;
 
   /** How many character reads or comparisons take about as long as one step. */
   private static final int READS_PER_STEP = 10;
@@ -28,7 +31,7 @@ final class ValidationBudget {
 
   /** Starts the count for a value whose JSON has the given size. */
   void reset(int bytes) {
-    maxReads = (BASE_STEPS + STEPS_PER_BYTE * bytes) * READS_PER_STEP;
+    maxReads = MAX_STEPS * Math.max(bytes, USUAL_BYTES) / USUAL_BYTES * READS_PER_STEP;
     reads = 0;
   }
 
@@ -36,7 +39,7 @@ final class ValidationBudget {
     read(READS_PER_STEP);
   }
 
-  void read(int count) {
+  void read(long count) {
     reads += count;
     if (reads > maxReads) {
       throw new Exceeded(maxReads / READS_PER_STEP);

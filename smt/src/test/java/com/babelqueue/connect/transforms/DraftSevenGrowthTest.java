@@ -3,6 +3,7 @@ package com.babelqueue.connect.transforms;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -10,6 +11,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.JsonNodeType;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -83,7 +86,7 @@ class DraftSevenGrowthTest {
 
     assertThat(violation(schema, list(30_000, i -> "1")))
         .asString()
-        .startsWith("validation takes more than 26000100 steps; ");
+        .startsWith("validation takes more than 12000000 steps; ");
     assertThat(violation(schema, list(1_000, i -> "1"))).isNull();
   }
 
@@ -92,6 +95,112 @@ class DraftSevenGrowthTest {
     String codes = list(249, i -> "{'const':'c" + i + "','title':'Country " + i + "'}");
 
     assertThat(violation(schema("{'items':{'oneOf':" + codes + "}}"), list(7_500, i -> "'c7'")))
+        .isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      value = {
+        "{'const':'c#','title':'Code #'}; 'c7'; 'x'",
+        "{'enum':[#,'c#']}; 7.0; -1",
+        "{'properties':{'v':{'const':1},'type':{'const':'c#'}}}; {'v':1,'type':'c7'}; {'type':'x'}",
+        "{'$ref':'#/definitions/d#'}; {'type':'c7'}; {'type':'c7','id':1}"
+      })
+  void alternativesWithAConstantAreNotTriedOneByOne(
+      String alternative, String valid, String invalid) throws IOException {
+    String event =
+        "'d%d':{'allOf':[{'properties':{'id':{'type':'string'}}},{'properties':{'type':{'const':'c%<d'}}}]}";
+    String definitions = IntStream.range(0, 500).mapToObj(event::formatted).collect(joining(","));
+    String alternatives = list(500, i -> alternative.replaceAll("#(?!/)", Integer.toString(i)));
+    for (String keyword : List.of("oneOf", "anyOf")) {
+      DraftSevenSchema schema =
+          schema("{'%s':%s,'definitions':{%s}}".formatted(keyword, alternatives, definitions));
+
+      assertThat(violation(schema, valid.replace("7", "499"))).isNull();
+      assertThat(schema.steps()).isLessThan(50);
+      assertThat(violation(schema, invalid)).isNotNull();
+      assertThat(schema.steps()).isLessThan(50);
+    }
+  }
+
+  @Test
+  void alternativesThatLackARequiredMemberCostLessThanAStep() throws IOException {
+    DraftSevenSchema schema =
+        schema("{'oneOf':" + list(500, "{'required':['id','k%d']}"::formatted) + "}");
+
+    assertThat(violation(schema, "{'id':1,'k7':1}")).isNull();
+    assertThat(schema.steps()).isLessThan(250);
+    assertThat(violation(schema, "{'id':1,'k7':1,'k8':1}")).hasToString("oneOf at the root");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      value = {
+        "[{'const':'a'},{'const':'b'},{'type':'string'}]; 'b'; false",
+        "[{'const':'a'},{'const':'b'},{'type':'string'}]; 'c'; true",
+        "[{'const':'a'},{'const':'b'},{'enum':['b','c']}]; 'b'; false",
+        "[false,{'const':1},{'const':2.5}]; 2.50; true",
+        "[false,{'properties':{'t':{'const':1}}},{'properties':{'t':{'const':2}}}]; {}; false",
+        "[false,{'properties':{'t':{'const':1}}},{'properties':{'t':{'const':2}},'type':'object'}]; 5; true",
+        "[false,{'required':['a']}]; 5; true",
+        "[false,{'$ref':'#/oneOf/2','const':1},{'const':2}]; 2; false"
+      })
+  void skipsNoAlternativeThatMatches(String alternatives, String value, boolean valid)
+      throws IOException {
+    assertThat(violation(schema("{'oneOf':" + alternatives + "}"), value) == null).isEqualTo(valid);
+  }
+
+  @Test
+  void theBudgetIsFixedUpToAMebibyteAndThenGrowsInProportion() {
+    ValidationBudget budget = new ValidationBudget();
+    budget.reset(1 << 20);
+    assertThatThrownBy(() -> budget.read(Integer.MAX_VALUE)).hasMessageContaining(" 12000000 ");
+    budget.reset(3 << 20);
+    assertThatThrownBy(() -> budget.read(Integer.MAX_VALUE)).hasMessageContaining(" 36000000 ");
+  }
+
+  @Test
+  void countsTheWorkInsideAKeyword() throws IOException {
+    String members =
+        IntStream.range(0, 1_000).mapToObj("'m%d':{}"::formatted).collect(joining(",", "{", "}"));
+    Map<String, String> values =
+        Map.of(
+            "{'properties':" + members + "}",
+            "{}",
+            "{'additionalProperties':{}}",
+            members,
+            "{'uniqueItems':true}",
+            list(1_000, Integer::toString),
+            "{'minLength':1}",
+            "'" + "a".repeat(100_000) + "'",
+            "{'minimum':0.5}",
+            "7".repeat(900));
+
+    for (Map.Entry<String, String> value : values.entrySet()) {
+      DraftSevenSchema schema = schema(value.getKey());
+      assertThat(violation(schema, value.getValue())).isNull();
+      assertThat(schema.steps()).as(value.getKey()).isGreaterThan(100);
+    }
+  }
+
+  @Test
+  void uniqueItemsThatDifferOnlyInNestedMembersTakeLinearSteps() throws IOException {
+    DraftSevenSchema schema = schema("{'uniqueItems':true}");
+
+    assertThat(
+            violation(
+                schema, list(10_000, i -> "{'at':{'x':%d,'y':%d}}".formatted(i / 100, i % 100))))
+        .isNull();
+    assertThat(schema.steps()).isBetween(10_000L, 150_000L);
+  }
+
+  @Test
+  void backtrackingLeavesMostOfTheBudgetToTheAutomaton() throws IOException {
+    assertThat(violation(schema("{'pattern':'a+x|b$'}"), "'" + "a".repeat(1_040_000) + "b'"))
         .isNull();
   }
 
