@@ -10,6 +10,7 @@ import com.babelqueue.connect.harness.WorkerSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class BenchedWorker implements AutoCloseable {
             jar(checkout.resolve("sink-connectors/" + broker)));
   }
 
-  private static Path jar(Path module) {
+  static Path jar(Path module) {
     try (Stream<Path> files = Files.list(module.resolve("target"))) {
       return files
           .filter(file -> file.toString().endsWith("-plugin.jar"))
@@ -103,6 +104,10 @@ final class BenchedWorker implements AutoCloseable {
 
   long pid() {
     return process.pid();
+  }
+
+  URI address() {
+    return process.rest().address();
   }
 
   HeapLog heapLog() {

@@ -47,6 +47,7 @@ public final class BenchmarkOptions {
     DEFAULTS.put("variants", "");
     DEFAULTS.put("converter", "");
     DEFAULTS.put("registry", "");
+    DEFAULTS.put("grow", "");
   }
 
   private static final List<String> CIRCLES = List.of("sizes", "other-sizes");
@@ -158,6 +159,11 @@ public final class BenchmarkOptions {
       parts.add("sizing");
     }
     return parts;
+  }
+
+  /** Whether the benchmark of growth measures this dimension, such as {@code partitions}. */
+  boolean grows(String dimension) {
+    return text("grow").isEmpty() || List.of(text("grow").split(",", -1)).contains(dimension);
   }
 
   /** The sizes of bodies to compare. */
