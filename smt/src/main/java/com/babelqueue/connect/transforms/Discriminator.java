@@ -66,9 +66,12 @@ final class Discriminator {
       required.add(own.stream().min(comparing(name -> uses.getOrDefault(name, 0L))).orElse(null));
     }
     Index best = emptyIndex(null);
+    int fewest = alternatives.size();
     for (Index other : indexes.values()) {
-      if (worstCase(other) < worstCase(best)) {
+      int left = worstCase(other);
+      if (left < fewest) {
         best = other;
+        fewest = left;
       }
     }
     index = best;
