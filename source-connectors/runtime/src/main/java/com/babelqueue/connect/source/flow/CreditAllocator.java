@@ -36,7 +36,6 @@ public final class CreditAllocator<Q> {
   private final WindowSharing<Q> sharing;
   private final Turns<Q> turns;
   private Set<?> paused = Set.of();
-  private Set<Q> pinned = Set.of();
   private int pinnedWindow;
 
   /**
@@ -66,7 +65,7 @@ public final class CreditAllocator<Q> {
 
   /** Replaces the set of queues with these, and resets the credit of each to zero. */
   public void restart(Collection<Q> queues) {
-    pinned = Set.of();
+    windows.pinned = Set.of();
     endedAll();
     Set<Q> kept = new HashSet<>(queues);
     List.copyOf(windows.all()).stream()
@@ -101,10 +100,12 @@ public final class CreditAllocator<Q> {
    * @param largestMessage the message size in bytes that the windows must allow for
    */
   public void pin(Set<Q> queues, long largestMessage) {
-    pinned = queues;
+    windows.pinned = queues;
     int sharers = windows.budget.hasEverOverflowed() ? Math.max(1, queues.size()) : 1;
     long fitting = windows.budget.limit() / largestMessage / sharers;
-    pinnedWindow = (int) Math.max(1, Math.min(fitting, windows.maxMessages / windows.count()));
+    // Leave half of the messages to the other queues, if there are any.
+    int parts = Math.max(windows.count(), queues.size() < windows.count() ? 2 * queues.size() : 1);
+    pinnedWindow = (int) Math.max(1, Math.min(fitting, windows.maxMessages / parts));
   }
 
   /**
@@ -122,7 +123,9 @@ public final class CreditAllocator<Q> {
   public boolean isPinnedTooSmall() {
     return pinnedWindow > 1
         && safeCredit() == Integer.MAX_VALUE
-        && pinned.stream().map(this::window).anyMatch(size -> size > 0 && size < pinnedWindow);
+        && windows.pinned.stream()
+            .map(this::window)
+            .anyMatch(size -> size > 0 && size < pinnedWindow);
   }
 
   /** Sets the names of the queues from which the receiver must stop fetching. */
@@ -241,7 +244,7 @@ public final class CreditAllocator<Q> {
     }
     windows.setCredit(window, Math.max(window.size, window.credit - 1));
     sharing.count(window, bytes);
-    if (!turns.received(window, bytes, redelivered) && !pinned.contains(queue)) {
+    if (!turns.received(window, bytes, redelivered) && !windows.pinned.contains(queue)) {
       sharing.checkBusy(window);
     }
   }
@@ -259,6 +262,18 @@ public final class CreditAllocator<Q> {
   }
 
   /**
+   * Whether a queue whose window is full of held messages may get a new consumer with a window of
+   * one. A pinned queue may only while its window is reduced.
+   *
+   * @param held as for {@link #due}
+   */
+  public boolean mayRenew(Q queue, int held) {
+    return !paused.contains(queue)
+        && (!windows.pinned.contains(queue) || safeCredit() < Integer.MAX_VALUE)
+        && windows.unused(held) > 0;
+  }
+
+  /**
    * Returns the window changes that should be made now.
    *
    * @param held the number of messages that use capacity and that no window covers, such as those
@@ -271,7 +286,8 @@ public final class CreditAllocator<Q> {
     } else {
       sharing.propose(held, now, grants);
       grants.removeIf(grant -> mustKeepWindow(grant.queue()) && window(grant.queue()) > 0);
-      grants.replaceAll(grant -> pinned.contains(grant.queue()) ? pinnedGrant(grant) : grant);
+      grants.replaceAll(
+          grant -> windows.pinned.contains(grant.queue()) ? pinnedGrant(grant) : grant);
     }
     return grants;
   }
@@ -281,7 +297,7 @@ public final class CreditAllocator<Q> {
    * windows, a change starts a new consumer, which would fetch from the paused queue.
    */
   private boolean mustKeepWindow(Q queue) {
-    return pinned.contains(queue) || paused.contains(queue);
+    return windows.pinned.contains(queue) || paused.contains(queue);
   }
 
   private Grant<Q> pinnedGrant(Grant<Q> first) {

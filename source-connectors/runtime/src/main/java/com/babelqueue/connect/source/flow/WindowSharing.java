@@ -199,6 +199,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     lastReclaim = clock;
     windows.all().stream()
         .filter(window -> window.isIdle() && window.credit > 1)
+        .filter(window -> !windows.pinned.contains(window.queue))
         .max(Comparator.comparingInt(window -> window.credit))
         .ifPresent(window -> grants.add(window.grant(0)));
   }

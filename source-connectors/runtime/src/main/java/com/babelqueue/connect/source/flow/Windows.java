@@ -24,6 +24,9 @@ final class Windows<Q> {
   /** Queues without credit, in the order in which they will get credit. */
   final Set<Window<Q>> waiting = new LinkedHashSet<>();
 
+  /** See {@link CreditAllocator#pin}. */
+  Set<Q> pinned = Set.of();
+
   boolean isolated;
 
   /** The read-ahead in bytes; see {@link CreditAllocator#readAhead}. */
@@ -103,7 +106,27 @@ final class Windows<Q> {
    * {@link CreditAllocator#due}.
    */
   int free(int held) {
-    return total() + (isMany() ? count() : 0) - credit - held;
+    int free = total() + (isMany() ? count() : 0) - credit - held;
+    return Math.min(free + sparePinned(), unused(held));
+  }
+
+  /**
+   * The credit of pinned queues that does not count against {@link #total}. It cannot be reclaimed,
+   * so it would otherwise leave a queue of large messages a window of one. It counts as far as it
+   * is in use, up to half of the total.
+   */
+  private int sparePinned() {
+    if (safeCredit() < Integer.MAX_VALUE) {
+      return 0;
+    }
+    int granted = 0;
+    int used = 0;
+    for (Q queue : pinned) {
+      Window<Q> window = of(queue);
+      granted += window.credit;
+      used += Math.min(window.credit, Math.max(1, Math.max(window.arrivals, window.lastArrivals)));
+    }
+    return granted - Math.min(used, total() / 2);
   }
 
   /**

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +57,60 @@ class CreditAllocatorTest {
 
     assertThat(pinned).containsExactly(window);
     assertThat(credit.window("other")).isBetween(900, 2_000 - window);
+  }
+
+  /** The last value is the window that the queue would get alone, or half of all credit. */
+  @ParameterizedTest
+  @CsvSource({
+    "20, 200000, 250",
+    "20, 1000000, 50",
+    "5, 200000, 250",
+    "20, 330, 1000",
+    "100, 330, 1000"
+  })
+  void idlePinnedQueuesLeaveTheCapacityToAnOrdinaryOne(int count, int bytes, int window) {
+    List<String> pinned = pinBesideOrders(count);
+
+    deliver(List.of("orders"), bytes);
+
+    assertThat(credit.window("orders")).isGreaterThanOrEqualTo(window * 85 / 100);
+    assertThat(pinned.stream().mapToInt(credit::window).sum() + credit.window("orders"))
+        .isLessThanOrEqualTo(2_000 + count + 1);
+  }
+
+  @Test
+  void busyPinnedQueuesKeepTheirWindowsAndLeaveAnOrdinaryOneItsShare() {
+    List<String> pinned = pinBesideOrders(20);
+
+    deliver(Stream.concat(pinned.stream(), Stream.of("orders")).toList(), 200_000);
+
+    assertThat(pinned).map(credit::window).containsOnly(32);
+    assertThat(credit.window("orders")).isBetween(250 / 21, 250 / 2);
+  }
+
+  private List<String> pinBesideOrders(int count) {
+    List<String> pinned = IntStream.range(0, count).mapToObj(n -> "shard-" + n).toList();
+    credit.restart(pinned);
+    credit.add("orders");
+    credit.pin(Set.copyOf(pinned), 1 << 20);
+    return pinned;
+  }
+
+  /** Lets each of these queues deliver its window in each of many round trips. */
+  private void deliver(List<String> queues, int bytes) {
+    for (long now = 0; now < 20_000_000_000L; now += 20_000_000) {
+      for (CreditAllocator.Grant<String> grant : credit.due(0, now)) {
+        credit.ended(grant.queue());
+        if (grant.window() > 0) {
+          credit.granted(grant.queue(), grant.window(), now);
+        }
+      }
+      for (String queue : queues) {
+        for (int i = credit.window(queue); i > 0; i--) {
+          credit.received(queue, bytes, false, now);
+        }
+      }
+    }
   }
 
   @Test
