@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,6 +49,9 @@ public abstract class ReceiverContract {
   private static final Duration WAIT = Duration.ofMillis(200);
 
   private static final int MANY_GROUPS = 2_000;
+
+  /** After this many empty receives in a row, a receiver is taken to have no credit. */
+  private static final int MAX_EMPTY_RECEIVES = 40;
 
   /** Longer than a test may take. */
   private static final Duration FOR_EVER = Duration.ofHours(1);
@@ -207,16 +211,19 @@ public abstract class ReceiverContract {
     awaitEmpty();
   }
 
-  @Test
-  void suspendingNeitherLosesNorRepeatsAMessage() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void throttlingAndSuspendingNeitherLoseNorRepeatAMessage(boolean suspends) throws Exception {
     broker.send(queue, numbers(0, 40));
     open(queue, 20);
 
     List<Delivery> all = new ArrayList<>();
     while (all.size() < 40) {
       List<Delivery> some = receive(Math.min(9, 40 - all.size()), 9);
-      receiver.suspend();
-      receiver.suspend();
+      receiver.throttle();
+      for (int i = 0; suspends && i < 2; i++) {
+        receiver.suspend();
+      }
       some.addAll(receiver.late());
       assertThat(receiver.accept(some)).isEmpty();
       all.addAll(some);
@@ -416,6 +423,48 @@ public abstract class ReceiverContract {
     held.addAll(receiveAndAccept((pausesQueues() ? 100 : 130) - held.size(), 20));
     held.removeIf(delivery -> delivery.queue().equals(other));
     assertBodies(held, numbers(0, 100));
+  }
+
+  /** One large message takes nearly half of the byte limit, so the engine can hold only one. */
+  @Test
+  void messagesPassAHeldOneThatFillsTheEstimatedCapacity() throws Exception {
+    for (int i = 0; i < 41; i++) {
+      broker.send(queue, List.of("x".repeat(240_000)));
+    }
+    broker.send(queue, numbers(0, 20));
+    Map<String, String> settings = settings(queue, broker.address());
+    settings.put("max.in.flight.bytes", "500000");
+    open(settings);
+
+    List<Delivery> held = new ArrayList<>();
+    List<Delivery> passed = new ArrayList<>();
+    for (int idle = 0; passed.size() < 20 && idle < MAX_EMPTY_RECEIVES; ) {
+      if (receiver.needsReconnect()) {
+        reconnect(held);
+        held.clear();
+      }
+      receiver.holding(List.copyOf(held));
+      List<Delivery> next = receiver.receive(1, Long.MAX_VALUE, WAIT);
+      idle = next.isEmpty() ? idle + 1 : 0;
+      if (!next.isEmpty() && next.get(0).size() < 240_000) {
+        passed.addAll(next);
+        receiver.accept(next);
+      } else if (held.addAll(next) && (held.size() > 1 || broker.keepsMessages())) {
+        receiver.accept(List.copyOf(held));
+        held.clear();
+      }
+    }
+
+    assertBodies(passed, numbers(0, 20));
+  }
+
+  private void reconnect(List<Delivery> unsettled) throws Exception {
+    boolean overlaps = receiver.prepareReconnect();
+    receiver.release(Stream.concat(unsettled.stream(), receiver.drain(LIMIT).stream()).toList());
+    if (!overlaps) {
+      receiver.close();
+    }
+    receiver.open();
   }
 
   /** Whether the receiver heeds {@link Receiver#pauseQueues}, as each {@link PullReceiver} does. */

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.CreditTerms;
 import com.babelqueue.connect.source.flow.WakeupSignal;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
 
   /** The number of {@link #open} calls so far. Owned by the engine's thread. */
   private long epoch;
+
+  /** See {@link #holding}. Owned by the engine's thread. */
+  protected List<Delivery> held = List.of();
 
   protected PushReceiver(C config, CreditTerms terms) {
     super(config);
@@ -92,6 +96,11 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
   @Override
   public void pauseQueues(Set<String> queues) {
     credit.pause(queues);
+  }
+
+  @Override
+  public final void holding(List<Delivery> deliveries) {
+    held = deliveries;
   }
 
   @Override

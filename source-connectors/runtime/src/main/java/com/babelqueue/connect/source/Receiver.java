@@ -82,12 +82,24 @@ public interface Receiver extends AutoCloseable {
   void wakeup();
 
   /**
-   * Stops fetching messages, because the connector is paused or Kafka is slow. Messages that were
-   * delivered stay unacknowledged. The next {@link #receive} resumes. Idempotent.
+   * Stops fetching messages, and leaves them to other consumers, because the connector is paused or
+   * the task has failed. Messages that were delivered stay unacknowledged. The next {@link
+   * #receive} resumes. Idempotent.
    *
    * @throws BrokerException on an outage
    */
   void suspend() throws BrokerException;
+
+  /**
+   * Stops fetching messages while the task waits, as for Kafka. Nobody asked for that, so a
+   * receiver keeps its consumers if closing them could reorder or repeat messages. The next {@link
+   * #receive} resumes, unless {@link #suspend} comes first. Idempotent.
+   *
+   * @throws BrokerException on an outage
+   */
+  default void throttle() throws BrokerException {
+    suspend();
+  }
 
   /**
    * Returns messages that arrived late: after the capacity was used up, or after {@link
@@ -232,6 +244,12 @@ public interface Receiver extends AutoCloseable {
    * @param queues the queues to pause, spelled as in {@link Delivery#queue()}
    */
   default void pauseQueues(Set<String> queues) {}
+
+  /**
+   * Names the deliveries that the engine holds back for a later retry. They may stay unsettled for
+   * minutes, so they must not use up the credit for the messages behind them.
+   */
+  default void holding(List<Delivery> held) {}
 
   /**
    * Releases the lock on a message's {@link Delivery#orderedGroup}. That requeues all the group's

@@ -46,6 +46,8 @@ public final class ScriptedBroker implements Receiver {
   public int receiveCalls;
   public int opens;
   public int suspends;
+  public int throttles;
+  public List<Delivery> held = List.of();
   public int closes;
   public boolean isolated;
   public boolean followsReadAhead;
@@ -233,6 +235,16 @@ public final class ScriptedBroker implements Receiver {
   @Override
   public synchronized void suspend() {
     suspends++;
+  }
+
+  @Override
+  public synchronized void throttle() {
+    throttles++;
+  }
+
+  @Override
+  public synchronized void holding(List<Delivery> deliveries) {
+    held = deliveries;
   }
 
   @Override

@@ -49,8 +49,7 @@ public final class SinkPause {
 
   /** Reads from Connect's metrics whether a task is paused. Always false without JMX. */
   public static BooleanSupplier status(String connector, int task) {
-    ErrorCounter metric = new ErrorCounter("connector-task-metrics", connector, task, "status");
-    return () -> "paused".equals(metric.value());
+    return TaskPause.of(connector, task, () -> false);
   }
 
   /**

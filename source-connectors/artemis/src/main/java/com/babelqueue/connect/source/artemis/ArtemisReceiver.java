@@ -77,6 +77,13 @@ final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, Qu
     return session().receive(maxMessages, maxBytes, wait);
   }
 
+  /**
+   * Does nothing, since only taking a message grants credit. Closing a consumer would requeue its
+   * prefetched messages, which a {@code redelivery-delay} reorders, and could activate a standby.
+   */
+  @Override
+  public void throttle() {}
+
   @Override
   public void suspend() throws BrokerException {
     session().suspend();

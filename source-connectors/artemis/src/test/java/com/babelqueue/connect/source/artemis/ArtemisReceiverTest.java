@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Receiving and settling, against a real broker. */
@@ -200,6 +201,38 @@ class ArtemisReceiverTest extends ReceiverFixture {
     assertThat(take(special, 7)).isEqualTo(numbers(4, 10));
     assertThat(bodies(receive(20))).isEqualTo(numbers(11, 30));
     assertThat(broker.consumers(special)).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "exclusive, false",
+    "non-destructive, false",
+    "non-destructive, true",
+    "delay, false",
+    "delay, true"
+  })
+  void aKafkaStallRequeuesNothing(String kind, boolean looksUp) throws Exception {
+    String special = queue + "-special";
+    if (kind.equals("delay")) {
+      broker.createQueue(special);
+      broker.configure(special, Map.of("redeliveryDelay", 600_000));
+    } else {
+      broker.createQueue(special, special, "ANYCAST", Map.of(kind, true));
+    }
+    if (looksUp) {
+      open(Map.of("artemis.queues", special));
+    } else {
+      openAsConsumer(special);
+    }
+    broker.send(special, numbers(1, 30));
+    List<Delivery> all = receiveAndAccept(3);
+    Await.until("some are prefetched", LIMIT, () -> broker.delivered(special) > 3);
+
+    receiver.throttle();
+
+    assertThat(receiver.takeRequeued()).isZero();
+    all.addAll(receiveAndAccept(27));
+    assertThat(bodies(all)).isEqualTo(numbers(1, 30));
   }
 
   @Test

@@ -156,11 +156,11 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   }
 
   /**
-   * Returns how many unsettled messages count against new permits; zero while a topic is paused, so
-   * that it cannot block other topics.
+   * Returns how many unsettled messages count against new permits; zero while a topic is paused or
+   * all are held, so that they cannot block other messages.
    */
   private int counted() {
-    return credit.hasPaused() ? 0 : unsettled.size();
+    return credit.hasPaused() || held.size() == unsettled.size() ? 0 : unsettled.size();
   }
 
   private synchronized Duration longestWait() throws BrokerException {
@@ -241,6 +241,12 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
       }
       return null;
     }
+  }
+
+  /** Keeps the consumers, since closing them offers the unsettled messages to other consumers. */
+  @Override
+  public synchronized void throttle() throws BrokerException {
+    session().pause();
   }
 
   @Override

@@ -123,6 +123,20 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
   }
 
   @Test
+  void aKafkaStallOffersNoMessageInFlightToAnotherConsumer() throws Exception {
+    broker.send(topic, numbers(1, 2));
+    open(Map.of());
+    List<Delivery> received = receive(2);
+
+    receiver.throttle();
+
+    assertThat(delivered(topic)).isEqualTo(2);
+    assertThat(receiver.accept(received)).isEmpty();
+    broker.send(topic, numbers(3, 3));
+    assertThat(bodies(receive(1))).containsExactly("3");
+  }
+
+  @Test
   void whatWasInFlightDuringASuspensionIsNotHandedOnAgain() throws Exception {
     broker.send(topic, numbers(1, 2));
     open(Map.of());

@@ -201,6 +201,25 @@ final class ChannelConsumers {
     unpark();
   }
 
+  /**
+   * Replaces each consumer whose window is full of messages that the engine holds. Its window may
+   * be unable to grow, since those messages make the estimated capacity small.
+   */
+  void passHeld(List<Delivery> held) throws BrokerException, InterruptedException {
+    Map<Running, Integer> counts = new HashMap<>();
+    for (Delivery delivery : held) {
+      Running consumer = consumerOf(delivery);
+      if (consumer != null
+          && counts.merge(consumer, 1, Integer::sum) == consumer.window
+          && !consumer.placeholder
+          && !buffer.hasRefused()
+          && credit.mayRenew(consumer.queue(), orphans)) {
+        replace(List.of(consumer), 1);
+        credit.starved(consumer.queue());
+      }
+    }
+  }
+
   /** Resumes each parked consumer that has a window again. */
   private void unpark() throws BrokerException {
     try {

@@ -170,6 +170,12 @@ final class ChannelSession implements PushReceiver.Session {
     return taken;
   }
 
+  /** See {@link ChannelConsumers#passHeld}. */
+  void passHeld(List<Delivery> held) throws BrokerException, InterruptedException {
+    buffer.signal().check();
+    consumers.passHeld(held);
+  }
+
   /** See {@link com.babelqueue.connect.source.Receiver#hasCredit}. */
   boolean hasCredit(String queue) {
     return consumers.hasCredit(queue) && !buffer.hasRefused();

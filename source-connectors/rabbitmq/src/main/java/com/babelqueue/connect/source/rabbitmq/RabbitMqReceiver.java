@@ -140,6 +140,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   public List<Delivery> receive(int maxMessages, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException {
     allowed.isolate(credit.isIsolated());
+    session().passHeld(held);
     return session().receive(maxMessages, maxBytes, wait);
   }
 

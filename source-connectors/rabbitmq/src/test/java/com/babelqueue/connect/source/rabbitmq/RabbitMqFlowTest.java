@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How much a real broker may have on its way, and in which order it comes. */
@@ -471,6 +472,43 @@ class RabbitMqFlowTest extends ReceiverFixture {
     receiver.isolate(false);
     receiver.accept(first);
     assertThat(bodies(receive(99))).containsExactlyElementsOf(numbers(2, 100));
+  }
+
+  /**
+   * After an overflow the window is one. Two held messages crowd the engine, which settles them.
+   */
+  @ParameterizedTest
+  @CsvSource({"classic, false", "quorum, false", "classic, true", "quorum, true"})
+  void aHeldMessageDoesNotTakeTheOnlyCreditAfterAnOverflow(String type, boolean single)
+      throws Exception {
+    broker.createQueue(queue, Map.of("x-queue-type", type, "x-single-active-consumer", single));
+    open(Map.of());
+    assertThat(receiver.receive(1, PLENTY, WAIT)).isEmpty();
+    for (int i = 0; i < 8; i++) {
+      publish(null, " ".repeat(16 * MIB));
+    }
+    publishNumbers(20);
+    awaitOverflow();
+    receiver.accept(receive(1));
+    reconnect(List.of());
+
+    List<Delivery> held = new ArrayList<>();
+    List<Delivery> passed = new ArrayList<>();
+    while (passed.size() < 20) {
+      receiver.holding(List.copyOf(held));
+      List<Delivery> next = receiver.receive(1, PLENTY, WAIT);
+      if (next.isEmpty()) {
+        assertThat(receiver.hasCredit(queue)).as("credit behind %d held", held.size()).isTrue();
+      } else if (next.get(0).size() < MIB) {
+        passed.addAll(next);
+        receiver.accept(next);
+      } else if (held.addAll(next) && held.size() > 1) {
+        receiver.accept(List.copyOf(held));
+        held.clear();
+      }
+    }
+
+    assertThat(bodies(passed)).isEqualTo(numbers(1, 20));
   }
 
   @Test

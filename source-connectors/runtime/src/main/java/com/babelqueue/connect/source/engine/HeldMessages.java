@@ -123,6 +123,20 @@ final class HeldMessages {
     return crowded;
   }
 
+  /**
+   * The deliveries that other messages must be able to pass. None while the task is crowded, since
+   * the holds then end soon.
+   */
+  List<Delivery> lasting() {
+    if (held.isEmpty() || isCrowded()) {
+      return List.of();
+    }
+    return held.keySet().stream()
+        .filter(message -> message.state() == State.HELD)
+        .map(InFlightMessage::delivery)
+        .toList();
+  }
+
   /** Ends a hold, and returns it; null if the message has none. */
   @Nullable Hold remove(InFlightMessage message) {
     Hold hold = held.remove(message);

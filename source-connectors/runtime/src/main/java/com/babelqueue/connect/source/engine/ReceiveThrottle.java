@@ -2,15 +2,18 @@ package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.Intake;
+import com.babelqueue.connect.broker.metrics.TaskPause;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Receives as much as the limits allow, and suspends the receiver when the task wants no messages.
- * The metrics show why the task is not receiving (SOURCE-3). Owned by the engine's thread.
+ * Receives as much as the limits allow, and throttles or suspends the receiver when the task wants
+ * no messages. The metrics show why the task is not receiving (SOURCE-3). Owned by the engine's
+ * thread.
  */
 final class ReceiveThrottle {
 
@@ -33,7 +36,9 @@ final class ReceiveThrottle {
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
-  private boolean suspended;
+  private final BooleanSupplier paused;
+
+  private Fetching fetching = Fetching.ACTIVE;
 
   /** The earliest ticker value at which a delivery that is still buffered may have arrived. */
   private long lateSince;
@@ -68,6 +73,9 @@ final class ReceiveThrottle {
             watch::requestNanos,
             ticker.getAsLong());
     this.silent = new SilentQueues(config, metrics, ticker.getAsLong());
+    // Connect also stops polling while it waits for Kafka, but it then has unreported records.
+    this.paused =
+        TaskPause.of(config.connectorName(), config.taskId(), () -> handoff.withConnect() == 0);
     this.metrics = metrics;
     this.ticker = ticker;
   }
@@ -75,7 +83,7 @@ final class ReceiveThrottle {
   void connected() {
     silent.connected();
     silentSince = ticker.getAsLong();
-    suspended = false;
+    fetching = Fetching.ACTIVE;
   }
 
   /**
@@ -90,7 +98,7 @@ final class ReceiveThrottle {
     long now = ticker.getAsLong();
 
     if (messages > 0) {
-      suspended = false;
+      fetching = Fetching.ACTIVE;
       lateSince = now;
       processor.take(
           silent.received(receiver.receive(messages, inFlight.freeBytes(), wait.get())), now);
@@ -101,13 +109,23 @@ final class ReceiveThrottle {
       return true;
     }
     silentSince = now;
-    if (!suspended && !wantsMessages()) {
-      receiver.suspend();
-      suspended = true;
+    if (fetching != Fetching.SUSPENDED && !wantsMessages()) {
+      stopFetching();
     }
     processor.take(silent.received(receiver.late()), lateSince);
     lateSince = now;
     return false;
+  }
+
+  /** Suspends or throttles the receiver. Called at each step, since a pause may follow a stall. */
+  private void stopFetching() throws BrokerException {
+    if (handoff.hasFailed() || (!handoff.isPolled() && paused.getAsBoolean())) {
+      receiver.suspend();
+      fetching = Fetching.SUSPENDED;
+    } else if (fetching == Fetching.ACTIVE) {
+      receiver.throttle();
+      fetching = Fetching.THROTTLED;
+    }
   }
 
   private void replaceIfAQueueIsSilent(long now) throws BrokerException {
@@ -197,5 +215,11 @@ final class ReceiveThrottle {
       return Intake.BOUND_REACHED;
     }
     return ahead <= 0 || awaitsKafka() ? Intake.KAFKA_SLOW : Intake.RECEIVING;
+  }
+
+  private enum Fetching {
+    ACTIVE,
+    THROTTLED,
+    SUSPENDED
   }
 }

@@ -308,7 +308,10 @@ public final class SourceEngine {
     stopped.drainWritten(processor::written);
   }
 
-  /** Updates the metrics, the handoff's wake-up threshold and the receiver's paused queues. */
+  /**
+   * Updates the metrics, the handoff's wake-up threshold and the receiver's paused queues and held
+   * messages.
+   */
   private void publish() {
     metrics.holds = held.describe();
     metrics.stoppedAt = stopped.describe();
@@ -317,6 +320,7 @@ public final class SourceEngine {
     handoff.wakeAt(stopped.isEmpty() ? settlements.missing() : 1);
     Set<String> paused = severalQueues ? stopped.queuesToPause(inFlight) : Set.of();
     receiver.pauseQueues(paused);
+    receiver.holding(held.lasting());
     inFlight.extended = !paused.isEmpty();
   }
 

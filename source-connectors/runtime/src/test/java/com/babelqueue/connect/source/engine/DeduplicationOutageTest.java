@@ -42,7 +42,8 @@ class DeduplicationOutageTest {
     assertThat(broker.readyBodies()).as("not received").containsExactly(identified("later", 9));
     assertThat(broker.released).isEmpty();
     assertThat(broker.opens).as("the broker's connection stays").isEqualTo(1);
-    assertThat(broker.suspends).isPositive();
+    assertThat(broker.throttles).isPositive();
+    assertThat(broker.suspends).isZero();
     assertThat(walk.metrics.getIdempotencyStoreFailures())
         .as("with growing delays")
         .isEqualTo(store.calls)

@@ -29,7 +29,7 @@ class SourceEngineFlowTest {
     walk.pass(LOCK.multipliedBy(3), Duration.ofSeconds(1));
 
     assertThat(walk.broker.receiveCalls).isEqualTo(receiveCalls);
-    assertThat(walk.broker.suspends).isEqualTo(1);
+    assertThat(walk.broker.throttles).isEqualTo(1);
     assertThat(walk.broker.readyCount()).isEqualTo(10);
     assertThat(walk.broker.unackedCount()).as("locks still held").isEqualTo(2);
     assertThat(walk.poll()).as("resumes with the next poll").hasSize(10);
@@ -285,6 +285,6 @@ class SourceEngineFlowTest {
     walk.walk();
 
     assertThat(walk.metrics.getInFlightBytes()).isGreaterThanOrEqualTo(1024);
-    assertThat(walk.broker.suspends).isZero();
+    assertThat(walk.broker.suspends + walk.broker.throttles).isZero();
   }
 }

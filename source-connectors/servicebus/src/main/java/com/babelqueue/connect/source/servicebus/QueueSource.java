@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads an entity without sessions on one link, which keeps the order. Closing the link keeps its
- * messages' locks, so it may be closed at any time. Owned by the engine's thread.
+ * messages' locks, but a message in transit then comes late. Owned by the engine's thread.
  */
 final class QueueSource implements EntitySource, CreditedLink {
   private final EntityPath entity;

@@ -148,6 +148,18 @@ final class ServiceBusReceiver
         && LockDurations.left(clock, end).toNanos() < FRESH * lockDuration().toNanos();
   }
 
+  /**
+   * Keeps links without sessions open, where they use up their credit. The SDK cannot drain a link,
+   * so a message may be in transit when it closes, and later ones overtake it until its lock
+   * expires.
+   */
+  @Override
+  public void throttle() throws BrokerException {
+    if (config.sessionsEnabled()) {
+      suspend();
+    }
+  }
+
   @Override
   public void suspend() throws BrokerException {
     session().suspend();

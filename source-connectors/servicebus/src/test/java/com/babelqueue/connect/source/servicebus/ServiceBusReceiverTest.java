@@ -16,6 +16,7 @@ import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
+import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver.Unsettled;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
@@ -200,6 +201,48 @@ class ServiceBusReceiverTest {
       assertThat(receiver.receiveAll(3))
           .extracting(OpenReceiver::body)
           .containsExactlyElementsOf(bodies(3));
+    }
+  }
+
+  /** A message in transit to a closed link would stay locked, and later ones would overtake it. */
+  @Test
+  void aKafkaStallKeepsTheOrderOfMessagesInTransit() throws Exception {
+    broker.createQueue("stalled");
+    broker.send("stalled", List.of("small"));
+    AtomicLong ticker = new AtomicLong();
+    String key = "servicebus.connection.string";
+    try (TcpProxy proxy = TcpProxy.to(broker.address());
+        ServiceBusReceiver receiver =
+            new ServiceBusReceiver(
+                OpenReceiver.config(
+                    broker, "stalled", key, broker.connection(proxy.address()).get(key)),
+                Clock.systemUTC(),
+                ticker::get)) {
+      receiver.open();
+      List<Delivery> all = new ArrayList<>();
+      Duration wait = Duration.ofMillis(200);
+      Await.until(
+          "it delivers", LIMIT, () -> all.addAll(receiver.receive(9, Long.MAX_VALUE, wait)));
+      assertThat(receiver.receive(9, Long.MAX_VALUE, Duration.ZERO)).isEmpty();
+      receiver.accept(all);
+      proxy.stall();
+      broker.send("stalled", List.of("in transit" + " ".repeat(200_000)));
+      Await.until("it is locked", LIMIT, () -> emulator.ready("stalled") == 0);
+
+      receiver.throttle();
+      ticker.addAndGet(Duration.ofSeconds(1).toNanos());
+      all.addAll(receiver.late());
+      proxy.unstall();
+
+      Await.until(
+          "the link is closed or has delivered",
+          LIMIT,
+          () -> emulator.receivers("stalled") == 0 || all.addAll(receiver.late()));
+      broker.send("stalled", List.of("later"));
+      Await.until("it resumes", LIMIT, () -> all.addAll(receiver.receive(9, Long.MAX_VALUE, wait)));
+      assertThat(all)
+          .map(each -> body(each).strip())
+          .containsExactly("small", "in transit", "later");
     }
   }
 
