@@ -191,4 +191,26 @@ class RoundTripsIT {
     assertThat(inFewRequests("preview", file(sink), "--from-topic", plugins).path("results"))
         .hasSize(5);
   }
+
+  @Test
+  void checkLooksUpAllTopicsOfASinkTogether() throws IOException {
+    Map<String, String> sink = sink("all", String.join(",", TOPICS));
+    sink.put("retry.tiers", "1s");
+
+    assertThat(inFewRequests("check", file(sink), workerOption()).toString())
+        .contains("Topic in59 is also read by the consumer groups connect-in59,");
+  }
+
+  @Test
+  void checkLooksUpAllTopicsOfASourceTogether() throws IOException {
+    Map<String, String> source = new HashMap<>();
+    source.put("name", "all");
+    source.put("connector.class", "com.babelqueue.connect.source.redis.RedisSourceConnector");
+    source.put("redis.queues", String.join(",", TOPICS));
+    source.put("kafka.topic", "${queue}");
+    source.put("max.record.bytes", "5000000");
+
+    assertThat(inFewRequests("check", file(source), workerOption()).toString())
+        .contains("Topic in59 takes");
+  }
 }

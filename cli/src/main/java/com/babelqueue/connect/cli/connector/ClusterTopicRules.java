@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.GroupRules;
+import com.babelqueue.connect.broker.rules.InputTopicRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.broker.rules.TopicRules;
@@ -19,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +57,9 @@ public final class ClusterTopicRules {
 
   /** The topics that our sources fill from FIFO queues or sessions. */
   private final Set<String> fedWithGroups = new HashSet<>();
+
+  /** The brokers' {@code num.partitions}; null until first needed. */
+  private @Nullable Integer defaultPartitions;
 
   /** An optional check that queries Kafka and yields only warnings and notes. */
   private interface Observation {
@@ -137,14 +143,14 @@ public final class ClusterTopicRules {
   public List<Finding> all(ConnectorState connector, @Nullable List<ConnectorState> deployed)
       throws BrokerException, InterruptedException {
     if (connector.isSource()) {
-      List<Finding> found = new ArrayList<>(ofSource(connector, topic -> facts(connector, topic)));
-      return found;
+      Map<String, TopicFacts> facts =
+          kafka.admin().facts(topicsOf(connector).stream().filter(existing::contains).toList());
+      return ofSource(connector, topic -> facts.getOrDefault(topic, unseen(connector, topic)));
     }
     List<Finding> problems = missing(connector);
     if (connector.isBridge()) {
-      for (String topic : connector.topicsRead(existing)) {
-        problems.addAll(TopicRules.ofInput(connector.view(), topic, kafka.admin()));
-      }
+      problems.addAll(
+          InputTopicRules.of(connector.view(), connector.topicsRead(existing), kafka.admin()));
     }
     problems.addAll(observe(connector, () -> forecast(connector, deployed)));
     return problems;
@@ -227,9 +233,11 @@ public final class ClusterTopicRules {
   int createdPartitions(ConnectorState source, String topic)
       throws BrokerException, InterruptedException {
     Optional<Integer> own = new SourceTopics(source.view()).createdPartitions(topic);
-    return own.isPresent()
-        ? own.get()
-        : Integer.parseInt(kafka.admin().brokerSettings().getOrDefault("num.partitions", "0"));
+    if (own.isEmpty() && defaultPartitions == null) {
+      defaultPartitions =
+          Integer.valueOf(kafka.admin().brokerSettings().getOrDefault("num.partitions", "0"));
+    }
+    return own.isPresent() ? own.get() : Objects.requireNonNull(defaultPartitions);
   }
 
   /** The topics that {@link #all} needs in its snapshot. */
@@ -252,13 +260,8 @@ public final class ClusterTopicRules {
         .toList();
   }
 
-  private TopicFacts facts(ConnectorState source, String topic)
-      throws BrokerException, InterruptedException {
-    if (!existing.contains(topic)) {
-      return TopicFacts.unseen(
-          staysMissing(source, topic) ? TopicState.MISSING : TopicState.UNKNOWN);
-    }
-    return kafka.admin().facts(topic);
+  private TopicFacts unseen(ConnectorState source, String topic) {
+    return TopicFacts.unseen(staysMissing(source, topic) ? TopicState.MISSING : TopicState.UNKNOWN);
   }
 
   private boolean staysMissing(ConnectorState source, String topic) {

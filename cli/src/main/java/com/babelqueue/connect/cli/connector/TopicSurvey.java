@@ -12,6 +12,7 @@ import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import com.babelqueue.connect.cli.kafka.OffsetSnapshot.Subscription;
 import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
@@ -92,6 +93,11 @@ public final class TopicSurvey {
       OffsetSnapshot offsets =
           OffsetSnapshot.take(
               kafka, asked.stream().map(topic -> topic.name).collect(Collectors.toSet()), groups);
+      for (String group : groups) {
+        offsets.discountAborted(
+            kafka,
+            asked.stream().map(topic -> new Subscription(group, Set.of(topic.name))).toList());
+      }
       for (QueueFacts topic : asked) {
         if (offsets.isMissing(topic.name)) {
           topic.state = rules.isCreated(connector, topic.name) ? State.CREATED : State.MISSING;
@@ -103,8 +109,7 @@ public final class TopicSurvey {
         } else if (!offsets.isHidden(topic.name)) {
           topic.state = State.EXISTS;
           topic.partitions = offsets.partitionCount(topic.name);
-          for (String group : groups) {
-            offsets.discountAborted(kafka, group, Set.of(topic.name));
+          if (!connector.isSource()) {
             addBacklog(connector, topic, offsets);
           }
         }

@@ -183,11 +183,13 @@ final class RedriveCommand extends TopicCommand {
       Set<String> missing = new TreeSet<>(yes ? Set.of() : redrive.report().redriven().keySet());
       if (!missing.isEmpty()) {
         OffsetSnapshot targets = OffsetSnapshot.take(kafka, missing, Set.of());
+        TopicReaders readers = new TopicReaders(kafka.admin());
         for (String target : missing) {
           if (targets.isHidden(target)) {
             summary.warn("Kafka denies access to topic " + target + ". Grant Write on it.");
           } else if (redrive.report().repeats() && !target.contains(ReturnAddress.INFIX)) {
-            TopicReaders.warning(kafka.admin(), target, redrive.recipients().groups())
+            readers
+                .warning(target, redrive.recipients().groups())
                 .map(Finding::line)
                 .ifPresent(summary::warn);
           }

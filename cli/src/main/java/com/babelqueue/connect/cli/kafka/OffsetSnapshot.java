@@ -161,11 +161,6 @@ public final class OffsetSnapshot {
     }
   }
 
-  public void discountAborted(KafkaSession kafka, String group, Set<String> topics)
-      throws BrokerException, InterruptedException {
-    discountAborted(kafka, List.of(new Subscription(group, topics)));
-  }
-
   private static boolean mayHaveRecords(SpanReader reader, List<Span> spans)
       throws InterruptedException {
     AtomicBoolean found = new AtomicBoolean();

@@ -10,6 +10,7 @@ import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.InputTopicRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.config.TopicTemplate;
@@ -127,12 +128,12 @@ final class SinkKafkaRules {
       }
       // Unless topic checks are requested, only missing topics are refused, so skip describing
       // existing topics.
-      TopicRules.ofSink(ConnectorSettings.of(parsed), parsed.topics())
-          .validate(
-              topic ->
-                  existing.contains(topic) && !parsed.kafka().checksTopics()
-                      ? TopicFacts.EXISTING
-                      : topics.factsForWriter(topic));
+      TopicRules rules = TopicRules.ofSink(ConnectorSettings.of(parsed), parsed.topics());
+      Set<String> asked = new TreeSet<>(rules.topics());
+      if (!parsed.kafka().checksTopics()) {
+        asked.removeAll(existing);
+      }
+      rules.validate(TopicFacts.Lookup.in(topics.factsForWriter(asked)));
       Optional<String> read = new OwnTopics(parsed).example(existing);
       if (read.isPresent()) {
         throw BrokerException.misconfigured(Keys.TOPICS_REGEX, loopProblem(read.get()), null);
@@ -188,14 +189,17 @@ final class SinkKafkaRules {
       Set<String> others = new TreeSet<>(kafka.topics());
       Set<String> read = topicsRead(config, others);
       others.removeAll(read);
+      Set<String> existing = new TreeSet<>();
       for (var topic : kafka.facts(read).entrySet()) {
         if (topic.getValue().state() == TopicState.MISSING) {
           found.add(TopicRules.ofMissingInput(topic.getKey(), others));
         } else {
-          found.addAll(TopicRules.ofInput(settings, topic.getKey(), kafka));
+          existing.add(topic.getKey());
         }
       }
-      found.addAll(TopicRules.ofSink(settings, read).findings(kafka::factsForWriter));
+      found.addAll(InputTopicRules.of(settings, existing, kafka));
+      TopicRules written = TopicRules.ofSink(settings, read);
+      found.addAll(written.findings(TopicFacts.Lookup.in(kafka.factsForWriter(written.topics()))));
     } catch (BrokerException e) {
       LOG.debug("The topics were not checked", e);
     } catch (InterruptedException e) {

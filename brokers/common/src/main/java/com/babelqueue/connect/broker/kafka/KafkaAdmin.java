@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.kafka;
 
 import com.babelqueue.connect.broker.BrokerException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -72,9 +73,12 @@ public final class KafkaAdmin implements AutoCloseable {
 
   /**
    * The consumer's {@code fetch.max.wait.ms}. It is short, since a fetch that waits at one
-   * partition's end delays reading the next.
+   * partition's end delays the next fetch.
    */
   private static final int MAX_FETCH_WAIT_MS = 25;
+
+  /** The most topics in a dry run of their creation; Kafka refuses over 10,000 partitions. */
+  private static final int MAX_DRY_RUNS = 50;
 
   private final KafkaSettings settings;
   private final Duration timeout;
@@ -286,6 +290,10 @@ public final class KafkaAdmin implements AutoCloseable {
   public Map<String, Response<TopicDescription>> describe(Collection<String> topics)
       throws BrokerException {
     Map<String, Response<TopicDescription>> responses = new TreeMap<>();
+    if (topics.isEmpty()) {
+      // The client would still send a request.
+      return responses;
+    }
     admin()
         .describeTopics(topics)
         .topicNameValues()
@@ -330,41 +338,76 @@ public final class KafkaAdmin implements AutoCloseable {
    * topic.creation} or the brokers.
    */
   public TopicFacts factsForWriter(String topic) throws BrokerException, InterruptedException {
-    DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
-    TopicState state =
-        await(
-            "describing topic " + topic,
-            only(admin().describeTopics(List.of(topic), options).topicNameValues())
-                .thenApply(TopicDescription::authorizedOperations)
-                .thenApply(
-                    allowed ->
-                        allowed == null || allowed.contains(AclOperation.WRITE)
-                            ? TopicState.OPEN
-                            : TopicState.FORBIDDEN),
-            KafkaAdmin::stateOnFailure);
-    if (state != TopicState.OPEN) {
-      return TopicFacts.unseen(state == TopicState.MISSING ? stateOfNew(topic) : state);
-    }
-    TopicFacts facts = facts(topic);
-    return facts.exists() ? facts : TopicFacts.EXISTING;
+    return only(factsForWriter(List.of(topic)));
   }
 
-  /**
-   * Returns a missing topic's state by a dry run of its creation, which also finds name collisions.
-   */
-  private TopicState stateOfNew(String topic) throws BrokerException, InterruptedException {
+  /** Looks up several topics together, as {@link #factsForWriter(String)} does one. */
+  public Map<String, TopicFacts> factsForWriter(Collection<String> topics)
+      throws BrokerException, InterruptedException {
+    Map<String, TopicFacts> facts = new TreeMap<>();
+    if (topics.isEmpty()) {
+      return facts;
+    }
+    List<String> open = new ArrayList<>();
+    List<String> missing = new ArrayList<>();
+    DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+    for (var topic : admin().describeTopics(topics, options).topicNameValues().entrySet()) {
+      String name = topic.getKey();
+      TopicState state =
+          await(
+              "describing topic " + name,
+              topic.getValue().thenApply(KafkaAdmin::stateForWriter),
+              KafkaAdmin::stateOnFailure);
+      facts.put(name, TopicFacts.unseen(state));
+      if (state == TopicState.OPEN) {
+        open.add(name);
+      } else if (state == TopicState.MISSING) {
+        missing.add(name);
+      }
+    }
+    facts(open).forEach((name, own) -> facts.put(name, own.exists() ? own : TopicFacts.EXISTING));
+    if (!missing.isEmpty() && mayCreateTopics()) {
+      for (int from = 0; from < missing.size(); from += MAX_DRY_RUNS) {
+        facts.putAll(
+            factsOfNew(missing.subList(from, Math.min(from + MAX_DRY_RUNS, missing.size()))));
+      }
+    }
+    return facts;
+  }
+
+  private static TopicState stateForWriter(TopicDescription topic) {
+    Set<AclOperation> allowed = topic.authorizedOperations();
+    return allowed == null || allowed.contains(AclOperation.WRITE)
+        ? TopicState.OPEN
+        : TopicState.FORBIDDEN;
+  }
+
+  private boolean mayCreateTopics() throws BrokerException, InterruptedException {
     // If the broker hides its settings, assume no auto-creation, since a record for a missing topic
     // stalls the task.
     Map<String, String> no = Map.of(AUTO_CREATE, "false");
-    if (!settings.hasConnectCreateTopics() && "false".equals(brokerSettings(no).get(AUTO_CREATE))) {
-      return TopicState.MISSING;
-    }
-    NewTopic wanted = new NewTopic(topic, Optional.empty(), Optional.empty());
+    return settings.hasConnectCreateTopics()
+        || !"false".equals(brokerSettings(no).get(AUTO_CREATE));
+  }
+
+  /** Looks up missing topics by a dry run of their creation, which also finds name collisions. */
+  private Map<String, TopicFacts> factsOfNew(List<String> topics)
+      throws BrokerException, InterruptedException {
+    List<NewTopic> wanted =
+        topics.stream()
+            .map(name -> new NewTopic(name, Optional.empty(), Optional.empty()))
+            .toList();
     CreateTopicsOptions options = new CreateTopicsOptions().validateOnly(true);
-    return await(
-        "trying to create topic " + topic,
-        admin().createTopics(List.of(wanted), options).all().thenApply(done -> TopicState.OPEN),
-        KafkaAdmin::stateOnFailure);
+    Map<String, TopicFacts> facts = new HashMap<>();
+    for (var topic : admin().createTopics(wanted, options).values().entrySet()) {
+      TopicState state =
+          await(
+              "trying to create topic " + topic.getKey(),
+              topic.getValue().thenApply(done -> TopicState.OPEN),
+              KafkaAdmin::stateOnFailure);
+      facts.put(topic.getKey(), TopicFacts.unseen(state));
+    }
+    return facts;
   }
 
   private static TopicState stateOnFailure(BrokerException e) throws BrokerException {

@@ -5,7 +5,11 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.retry.OutageLog;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,7 +25,13 @@ public final class TopicStates implements AutoCloseable {
   private static final long TTL_NANOS = Duration.ofSeconds(30).toNanos();
 
   /** The cache's size limit, needed since dynamic routing may name any number of topics. */
-  private static final int MAX_TOPICS = 1_000;
+  private static final int MAX_TOPICS = 10_000;
+
+  /** The most topics in one lookup, which blocks its caller. */
+  private static final int MAX_BATCH = 250;
+
+  /** How long after its last use a topic is still renewed together with others. */
+  private static final long IN_USE_NANOS = Duration.ofMinutes(5).toNanos();
 
   private final TopicFacts.Lookup lookup;
   private final Runnable disconnect;
@@ -40,7 +50,10 @@ public final class TopicStates implements AutoCloseable {
   public static TopicStates open(KafkaSettings settings, String clientId, LongSupplier ticker) {
     KafkaAdmin kafka = KafkaAdmin.forTask(settings, clientId, ticker);
     return new TopicStates(
-        kafka::factsForWriter, kafka::close, settings::rereadCredentials, ticker);
+        TopicFacts.Lookup.batched(kafka::factsForWriter),
+        kafka::close,
+        settings::rereadCredentials,
+        ticker);
   }
 
   /**
@@ -62,23 +75,46 @@ public final class TopicStates implements AutoCloseable {
   public synchronized TopicFacts of(String topic) {
     long now = ticker.getAsLong();
     Cached last = cache.get(topic);
-    if (last != null && now - last.at < TTL_NANOS) {
-      return last.facts;
+    if (last == null || now - last.at >= TTL_NANOS) {
+      Set<String> topics = new HashSet<>(last == null ? List.of() : dueSoon(now));
+      topics.add(topic);
+      renew(topics, now);
+      last = cache.get(topic);
+      if (last == null || now - last.at >= TTL_NANOS) {
+        return TopicFacts.UNKNOWN;
+      }
     }
-    if (closed || (unavailable && now - retryAt < 0)) {
-      return TopicFacts.UNKNOWN;
-    }
-    TopicFacts facts = lookUp(topic);
-    if (!facts.equals(TopicFacts.UNKNOWN)) {
-      cache.remove(topic);
-      cache.put(topic, new Cached(facts, now));
-    }
-    return facts;
+    last.usedAt = now;
+    return last.facts;
   }
 
-  private TopicFacts lookUp(String topic) {
+  /** Returns the topics in use that will expire next, whose renewal can share a lookup. */
+  private List<String> dueSoon(long now) {
+    return cache.entrySet().stream()
+        .filter(entry -> now - entry.getValue().at >= TTL_NANOS / 2)
+        .filter(entry -> now - entry.getValue().usedAt < IN_USE_NANOS)
+        .map(Map.Entry::getKey)
+        .limit(MAX_BATCH)
+        .toList();
+  }
+
+  private void renew(Collection<String> topics, long now) {
+    if (closed || (unavailable && now - retryAt < 0)) {
+      return;
+    }
+    lookUp(topics)
+        .forEach(
+            (topic, facts) -> {
+              Cached last = cache.remove(topic);
+              if (!facts.equals(TopicFacts.UNKNOWN)) {
+                cache.put(topic, new Cached(facts, now, last == null ? now : last.usedAt));
+              }
+            });
+  }
+
+  private Map<String, TopicFacts> lookUp(Collection<String> topics) {
     try {
-      TopicFacts facts = lookup.of(topic);
+      Map<String, TopicFacts> facts = lookup.ofAll(topics);
       unavailable = false;
       outage.end();
       return facts;
@@ -96,7 +132,7 @@ public final class TopicStates implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return TopicFacts.UNKNOWN;
+    return Map.of();
   }
 
   @Override
@@ -105,5 +141,15 @@ public final class TopicStates implements AutoCloseable {
     disconnect.run();
   }
 
-  private record Cached(TopicFacts facts, long at) {}
+  private static final class Cached {
+    final TopicFacts facts;
+    final long at;
+    long usedAt;
+
+    Cached(TopicFacts facts, long at, long usedAt) {
+      this.facts = facts;
+      this.at = at;
+      this.usedAt = usedAt;
+    }
+  }
 }

@@ -3,26 +3,49 @@ package com.babelqueue.connect.broker.rules;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the consumers of a topic, since they would also receive the retries and redrives that
- * return to that topic. Stateless.
+ * return to that topic. An instance reads all groups once, when first asked. Not thread-safe.
  */
 public final class TopicReaders {
-  private TopicReaders() {}
+  private final KafkaAdmin kafka;
+
+  /** The groups of each topic; null until first needed. */
+  private @Nullable Map<String, Set<String>> readers;
+
+  public TopicReaders(KafkaAdmin kafka) {
+    this.kafka = kafka;
+  }
+
+  static Optional<Finding> warning(KafkaAdmin admin, String topic, Set<String> own)
+      throws BrokerException, InterruptedException {
+    return new TopicReaders(admin).warning(topic, own);
+  }
 
   /** The topics that a group's members are assigned now. */
   public static Set<String> topicsOf(KafkaAdmin kafka, String group)
       throws BrokerException, InterruptedException {
-    return kafka.members(group).stream()
+    return topicsOf(kafka.members(group));
+  }
+
+  private static Set<String> topicsOf(List<MemberDescription> members) {
+    return members.stream()
         .flatMap(member -> member.assignment().topicPartitions().stream())
         .map(TopicPartition::topic)
         .collect(Collectors.toSet());
@@ -54,9 +77,12 @@ public final class TopicReaders {
    * @param own the groups that the record is meant for
    * @return empty if this user can see no such effect
    */
-  public static Optional<Finding> warning(KafkaAdmin kafka, String topic, Set<String> own)
+  public Optional<Finding> warning(String topic, Set<String> own)
       throws BrokerException, InterruptedException {
-    Set<String> others = groups(kafka, topic);
+    if (readers == null) {
+      readers = readAll();
+    }
+    Set<String> others = new TreeSet<>(readers.getOrDefault(topic, Set.of()));
     others.removeAll(own);
     return others.isEmpty()
         ? Optional.empty()
@@ -69,22 +95,22 @@ public final class TopicReaders {
                     .formatted(topic, ReturnAddress.INFIX)));
   }
 
-  private static Set<String> groups(KafkaAdmin kafka, String topic)
-      throws BrokerException, InterruptedException {
-    Set<String> readers = new TreeSet<>();
-    for (var offsets : kafka.committed(kafka.groups()).entrySet()) {
-      String group = offsets.getKey();
-      KafkaAdmin.Response<Boolean> reads =
-          () -> {
-            Set<TopicPartition> committed = offsets.getValue().get().keySet();
-            return committed.isEmpty()
-                ? topicsOf(kafka, group).contains(topic)
-                : committed.stream().anyMatch(partition -> partition.topic().equals(topic));
-          };
-      if (reads.orElse(false)) {
-        readers.add(group);
+  private Map<String, Set<String>> readAll() throws BrokerException, InterruptedException {
+    Map<String, Set<String>> found = new HashMap<>();
+    BiConsumer<String, String> add =
+        (topic, group) -> found.computeIfAbsent(topic, name -> new HashSet<>()).add(group);
+    List<String> withoutOffsets = new ArrayList<>();
+    for (var group : kafka.committed(kafka.groups()).entrySet()) {
+      Set<TopicPartition> committed = group.getValue().orElse(Map.of()).keySet();
+      committed.forEach(partition -> add.accept(partition.topic(), group.getKey()));
+      if (committed.isEmpty()) {
+        withoutOffsets.add(group.getKey());
       }
     }
-    return readers;
+    for (var group : kafka.members(withoutOffsets).entrySet()) {
+      topicsOf(group.getValue().orElse(List.of()))
+          .forEach(topic -> add.accept(topic, group.getKey()));
+    }
+    return found;
   }
 }

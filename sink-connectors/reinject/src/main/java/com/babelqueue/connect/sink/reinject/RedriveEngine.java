@@ -91,6 +91,7 @@ final class RedriveEngine implements TaskEngine {
 
   @Override
   public void open(Collection<TopicPartition> partitions) {
+    ledgers.forgetCheckpoints();
     partitions.forEach(partition -> assigned.putIfAbsent(partition, new Assigned(partition)));
     // Connect keeps a partition paused if it was paused in an earlier assignment.
     context.resume(partitions.toArray(new TopicPartition[0]));
@@ -338,5 +339,8 @@ final class RedriveEngine implements TaskEngine {
   @FunctionalInterface
   interface Lookups {
     RedriveLedgers.Start of(TopicPartition partition) throws BrokerException, InterruptedException;
+
+    /** Makes {@link #of} reread the checkpoints, which another task may have changed. */
+    default void forgetCheckpoints() {}
   }
 }

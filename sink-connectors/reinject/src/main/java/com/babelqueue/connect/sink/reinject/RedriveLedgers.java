@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
 
   /** The admin client, or null until it is needed. */
   private @Nullable KafkaAdmin kafka;
+
+  /** The connector's offsets, or null if they were not read since the last assignment. */
+  private @Nullable Map<TopicPartition, OffsetAndMetadata> committed;
 
   /** Whether Kafka has denied access to the connector's offsets. */
   private boolean offsetsDenied;
@@ -77,6 +81,11 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
     return start(kafka, at);
   }
 
+  @Override
+  public void forgetCheckpoints() {
+    committed = null;
+  }
+
   /** Returns the topics that a group currently reads. Call {@link #of} first. */
   Set<String> topicsOf(String group) throws BrokerException, InterruptedException {
     return TopicReaders.topicsOf(Objects.requireNonNull(kafka), group);
@@ -95,8 +104,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   private Start start(KafkaAdmin reader, TopicPartition at)
       throws BrokerException, InterruptedException {
     Topic topic = topic(reader, at.topic());
-    // Rereads the checkpoints for each partition, since another task may have owned the partition a
-    // moment ago.
+
     Map<Integer, RedriveCheckpoint> stored = checkpoints(reader, at.topic());
     int partitions =
         stored.values().stream()
@@ -124,16 +132,17 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
     String group = config.consumerGroup();
     Set<String> continued = config.digests().continued();
     try {
-      reader
-          .committed(group)
-          .forEach(
-              (at, offset) -> {
-                if (at.topic().equals(topic)) {
-                  RedriveCheckpoint.in(offset.metadata())
-                      .filter(found -> continued.contains(found.selection()))
-                      .ifPresent(found -> stored.put(at.partition(), found));
-                }
-              });
+      if (committed == null) {
+        committed = reader.committed(group);
+      }
+      committed.forEach(
+          (at, offset) -> {
+            if (at.topic().equals(topic)) {
+              RedriveCheckpoint.in(offset.metadata())
+                  .filter(found -> continued.contains(found.selection()))
+                  .ifPresent(found -> stored.put(at.partition(), found));
+            }
+          });
     } catch (BrokerException e) {
       if (!TopicLedger.isForbidden(e)) {
         throw e;
@@ -145,6 +154,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
             KafkaSettings.CLIENT_PREFIX);
       }
       offsetsDenied = true;
+      committed = Map.of();
     }
     return stored;
   }
@@ -157,9 +167,11 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
               .orElseThrow(() -> BrokerException.outage("Kafka has no topic " + name, null));
       topic = new Topic(range, ledger(reader, range));
       topics.put(name, topic);
-      if (config.selection().dryRun()) {
+      if (config.selection().dryRun() && topics.size() == 1) {
+        TopicReaders readers = new TopicReaders(reader);
         for (String work : config.workTopics()) {
-          TopicReaders.warning(reader, work, Set.of())
+          readers
+              .warning(work, Set.of())
               .map(Finding::line)
               .ifPresent(warning -> LOG.warn("{}", warning));
         }
@@ -222,6 +234,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
 
   @Override
   public void close() {
+    forgetCheckpoints();
     opened.forEach(TopicLedger::close);
     if (kafka != null) {
       kafka.close();

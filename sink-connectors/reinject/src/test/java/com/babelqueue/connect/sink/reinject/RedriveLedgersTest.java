@@ -71,6 +71,18 @@ class RedriveLedgersTest {
     assertThat(start.newer()).isOne();
   }
 
+  @Test
+  void readsTheCheckpointsOnceForEachAssignment() throws Exception {
+    RedriveLedgers task = task();
+    task.of(first);
+    commit(topic, checkpoint(1, 2, 1));
+    assertThat(task.of(first).checkpoint()).isEqualTo(checkpoint(1, 3, 0));
+
+    task.forgetCheckpoints();
+
+    assertThat(task.of(first).checkpoint()).isEqualTo(checkpoint(1, 2, 1));
+  }
+
   /** Without the stored end, the redrive would return its own new dead letters. */
   @Test
   void doesNotStartWhileTheStoredEndCannotBeRead() throws Exception {
