@@ -26,6 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 class BenchmarksIT {
   @TempDir Path folder;
 
+  /** The run itself fails if a command does, or if a message does not arrive. */
+  @Test
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void measuresTheGrowthOfCommandsAndConnectors() throws Exception {
+    Benchmarks.growth(List.of("parts=commands,redis", "grow=partitions", "messages=300"));
+  }
+
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void measuresManyConnectorsAlthoughAnEarlierPartFails() {
