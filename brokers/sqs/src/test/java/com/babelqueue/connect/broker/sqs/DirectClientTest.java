@@ -16,7 +16,9 @@ import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TlsListener;
 import com.babelqueue.connect.harness.TlsMaterial;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.management.ThreadMXBean;
 import com.sun.net.httpserver.Headers;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.MessageDigest;
@@ -27,6 +29,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -187,6 +190,23 @@ class DirectClientTest {
     Mac mac = Mac.getInstance("HmacSHA256");
     mac.init(new SecretKeySpec(key, "HmacSHA256"));
     return mac.doFinal(text.getBytes(UTF_8));
+  }
+
+  @Test
+  void copiesLargeBodiesOnlyOnce() {
+    byte[] body =
+        "{\"sku\":\"0123456789ab\",\"quantity\":1,\"price\":12345},".repeat(2_000).getBytes(UTF_8);
+    List<SendEntry> batch =
+        Collections.nCopies(
+            10, new SendEntry(SendMessageBatchRequestEntry.builder().id("0").build(), body));
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    clients.direct().send(URL, batch, LIMIT);
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    clients.direct().send(URL, batch, LIMIT);
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before)
+        .isLessThan(2L * batch.size() * body.length);
   }
 
   @Test

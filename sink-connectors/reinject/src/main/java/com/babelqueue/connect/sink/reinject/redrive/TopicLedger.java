@@ -216,8 +216,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   }
 
   /**
-   * Imports the progress of a redrive connector without a ledger, such as one of release 1.0.0.
-   * Each record before the group's offsets was either redriven or copied to the end of the topic.
+   * Imports the progress of a redrive connector without a ledger. Each record before the group's
+   * offsets was either redriven or copied to the end of the topic.
    *
    * @param store false to update only the in-memory state
    * @return whether the group has such offsets in this topic
