@@ -1,13 +1,16 @@
 package com.babelqueue.connect.config;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigDef.Recommender;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.types.Password;
@@ -89,7 +92,16 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
         Type.STRING,
         EnumSetting.text(fallback),
         values,
-        (config, name) -> values.parse(name, config.getString(name)));
+        (config, name) -> {
+          String text = config.getString(name);
+          return text == null ? fallback : values.parse(name, text);
+        });
+  }
+
+  /** Defines a choice among texts. */
+  public static Form<String> oneOf(String key, String fallback, Collection<String> values) {
+    Validator check = ConfigDef.ValidString.in(values.toArray(String[]::new));
+    return text(key, fallback, new Choices(check, List.copyOf(values)));
   }
 
   public static Form<Boolean> flag(String key, boolean fallback) {
@@ -121,7 +133,8 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
           null,
           -1,
           ConfigDef.Width.NONE,
-          setting.display);
+          setting.display,
+          setting.form.check instanceof Recommender choices ? choices : null);
     }
     return def;
   }
@@ -171,6 +184,23 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
           fallback,
           check,
           (config, name) -> conversion.apply(reader.apply(config, name)));
+    }
+
+    /**
+     * Returns a copy that reads the default if it is unset, but does not publish it. Forms submit
+     * published defaults, so this is for a setting whose absence has a meaning of its own.
+     */
+    public Form<T> withHiddenDefault() {
+      ConfigDef alone = new ConfigDef().define(key, type, fallback, Importance.LOW, "");
+      T unset = reader.apply(new AbstractConfig(alone, Map.of(), false), key);
+      List<?> values =
+          check instanceof Recommender choices ? choices.validValues(key, Map.of()) : List.of();
+      return new Form<>(
+          key,
+          type,
+          null,
+          check == null ? null : new Choices(check, values),
+          (config, name) -> Objects.requireNonNullElse(reader.apply(config, name), unset));
     }
 
     public Setting<T> high(String doc) {

@@ -64,10 +64,7 @@ final class MeshSettings {
               "The x-node header that from-babelqueue writes if the envelope has no meta.mesh_node. If unset, such an envelope is refused.");
 
   private static final Setting<String> LANG =
-      Setting.text(
-              "lang",
-              EnvelopeWriter.LANG,
-              ConfigDef.ValidString.in(EnvelopeWriter.LANGS.toArray(String[]::new)))
+      Setting.oneOf("lang", EnvelopeWriter.LANG, EnvelopeWriter.LANGS)
           .low("The meta.lang of an envelope converted from an event.");
 
   private static final Setting<String> WRAP_FIELD =

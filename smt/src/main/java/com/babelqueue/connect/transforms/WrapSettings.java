@@ -94,10 +94,7 @@ final class WrapSettings {
           .medium("The value of meta.queue; ${topic} stands for the record's topic.");
 
   private static final Setting<String> LANG =
-      Setting.text(
-              "lang",
-              EnvelopeWriter.LANG,
-              ConfigDef.ValidString.in(EnvelopeWriter.LANGS.toArray(new String[0])))
+      Setting.oneOf("lang", EnvelopeWriter.LANG, EnvelopeWriter.LANGS)
           .low("The envelope's meta.lang: the producer's programming language.");
 
   private static final Setting<Envelopes> ENVELOPES =

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Recommender;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Width;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Used while a class is initialised; not thread-safe.
  */
 public final class ConfigSection {
+  /** The group of the settings of high importance. The digit sorts it before all other groups. */
+  private static final String FIRST_GROUP = "1. Essentials";
+
   private final ConfigDef def;
   private final String group;
   private int order;
@@ -54,26 +58,37 @@ public final class ConfigSection {
   }
 
   /**
-   * Adds the settings of another definition, with its groups nested under this section's.
+   * Adds the settings of another definition, with its groups nested under this section's. Nested
+   * settings are never of high importance.
    *
    * @param others as for {@link #addWith}
    */
   public ConfigSection embed(Map<?, String> others, ConfigDef part) {
     for (ConfigKey key : part.configKeys().values()) {
-      def.define(
-          key.name,
-          key.type,
-          key.defaultValue,
-          key.validator,
-          key.importance,
-          key.documentation,
-          key.group == null ? group : group + ": " + key.group,
-          ++order,
-          width(key.type),
-          key.displayName,
+      boolean nested = key.group != null;
+      define(
+          key,
+          nested ? group + ": " + key.group : group,
+          nested && key.importance == Importance.HIGH ? Importance.MEDIUM : key.importance,
           new Relevance(key, others));
     }
     return this;
+  }
+
+  private void define(
+      ConfigKey key, String heading, Importance importance, Recommender recommender) {
+    def.define(
+        key.name,
+        key.type,
+        key.defaultValue,
+        key.validator,
+        importance,
+        key.documentation,
+        heading,
+        ++order,
+        width(key.type),
+        key.displayName,
+        recommender);
   }
 
   /** Adds the {@code .allowed} setting, which limits a destination template's dynamic routing. */
@@ -81,11 +96,29 @@ public final class ConfigSection {
     return addWith(
         Map.of(template, "\\$\\{"),
         Setting.list(template + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
-            .high(
+            .medium(
                 "Allowed names",
                 "The allow-list for dynamic routing: names, or patterns such as orders-*. Messages for other names are dead-lettered. Required if "
                     + template
                     + " is filled in from message data, and ignored otherwise."));
+  }
+
+  /**
+   * Returns a copy of a finished definition whose first group has the settings of high importance,
+   * so that a form leads with what a first connector needs.
+   */
+  public static ConfigDef withEssentialsFirst(ConfigDef def) {
+    ConfigDef sorted = new ConfigDef();
+    ConfigSection first = new ConfigSection(sorted, FIRST_GROUP);
+    for (ConfigKey key : def.configKeys().values()) {
+      if (key.group != null && key.importance == Importance.HIGH) {
+        first.define(key, FIRST_GROUP, key.importance, key.recommender);
+      }
+    }
+    def.configKeys().values().stream()
+        .filter(key -> !sorted.names().contains(key.name))
+        .forEach(sorted::define);
+    return sorted;
   }
 
   /**
@@ -133,19 +166,21 @@ public final class ConfigSection {
   private static final class Relevance implements Recommender {
     private final @Nullable Object fallback;
     private final @Nullable Recommender values;
+    private final boolean isFlag;
     private final Map<?, String> others;
 
     Relevance(ConfigKey key, Map<?, String> others) {
       this.fallback = key.defaultValue;
-      this.values =
-          key.recommender == null && key.validator instanceof Recommender check
-              ? check
-              : key.recommender;
+      this.values = key.recommender;
+      this.isFlag = key.type == Type.BOOLEAN;
       this.others = others;
     }
 
     @Override
     public List<Object> validValues(String name, Map<String, Object> config) {
+      if (isFlag) {
+        return List.of(true, false);
+      }
       return values == null ? List.of() : values.validValues(name, config);
     }
 

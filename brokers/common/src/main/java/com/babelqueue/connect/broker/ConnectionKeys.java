@@ -28,7 +28,7 @@ public final class ConnectionKeys {
           .low(
               "Retry time for configuration errors",
               "How long in ms a task retries a configuration error (wrong password, "
-                  + "missing queue, topic or permission) before it fails. An outage never fails a task. A source skips a failing queue as long as another queue is readable.");
+                  + "missing queue or permission) before it fails. An outage never fails a task. A source skips a failing queue as long as another queue is readable. The limit does not apply to Connect's producer, which waits for a source's missing topic for ever.");
 
   public static final Setting<Boolean> VALIDATE_CONNECTION =
       Setting.flag("validate.connection", true)

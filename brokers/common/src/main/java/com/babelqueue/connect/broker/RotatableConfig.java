@@ -22,7 +22,7 @@ public abstract class RotatableConfig extends AbstractConfig {
   private volatile @Nullable CredentialRotation rotation;
 
   protected RotatableConfig(ConfigDef definition, Map<String, String> props, boolean log) {
-    super(definition, props, log);
+    super(definition, FormValues.withoutEmpty(definition, props), log);
     this.definition = definition;
   }
 

@@ -142,7 +142,7 @@ final class PluginNames {
   }
 
   /** Hides the rest of the test's class path, which has brokers' clients on it. */
-  private static final class WorkerClasses extends ClassLoader {
+  static final class WorkerClasses extends ClassLoader {
     WorkerClasses() {
       super(getPlatformClassLoader());
     }

@@ -218,7 +218,7 @@ public abstract class SinkConfig extends BridgeConfig {
   /**
    * Adds the common keys after a broker's own.
    *
-   * @return the same definition, for chaining
+   * @return the connector's complete definition
    */
   protected static ConfigDef defineCommon(ConfigDef def) {
     return addTo(def, MAX_IN_FLIGHT_MESSAGES);
@@ -244,7 +244,7 @@ public abstract class SinkConfig extends BridgeConfig {
     retries(def);
     new ConfigSection(def, "Headers")
         .add(HEADERS_INCLUDE, HEADERS_EXCLUDE, HeaderRenames.SETTING, HeaderTemplate.SETTING);
-    return IdempotencySettings.define(def);
+    return ConfigSection.withEssentialsFirst(IdempotencySettings.define(def));
   }
 
   /**

@@ -94,13 +94,13 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "always refused.");
 
   public static final Setting<String> KEY_FALLBACK =
-      Setting.text("kafka.key.fallback", KeySource.NONE, new KeySource.Validator())
+      Setting.text("kafka.key.fallback", KeySource.NONE, KeySource.CHOICES)
           .low(
               "Fallback key",
               "The record key if a message lacks the field that kafka.key selects. Takes the same values as kafka.key, and has no effect with kafka.key=none.");
 
   public static final Setting<String> KEY =
-      Setting.text(KeySource.SETTING_KEY, KeySource.NONE, new KeySource.Validator())
+      Setting.text(KeySource.SETTING_KEY, KeySource.NONE, KeySource.CHOICES)
           .high(
               "Record key",
               "The record key: none, id (the message id, or an envelope's meta.id), "
@@ -236,10 +236,11 @@ public abstract class SourceConfig extends BridgeConfig {
 
   public static final Setting<DroppedRecords> DROPPED_RECORDS =
       Setting.oneOf(Keys.DROPPED_RECORDS, DroppedRecords.SETTLE)
+          .withHiddenDefault()
           .medium(
               "Dropped records",
               "What happens to a message whose record a transform filtered out: settle "
-                  + "(acknowledge it), reject (the broker's own dead-letter mechanism) or "
+                  + "(acknowledge it, as if unset), reject (the broker's own dead-letter mechanism) or "
                   + "release (requeue it after 1 s, doubling up to 5 minutes). With "
                   + "errors.tolerance=all, reject and release also apply if a transform or "
                   + "converter fails. With settle, poison.policy handles such failures. On a "
@@ -342,7 +343,7 @@ public abstract class SourceConfig extends BridgeConfig {
   /**
    * Adds the common keys after a broker's own.
    *
-   * @return the same definition, for chaining
+   * @return the connector's complete definition
    */
   protected static ConfigDef defineCommon(ConfigDef def) {
     return addTo(def, MAX_IN_FLIGHT_MESSAGES);
@@ -366,7 +367,7 @@ public abstract class SourceConfig extends BridgeConfig {
     flow(def, inFlight);
     failure(def);
     headers(def);
-    return IdempotencySettings.define(def);
+    return ConfigSection.withEssentialsFirst(IdempotencySettings.define(def));
   }
 
   private static void kafka(ConfigDef def) {

@@ -2,13 +2,13 @@ package com.babelqueue.connect.broker.idempotency;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.FormValues;
 import com.babelqueue.connect.config.Setting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -127,7 +127,7 @@ public final class IdempotencySettings {
       REDIS.orElseThrow().check(config, PREFIX, problems);
       return;
     }
-    for (String key : new TreeSet<>(config.originals().keySet())) {
+    for (String key : FormValues.changed(define(new ConfigDef()), config)) {
       if (key.startsWith(REDIS_PREFIX)) {
         problems.accept(key, key + " has no effect without " + STORE + "=redis");
       }

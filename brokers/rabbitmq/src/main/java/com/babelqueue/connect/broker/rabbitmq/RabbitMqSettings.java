@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.FormValues;
 import com.babelqueue.connect.broker.OAuth2Login;
 import com.babelqueue.connect.broker.OAuth2Settings;
 import com.babelqueue.connect.broker.rabbitmq.internal.InboundFrames;
@@ -57,7 +58,7 @@ public final class RabbitMqSettings {
 
   public static final Setting<List<String>> ADDRESSES =
       Setting.list("rabbitmq.addresses", List.of(), new BrokerAddresses())
-          .high(
+          .medium(
               "Broker addresses",
               "The broker's nodes as host:port, tried in turn. The default port is 5672, with TLS 5671.");
 
@@ -155,7 +156,9 @@ public final class RabbitMqSettings {
       problems.accept(ADDRESSES.key(), "Only one of " + URI + " and " + ADDRESSES + " may be set");
     }
     if (uri != null) {
-      uri.check(config.originals().keySet(), problems);
+      ConfigDef own = new ConfigDef();
+      define(own);
+      uri.check(FormValues.changed(own, config), problems);
     }
     ClientSettings.check(config, problems);
     oauth2.check(login() == Login.OAUTH2, problems);

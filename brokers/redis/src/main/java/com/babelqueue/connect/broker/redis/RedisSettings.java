@@ -329,7 +329,7 @@ public final class RedisSettings {
                       + "redis.host.and.ports; the user, password and database settings override the URI.");
       hostAndPorts =
           Setting.list(prefix + "redis.host.and.ports", List.of(), new RedisAddresses())
-              .high(
+              .medium(
                   "Addresses",
                   "Addresses as host:port, tried in turn: the server, the sentinels or some cluster nodes, depending on "
                       + prefix

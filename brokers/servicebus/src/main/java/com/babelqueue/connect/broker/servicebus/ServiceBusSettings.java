@@ -135,7 +135,7 @@ public final class ServiceBusSettings {
     login.check(namespace().isPresent(), problems);
     proxy().check(transport(), problems);
     if (connectionString != null
-        && config.originals().containsKey(TRANSPORT.key())
+        && TRANSPORT.of(config) != Transport.AMQP
         && transport() != configuredTransport()) {
       problems.accept(
           TRANSPORT.key(),

@@ -46,14 +46,14 @@ public final class SqsSettings {
 
   static final Setting<String> ACCESS_KEY_ID =
       Setting.text("sqs.access.key.id")
-          .medium(
+          .high(
               "Access key id",
               "The id of a static access key. If unset, the AWS SDK's default chain looks for credentials (environment, "
                   + "web identity, profile, container, instance).");
 
   static final Setting<Password> SECRET_ACCESS_KEY =
       Setting.secret("sqs.secret.access.key")
-          .medium("Secret access key", "The secret of the static access key.");
+          .high("Secret access key", "The secret of the static access key.");
 
   static final Setting<Password> SESSION_TOKEN =
       Setting.secret("sqs.session.token")

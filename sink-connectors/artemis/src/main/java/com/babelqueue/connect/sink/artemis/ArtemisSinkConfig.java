@@ -54,19 +54,19 @@ public final class ArtemisSinkConfig extends SinkConfig {
 
   private static final Setting<Integer> PRIORITY =
       Setting.integer("artemis.priority", Message.DEFAULT_PRIORITY, Range.between(0, 9))
+          .withHiddenDefault()
           .low(
               "Priority",
-              "The priority of all messages; higher priorities are delivered first. Leaving"
-                  + " it out is not the same as setting 4: if unset, a message keeps its own priority (at most 9), or gets 4 if it has none.");
+              "The priority of all messages; higher priorities are delivered first. If unset, a message keeps its own priority (at most 9), or gets 4 if it has none.");
 
   private static final Setting<Long> TIME_TO_LIVE =
       Setting.number("artemis.time.to.live.ms", 0, Range.atLeast(0))
+          .withHiddenDefault()
           .low(
               "Time to live",
               "The time to live in ms, counted from the send or the end of a delivery "
                   + "delay; 0 for no expiry. The broker moves an expired message to the "
-                  + "expiry-address, or drops it if there is none. Leaving it out is not the same"
-                  + " as setting 0: if unset, a message keeps its own time to live.");
+                  + "expiry-address, or drops it if there is none. If unset, a message keeps its own time to live.");
 
   static final Setting<Boolean> CORE_IDS =
       Setting.flag("artemis.core.message.ids", true)
@@ -105,9 +105,9 @@ public final class ArtemisSinkConfig extends SinkConfig {
     this.broker = new ArtemisSettings(this);
     this.javaObjects = new JavaObjectGuard(this);
     this.destination = NameTemplate.parse(QUEUE.key(), QUEUE.of(this).strip(), VARIABLES);
-    this.priority = props.containsKey(PRIORITY.key()) ? PRIORITY.of(this) : null;
+    this.priority = originals().containsKey(PRIORITY.key()) ? PRIORITY.of(this) : null;
     this.timeToLive =
-        props.containsKey(TIME_TO_LIVE.key())
+        originals().containsKey(TIME_TO_LIVE.key())
             ? Math.min(TIME_TO_LIVE.of(this), MAX_TIME_TO_LIVE)
             : null;
     this.group = TemplateVariables.in(this, GROUP_ID.key());

@@ -51,7 +51,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
 
   private static final Setting<String> ROUTING_KEY =
       Setting.text("rabbitmq.routing.key", null, new NameTemplate.Validator(VARIABLES))
-          .medium(
+          .high(
               "Routing key",
               "The routing key for rabbitmq.exchange, or a template such as ${key}."
                   + " The routing key is empty if this is unset or a template variable has no value."

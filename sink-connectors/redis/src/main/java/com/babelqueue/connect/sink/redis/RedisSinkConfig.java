@@ -33,12 +33,13 @@ public final class RedisSinkConfig extends SinkConfig {
 
   static final Setting<Boolean> FRAME_ENABLED =
       Setting.flag("redis.frame.enabled", true)
+          .withHiddenDefault()
           .medium(
               "Write frames",
               "Whether a message with headers is wrapped in a JSON frame (__bq_frame),"
                   + " which consumers must unwrap. Without a frame, a list loses the headers. A"
                   + " message without headers is framed only if its body looks like a frame."
-                  + " Leaving it out is not the same as setting true: if unset, only BabelQueue"
+                  + " If unset, only BabelQueue"
                   + " envelopes are framed.");
 
   /** The element size limit. Its default is that of the server's {@code proto-max-bulk-len}. */

@@ -205,7 +205,7 @@ final class ReinjectConfig extends RotatableConfig {
             new ConfigSection(def, "Kafka"),
             ConfigDef.NO_DEFAULT_VALUE,
             "that the connector uses to return records to their topics"));
-    return def;
+    return ConfigSection.withEssentialsFirst(def);
   }
 
   Mode mode() {

@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.reinject;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.FormValues;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
@@ -59,7 +60,7 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
   }
 
   private static void checkRetry(ReinjectConfig parsed, ConfigErrors problems) {
-    for (String key : parsed.originalsStrings().keySet()) {
+    for (String key : FormValues.changed(ReinjectConfig.CONFIG_DEF, parsed)) {
       if (key.startsWith(ReinjectConfig.REDRIVE_PREFIX)) {
         problems.add(key, "has no effect in mode retry; set " + ReinjectConfig.MODE + "=redrive");
       }

@@ -40,7 +40,7 @@ public final class SqsSinkConfig extends SinkConfig {
 
   static final Setting<String> GROUP_ID =
       Setting.text("sqs.message.group.id", null, new NameTemplate.Validator(VARIABLES))
-          .medium(
+          .high(
               "Message group",
               "A template for the message group. A FIFO queue keeps the order within a"
                   + " group, so ${key} keeps the order of each key. If this is unset or a "

@@ -3,13 +3,14 @@ package com.babelqueue.connect.source.mapping;
 import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.settings.ValueCheck;
+import com.babelqueue.connect.config.Choices;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.JsonScalars;
 import com.babelqueue.connect.envelope.MemberPath;
 import com.babelqueue.connect.envelope.PayloadReader;
 import java.util.List;
 import java.util.function.Function;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,12 @@ public final class KeySource {
   private static final String DATA_PREFIX = "data.";
   private static final String FORM =
       "none, id, trace_id, group, queue, header:NAME, property:NAME, body.PATH or data.PATH";
+
+  /** The validator of a key setting, which recommends the values that need no name or path. */
+  public static final Choices CHOICES =
+      new Choices(
+          ValueCheck.ofText(FORM, KeySource::parse),
+          List.of(NONE, "id", "trace_id", Keys.GROUP_AS_KEY, Keys.QUEUE_AS_KEY));
 
   private final Function<InboundMessage, @Nullable Object> key;
 
@@ -161,17 +168,5 @@ public final class KeySource {
     }
     String found = JsonScalars.at(message.delivery().body(), path.within("data"));
     return found == null ? JsonScalars.at(message.delivery().body(), path) : found;
-  }
-
-  public static final class Validator implements ConfigDef.Validator {
-    @Override
-    public void ensureValid(String name, Object value) {
-      parse(name, (String) value);
-    }
-
-    @Override
-    public String toString() {
-      return FORM;
-    }
   }
 }

@@ -21,6 +21,7 @@ public final class ExactlyOnceSettings {
 
   public static final Setting<IdenticalMessages> IDENTICAL_MESSAGES =
       Setting.oneOf(Keys.IDENTICAL_MESSAGES, IdenticalMessages.MAY_LOSE)
+          .withHiddenDefault()
           .low(
               "Identical messages",
               "What an exactly-once source does after a crash if a redelivered message "

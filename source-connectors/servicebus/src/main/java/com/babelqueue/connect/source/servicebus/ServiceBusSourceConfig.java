@@ -73,12 +73,13 @@ public final class ServiceBusSourceConfig extends SourceConfig {
 
   static final Setting<Duration> SESSION_IDLE =
       Setting.number("servicebus.session.idle.timeout.ms", 5_000, Range.between(100, 3_600_000))
+          .withHiddenDefault()
           .as(Duration::ofMillis)
           .low(
               "Session idle timeout",
               "How long in ms an idle session without unsettled messages stays locked. "
-                  + "Keep this below the lock duration. Leaving it out is not the same as "
-                  + "setting 5000: if unset, a drained session is released after only 100 ms "
+                  + "Keep this below the lock duration. If unset, it is 5000, but a drained "
+                  + "session is released after only 100 ms "
                   + "when another session waits.");
 
   public static final ConfigDef CONFIG_DEF = define();
@@ -109,7 +110,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
     super(CONFIG_DEF, props);
     this.settings = new ServiceBusSettings(this);
     this.entities = queues().stream().map(queue -> EntityPath.parse(QUEUES.key(), queue)).toList();
-    this.quietSessionsYield = !props.containsKey(SESSION_IDLE.key());
+    this.quietSessionsYield = !originals().containsKey(SESSION_IDLE.key());
   }
 
   private static ConfigDef define() {

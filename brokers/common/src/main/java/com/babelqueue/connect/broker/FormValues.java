@@ -1,0 +1,54 @@
+package com.babelqueue.connect.broker;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+
+/**
+ * Tells a user's values from those that a form submits for untouched fields: the default, or an
+ * empty string if there is none. Stateless.
+ */
+public final class FormValues {
+  /** Matches the settings without a default in which an empty value turns something off. */
+  private static final Pattern OFF_IF_EMPTY =
+      Pattern.compile("message\\..*|.*redis\\.client\\.name");
+
+  private FormValues() {}
+
+  /**
+   * Returns a copy without the empty values of settings that have no default. An empty value that
+   * turns something off is kept, unless the settings name its whole group, as only a form does.
+   */
+  public static Map<String, String> withoutEmpty(ConfigDef def, Map<String, String> props) {
+    Map<String, String> kept = new HashMap<>(props);
+    for (ConfigKey key : def.configKeys().values()) {
+      String value = props.get(key.name);
+      if (key.defaultValue == null
+          && value != null
+          && value.isBlank()
+          && (!OFF_IF_EMPTY.matcher(key.name).matches() || hasWholeGroup(def, key, props))) {
+        kept.remove(key.name);
+      }
+    }
+    return kept;
+  }
+
+  private static boolean hasWholeGroup(ConfigDef def, ConfigKey member, Map<String, String> props) {
+    return def.configKeys().values().stream()
+        .filter(key -> Objects.equals(key.group, member.group))
+        .allMatch(key -> props.containsKey(key.name));
+  }
+
+  /** Returns the keys of the definition whose values differ from their defaults, sorted. */
+  public static Set<String> changed(ConfigDef def, AbstractConfig config) {
+    Map<String, ?> values = config.values();
+    return def.configKeys().values().stream().filter(key -> !Objects.equals(values.get(key.name), key.defaultValue)).map(key -> key.name).collect(Collectors.toCollection(TreeSet::new));
+  }
+}

@@ -1,0 +1,36 @@
+package com.babelqueue.connect.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.config.Setting;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigDef;
+import org.junit.jupiter.api.Test;
+
+class FormValuesTest {
+  private final ConfigDef def = new ConfigDef();
+
+  FormValuesTest() {
+    new ConfigSection(def, "Connection")
+        .add(Setting.secret("mq.password").low(""), Setting.text("mq.suffix", ".dlq").low(""));
+    new ConfigSection(def, "Message properties")
+        .add(Setting.text("message.id").low(""), Setting.text("message.type").low(""));
+  }
+
+  @Test
+  void anEmptyValueIsUnsetOnlyWithoutADefault() {
+    assertThat(FormValues.withoutEmpty(def, Map.of("mq.password", "", "mq.suffix", "", "x", "")))
+        .containsOnlyKeys("mq.suffix", "x");
+  }
+
+  @Test
+  void aSingleEmptyTemplateStillOmitsItsProperty() {
+    assertThat(FormValues.withoutEmpty(def, Map.of("message.id", ""))).containsKey("message.id");
+  }
+
+  @Test
+  void theUntouchedTemplatesOfAFormOmitNoProperty() {
+    assertThat(FormValues.withoutEmpty(def, Map.of("message.id", "", "message.type", "order")))
+        .containsOnlyKeys("message.type");
+  }
+}
