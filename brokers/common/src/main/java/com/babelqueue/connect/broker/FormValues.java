@@ -49,6 +49,9 @@ public final class FormValues {
   /** Returns the keys of the definition whose values differ from their defaults, sorted. */
   public static Set<String> changed(ConfigDef def, AbstractConfig config) {
     Map<String, ?> values = config.values();
-    return def.configKeys().values().stream().filter(key -> !Objects.equals(values.get(key.name), key.defaultValue)).map(key -> key.name).collect(Collectors.toCollection(TreeSet::new));
+    return def.configKeys().values().stream()
+        .filter(key -> !Objects.equals(values.get(key.name), key.defaultValue))
+        .map(key -> key.name)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 }

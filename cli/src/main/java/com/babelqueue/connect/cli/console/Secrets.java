@@ -21,7 +21,7 @@ public final class Secrets {
   private static final Pattern NAME =
       Pattern.compile(
           "(?i)password|passwd|passphrase|secret|token|credential|authorization|cookie|jaas"
-              + "|connection.string|(api|access|private|keystore).?key|auth.params|user.info|sas.key$");
+              + "|connection.string|(api|access|private|keystore|certificate).?key|auth.params|user.info|sas.key$");
 
   /** Matches settings that hold a secret's metadata, such as its file or type. */
   private static final Pattern ABOUT_SECRET =
@@ -33,6 +33,10 @@ public final class Secrets {
       Pattern.compile(
           "(?i)(?:password|secret|secretKey|token|AccessKey|SharedAccessSignature|sig)"
               + "=(\"[^\"]+\"|[^\\s;&,\"']+)");
+
+  /** Matches a key in PEM text, even if its end was cut off. */
+  private static final Pattern PRIVATE_KEY =
+      Pattern.compile("(?s)-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----(.*?)(?=-----END|\\z)");
 
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*:[^}]*}");
 
@@ -98,7 +102,7 @@ public final class Secrets {
             headerValueKeys.addAll(List.of(name, name.replaceFirst("^predicates\\..*\\.", "")));
           }
           USER.matcher(value).results().forEach(found -> names.add(found.group(1)));
-          for (Pattern shape : List.of(USER_INFO, ASSIGNED)) {
+          for (Pattern shape : List.of(PRIVATE_KEY, USER_INFO, ASSIGNED)) {
             shape.matcher(value).results().forEach(found -> add(found.group(1).replace("\"", "")));
           }
         });
@@ -126,7 +130,7 @@ public final class Secrets {
         masked = masked.replaceAll(occurrenceOf(secret), MASK);
       }
     }
-    for (Pattern shape : List.of(USER_INFO, ASSIGNED)) {
+    for (Pattern shape : List.of(PRIVATE_KEY, USER_INFO, ASSIGNED)) {
       masked = shape.matcher(masked).replaceAll(Secrets::withoutSecret);
     }
     return masked;

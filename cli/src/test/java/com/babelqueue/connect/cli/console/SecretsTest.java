@@ -1,8 +1,12 @@
 package com.babelqueue.connect.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,5 +26,35 @@ class SecretsTest {
     secrets.addSettings(Map.of("x.password", password, "topics", "shop, refunds"));
 
     assertThat(secrets.mask(text)).isEqualTo(masked);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-----END PRIVATE KEY-----", "''"})
+  void masksAPrivateKeyUnderAnyName(String end) {
+    assertThat(new Secrets().mask("No file -----BEGIN PRIVATE KEY-----\nMIIcanary\n" + end))
+        .isEqualTo("No file -----BEGIN PRIVATE KEY-----[hidden]" + end);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "redis.ssl.keystore.key",
+    "redis.ssl.key.password",
+    "servicebus.client.certificate.key"
+  })
+  void knowsTheSettingsOfPrivateKeys(String setting) {
+    assertThat(Secrets.isSecret(setting)).isTrue();
+  }
+
+  @Test
+  void refusesAKeyWhoseLinesWouldBecomeSettingNames(@TempDir Path folder) {
+    TextFile file =
+        new TextFile(
+            folder,
+            "a.key=-----BEGIN PRIVATE KEY-----\nMIIcanary\n-----END PRIVATE KEY-----",
+            false);
+
+    assertThatThrownBy(file::properties)
+        .hasMessageContaining("one line")
+        .hasMessageNotContaining("canary");
   }
 }

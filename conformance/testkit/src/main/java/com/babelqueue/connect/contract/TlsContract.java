@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.TlsEndpoint;
+import java.nio.file.Files;
+import java.security.KeyStore;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -49,16 +52,56 @@ public abstract class TlsContract {
   }
 
   @Test
-  protected void whomToTrustMayBePem() throws Exception {
+  final void whomToTrustMayBePem() throws Exception {
     assertThat(errors(trustingPem())).isEmpty();
   }
 
   /** Both stores, that of whom to trust as a PEM file. */
-  protected final Map<String, String> trustingPem() throws Exception {
+  private Map<String, String> trustingPem() throws Exception {
     Map<String, String> settings = withStores(RIGHT_HOST);
     settings.put(ssl + "truststore.location", tls().certificatePem().toString());
     settings.remove(ssl + "truststore.password");
     return settings;
+  }
+
+  @Test
+  final void certificatesAndKeyMayBeText() throws Exception {
+    assertThat(errors(withText(RIGHT_HOST))).isEmpty();
+  }
+
+  @Test
+  final void textVerifiesTheHostName() throws Exception {
+    assertThat(errors(withText(OTHER_HOST))).containsOnlyKeys(ssl + "verify.hostname");
+  }
+
+  @Test
+  final void textIsRefusedWhereNothingIsEncrypted() throws Exception {
+    Map<String, String> settings = settings(RIGHT_HOST, false);
+    settings.put(ssl + "truststore.certificates", Files.readString(tls().certificatePem()));
+
+    assertThat(errors(settings)).containsOnlyKeys(ssl + "enabled");
+  }
+
+  /** Complete settings with PEM text on one line, as a form submits it, instead of the stores. */
+  protected final Map<String, String> withText(String host) throws Exception {
+    char[] password = tls().trustStorePassword().toCharArray();
+    KeyStore store = KeyStore.getInstance(tls().keyStore().toFile(), password);
+    String alias = store.aliases().nextElement();
+    Map<String, String> settings = settings(host, true);
+    settings.put(
+        ssl + "truststore.certificates",
+        Files.readString(tls().certificatePem()).replace("\n", "\\n"));
+    settings.put(
+        ssl + "keystore.certificate.chain",
+        pem("CERTIFICATE", store.getCertificate(alias).getEncoded()));
+    settings.put(
+        ssl + "keystore.key", pem("PRIVATE KEY", store.getKey(alias, password).getEncoded()));
+    return settings;
+  }
+
+  private static String pem(String kind, byte[] content) {
+    return "-----BEGIN %1$s----- %2$s -----END %1$s-----"
+        .formatted(kind, Base64.getMimeEncoder(64, new byte[] {' '}).encodeToString(content));
   }
 
   @Test

@@ -72,7 +72,7 @@ public final class TlsClient {
     return keys.verify.of(config);
   }
 
-  /** The trust store; without a file, the JDK's authorities are trusted. */
+  /** The trust store; if it is not set, the JDK's authorities are trusted. */
   public TlsStore trustStore() {
     return trustStore;
   }
@@ -90,11 +90,7 @@ public final class TlsClient {
     List<String> given = new ArrayList<>();
     for (TlsStore store : List.of(trustStore, keyStore)) {
       given.addAll(store.given());
-      if (store.given().equals(List.of(store.passwordKey()))) {
-        problems.accept(
-            store.locationKey(),
-            store.passwordKey() + " has no effect without " + store.locationKey());
-      }
+      store.check(problems);
     }
     if (!verifiesHostname()) {
       given.add(keys.verify.key());
@@ -256,9 +252,9 @@ public final class TlsClient {
   /** Returns the key of the setting to change for a fault. */
   public String keyOf(TlsFault fault) {
     return switch (fault.kind()) {
-      case UNTRUSTED -> trustStore.locationKey();
+      case UNTRUSTED -> trustStore.key();
       case OTHER_HOST -> keys.verify.key();
-      case CLIENT_CERTIFICATE -> keyStore.locationKey();
+      case CLIENT_CERTIFICATE -> keyStore.key();
       case PROTOCOL, NO_TLS -> addressAsks ? addressKey : keys.enabled.key();
     };
   }

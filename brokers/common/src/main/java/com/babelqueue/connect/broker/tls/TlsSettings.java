@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.tls;
 
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.config.Setting;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -22,6 +23,10 @@ public final class TlsSettings {
   private final Setting<Password> trustStorePassword;
   private final Setting<String> keyStore;
   private final Setting<Password> keyStorePassword;
+  private final Setting<Password> certificates;
+  private final Setting<Password> chain;
+  private final Setting<Password> key;
+  private final Setting<Password> keyPassword;
 
   /** Creates the settings under a broker's prefix, such as {@code rabbitmq.} with its dot. */
   public TlsSettings(String prefix) {
@@ -51,6 +56,22 @@ public final class TlsSettings {
     keyStorePassword =
         Setting.secret(prefix + "ssl.keystore.password")
             .low("Key store password", "The password of the key store and its key.");
+    certificates =
+        Setting.secret(prefix + "ssl.truststore.certificates")
+            .medium(
+                "Trusted certificates",
+                "The certificate authorities to trust, as PEM text instead of a file.");
+    chain =
+        Setting.secret(prefix + "ssl.keystore.certificate.chain")
+            .low(
+                "Client certificate",
+                "The client's certificate and then its issuers, as PEM text instead of a file.");
+    key =
+        Setting.secret(prefix + "ssl.keystore.key")
+            .low("Client key", "The client's PKCS #8 private key, as PEM text instead of a file.");
+    keyPassword =
+        Setting.secret(prefix + "ssl.key.password")
+            .low("Client key password", "The password of an encrypted key in PEM text.");
   }
 
   /**
@@ -65,17 +86,22 @@ public final class TlsSettings {
         .addWith(
             Map.of(enabled, "true", address, scheme),
             verify,
+            certificates,
             trustStore,
             trustStorePassword,
+            chain,
+            key,
+            keyPassword,
             keyStore,
             keyStorePassword);
   }
 
   TlsStore trustStore(AbstractConfig config) {
-    return new TlsStore(config, trustStore, trustStorePassword);
+    return new TlsStore(
+        config, trustStore, trustStorePassword, List.of(certificates), trustStorePassword);
   }
 
   TlsStore keyStore(AbstractConfig config) {
-    return new TlsStore(config, keyStore, keyStorePassword);
+    return new TlsStore(config, keyStore, keyStorePassword, List.of(key, chain), keyPassword);
   }
 }

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.config.Setting;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -15,6 +16,9 @@ import java.security.spec.InvalidKeySpecException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
@@ -25,28 +29,51 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A trust store or key store, given by two settings: a file and its password.
+ * A trust store or key store, given either as a file or as PEM text, with a password.
  *
  * <p>An empty value counts as unset, since UI forms send blank fields. Credential rotation may
- * change both values. Thread-safe.
+ * change the values. Thread-safe.
  */
 public final class TlsStore {
   private final AbstractConfig config;
   private final Setting<String> file;
   private final Setting<Password> secret;
+  private final List<Setting<Password>> texts;
+  private final Setting<Password> textSecret;
 
-  TlsStore(AbstractConfig config, Setting<String> file, Setting<Password> secret) {
+  /**
+   * @param texts the settings that together replace the file: the key, if any, then the
+   *     certificates
+   * @param textSecret the password of the text; {@code secret} applies if only that is set
+   */
+  TlsStore(
+      AbstractConfig config,
+      Setting<String> file,
+      Setting<Password> secret,
+      List<Setting<Password>> texts,
+      Setting<Password> textSecret) {
     this.config = config;
     this.file = file;
     this.secret = secret;
+    this.texts = texts;
+    this.textSecret = textSecret;
   }
 
-  public String locationKey() {
-    return file.key();
+  /**
+   * The key to blame for the store's certificates: that of the text if it is in use, else the
+   * file's.
+   */
+  public String key() {
+    return isText() ? texts.get(texts.size() - 1).key() : file.key();
   }
 
-  String passwordKey() {
-    return secret.key();
+  /** Whether the store is given as PEM text. */
+  public boolean isText() {
+    return texts.stream().anyMatch(text -> value(text) != null);
+  }
+
+  public boolean isSet() {
+    return isText() || location() != null;
   }
 
   /** The path of the store's file; null if it is not set. */
@@ -57,8 +84,16 @@ public final class TlsStore {
 
   /** The store's password; null if it is not set. */
   public @Nullable String password() {
-    Password password = secret.of(config);
-    return password == null || password.value().isEmpty() ? null : password.value();
+    return value(secretInUse());
+  }
+
+  private Setting<Password> secretInUse() {
+    return isText() && (value(textSecret) != null || value(secret) == null) ? textSecret : secret;
+  }
+
+  private @Nullable String value(Setting<Password> setting) {
+    Password value = setting.of(config);
+    return value == null || value.value().isEmpty() ? null : value.value();
   }
 
   /** Whether the file is in PEM format; false if there is no file, or it cannot be read. */
@@ -78,12 +113,26 @@ public final class TlsStore {
         : "PKCS12";
   }
 
-  /** Returns the location key and the password key, each only if its setting has a value. */
+  /** Returns the keys of the store's settings that have a value. */
   List<String> given() {
-    return Stream.of(
-            location() == null ? null : locationKey(), password() == null ? null : passwordKey())
-        .filter(key -> key != null)
+    return Stream.concat(
+            Stream.ofNullable(location()).map(path -> file.key()),
+            Stream.concat(texts.stream(), Stream.of(secret, textSecret))
+                .filter(setting -> value(setting) != null)
+                .map(Setting::key))
+        .distinct()
         .toList();
+  }
+
+  /** Reports a password that has nothing to open. */
+  void check(BiConsumer<String, String> problems) {
+    if (!isSet() && value(secret) != null) {
+      problems.accept(file.key(), secret + " has no effect without " + file);
+    } else if (!isText() && !textSecret.equals(secret) && value(textSecret) != null) {
+      problems.accept(
+          textSecret.key(),
+          "has no effect without " + texts.get(0) + "; the password of a file is " + secret);
+    }
   }
 
   /**
@@ -132,50 +181,93 @@ public final class TlsStore {
     return false;
   }
 
-  /** Loads the file; null if none is set. */
+  /** Loads the text or the file; null if neither is set. */
   private @Nullable KeyStore load() throws BrokerException {
-    if (location() == null) {
+    String location = location();
+    if (isText()) {
+      if (location != null) {
+        throw BrokerException.misconfigured(
+            file.key(),
+            "a store is either a file or PEM text; remove this setting, or " + key(),
+            null);
+      }
+      return loadText();
+    }
+    if (location == null) {
       return null;
+    }
+    if (PemText.hasCertificate(location)) {
+      throw BrokerException.misconfigured(
+          file.key(),
+          "must be a file's path; put PEM text into " + texts.get(texts.size() - 1),
+          null);
     }
     boolean pem = false;
     try {
-      byte[] file = Files.readAllBytes(Path.of(location()));
-      pem = PemFile.is(file);
+      byte[] content = Files.readAllBytes(Path.of(location));
+      pem = PemFile.is(content);
       if (pem) {
-        return PemFile.read(file, keyPassword());
+        return PemFile.read(content, keyPassword());
       }
       KeyStore store = KeyStore.getInstance(type());
-      store.load(new ByteArrayInputStream(file), chars());
+      store.load(new ByteArrayInputStream(content), chars());
       return store;
     } catch (IOException | GeneralSecurityException | InvalidPathException e) {
-      // This cause is how the JDK reports a wrong password.
-      if (e.getCause() instanceof UnrecoverableKeyException) {
-        throw BrokerException.misconfigured(
-            passwordKey(), "the password does not open the store", e);
-      }
-      throw BrokerException.misconfigured(
-          locationKey(),
-          "the "
-              + (pem ? "PEM" : type())
-              + " store cannot be read ("
-              + e.getClass().getSimpleName()
-              + "): "
-              + cause(e),
+      throw unreadable(
+          file.key(),
+          pem ? "PEM store" : type() + " store",
+          e instanceof FileSystemException || e instanceof InvalidPathException
+              ? "check the path and its permissions on every worker"
+              : "use a PKCS12, JKS or PEM file; openssl x509 -inform der converts a DER certificate",
           e);
     }
   }
 
-  /**
-   * Describes a load failure. Only {@link PemFile}'s messages are quoted, since others may reveal
-   * the file's contents.
-   */
-  private static String cause(Exception e) {
-    if (e instanceof InvalidKeySpecException) {
-      return "it has " + e.getMessage();
+  private KeyStore loadText() throws BrokerException {
+    String pem =
+        PemText.blocks(
+            texts.stream()
+                .map(this::value)
+                .filter(Objects::nonNull)
+                .map(PemText::blocks)
+                .collect(Collectors.joining()));
+    boolean lacksKey = texts.size() > 1 && !PemText.hasKey(pem);
+    if (lacksKey || !PemText.hasCertificate(pem)) {
+      throw BrokerException.misconfigured(
+          lacksKey ? texts.get(0).key() : key(),
+          "must be a PEM "
+              + (lacksKey ? "private key" : "certificate")
+              + ", from its BEGIN line to its END line. In a .properties file, write it on one line",
+          null);
     }
-    return e instanceof FileSystemException || e instanceof InvalidPathException
-        ? "check the path and its permissions on every worker"
-        : "use a PKCS12, JKS or PEM file; openssl x509 -inform der converts a DER certificate";
+    try {
+      return PemFile.read(pem.getBytes(StandardCharsets.UTF_8), keyPassword());
+    } catch (InvalidKeySpecException | IOException e) {
+      throw unreadable(texts.get(0).key(), "PEM text", "paste it again", e);
+    } catch (GeneralSecurityException e) {
+      throw unreadable(
+          key(), "PEM text", "paste the certificates again, each before its issuer", e);
+    }
+  }
+
+  /**
+   * Returns the error for a load failure. Only {@link PemFile}'s messages are quoted, since others
+   * may reveal the store's contents.
+   */
+  private BrokerException unreadable(String key, String what, String remedy, Exception e) {
+    // This cause is how the JDK reports a wrong password.
+    if (e.getCause() instanceof UnrecoverableKeyException) {
+      return BrokerException.misconfigured(
+          secretInUse().key(), "the password does not open the store", e);
+    }
+    return BrokerException.misconfigured(
+        key,
+        "the %s cannot be read (%s): %s"
+            .formatted(
+                what,
+                e.getClass().getSimpleName(),
+                e instanceof InvalidKeySpecException ? "it has " + e.getMessage() : remedy),
+        e);
   }
 
   /** Returns the password, or an empty array if none is set, since a PEM key may be unencrypted. */
@@ -193,16 +285,16 @@ public final class TlsStore {
    * password setting, since a PKCS12 store looks empty without its password.
    */
   private BrokerException lacks(String what, @Nullable Exception cause) {
-    return password() == null
+    return password() == null && !isText()
         ? BrokerException.misconfigured(
-            passwordKey(),
+            secret.key(),
             "found no "
                 + what
                 + " in "
-                + locationKey()
+                + file
                 + "; check that file, or set this password if the file has one",
             cause)
         : BrokerException.misconfigured(
-            locationKey(), "the store has no " + what + "; check the file and its password", cause);
+            key(), "the store has no " + what + "; check its content and its password", cause);
   }
 }

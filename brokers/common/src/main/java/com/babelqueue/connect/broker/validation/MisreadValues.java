@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.tls.PemText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,21 @@ public final class MisreadValues {
   private static final Pattern QUOTED = Pattern.compile("(\"[^\"]*\"|'[^']*'),?");
   private static final Pattern COMMENT = Pattern.compile("\\S\\s+#");
 
+  private static final String HIDDEN_KEY = "[hidden private key]";
+
   private MisreadValues() {}
+
+  /**
+   * Replaces each private key in a setting that is no password, so that no error or log repeats it.
+   * {@link #unresolved} then refuses the setting.
+   */
+  static void hidePrivateKeys(Map<String, String> props, ConfigDef def) {
+    for (ConfigDef.ConfigKey key : def.configKeys().values()) {
+      if (key.type != ConfigDef.Type.PASSWORD && PemText.hasKey(props.getOrDefault(key.name, ""))) {
+        props.put(key.name, HIDDEN_KEY);
+      }
+    }
+  }
 
   /** The name in {@code ${NAME}}, {@code $(NAME)} or {@code $NAME}. */
   public static Optional<String> shellVariable(String value) {
@@ -34,7 +49,8 @@ public final class MisreadValues {
   }
 
   public static boolean hasComment(String value) {
-    return COMMENT.matcher(value).find();
+    // PEM text may have comments between its blocks.
+    return COMMENT.matcher(value).find() && !PemText.hasCertificate(value);
   }
 
   /**
@@ -57,13 +73,19 @@ public final class MisreadValues {
 
   /**
    * Returns a validation error for each unresolved config provider placeholder. A worker silently
-   * leaves a placeholder unresolved if the provider or the provider's key is missing.
+   * leaves a placeholder unresolved if the provider or the provider's key is missing. Also refuses
+   * what {@link #hidePrivateKeys} has hidden.
    */
   static Map<String, String> unresolved(
       ConnectorSettings settings, ConfigDef def, List<String> prefixes) {
     Map<String, String> found = new TreeMap<>();
     for (String key : settings.asMap().keySet()) {
-      if (def.names().contains(key) || prefixes.stream().anyMatch(key::startsWith)) {
+      if (settings.is(key, HIDDEN_KEY)) {
+        found.put(
+            key,
+            key
+                + " holds a private key, which workers would log; give a file's path, or put the text into a setting that ends in keystore.key or certificate.key");
+      } else if (def.names().contains(key) || prefixes.stream().anyMatch(key::startsWith)) {
         settings
             .provider(key)
             .ifPresent(

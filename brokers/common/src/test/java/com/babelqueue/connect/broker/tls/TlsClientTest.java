@@ -14,8 +14,11 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What settings say before anybody connects; handshakes are met with real brokers. */
 class TlsClientTest {
@@ -125,6 +129,95 @@ class TlsClientTest {
         .singleElement()
         .asString()
         .contains(remedy);
+  }
+
+  static Stream<UnaryOperator<String>> pastes() {
+    return Stream.of(
+        text -> text,
+        text -> text.replaceAll("\\R", "\r\n"),
+        text -> text.replaceAll("\\R", " "),
+        text -> text.replaceAll("\\R", ""),
+        text -> text.replaceAll("\\R", "\\\\n"),
+        text -> text.replaceAll("\\R", "\\\\r\\\\n").replace("/", "\\/"),
+        text -> text.replace("BEGIN ", "BEGIN\n    "),
+        text -> "Bag Attributes\n# Issuer: ours\n" + text);
+  }
+
+  @ParameterizedTest
+  @MethodSource("pastes")
+  void storesMayBePastedText(UnaryOperator<String> paste) throws Exception {
+    String certificates = paste.apply(text("trust.pem"));
+    for (String key : List.of("alone.pem", "locked.pem")) {
+      TlsClient client =
+          client(
+              true,
+              "truststore.certificates",
+              certificates,
+              "keystore.certificate.chain",
+              certificates,
+              "keystore.key",
+              paste.apply(text(key)),
+              "key.password",
+              key.equals("locked.pem") ? PASSWORD : "");
+
+      assertThat(problems(client)).isEmpty();
+      assertThat(client.trustStore().trusted().getAcceptedIssuers()).hasSize(1);
+      assertThat(client.keyStore().keys().getClientAliases("EC", null)).hasSize(1);
+    }
+  }
+
+  @Test
+  void theKeyStorePasswordAlsoOpensAKeyInText() throws Exception {
+    assertThat(
+            problems(
+                client(true, "keystore.key", text("locked.pem"), "keystore.password", PASSWORD)))
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "alone.pem, , , keystore.certificate.chain",
+    ", trust.pem, , keystore.key",
+    "trust.pem, alone.pem, , keystore.key",
+    "text.p12, trust.pem, , keystore.key",
+    "older.pem, trust.pem, , keystore.key",
+    "alone.pem, broken.pem, , keystore.certificate.chain",
+    "locked.pem, trust.pem, , key.password",
+    "locked.pem, trust.pem, wrong, key.password",
+    ", , unused, key.password"
+  })
+  void unusableTextNamesItsSettingAndQuotesNothing(
+      String key, String chain, String password, String blamed) throws Exception {
+    Map<String, String> problems =
+        problems(
+            client(
+                true,
+                "keystore.key",
+                text(key),
+                "keystore.certificate.chain",
+                text(chain),
+                "key.password",
+                password));
+
+    assertThat(problems).containsOnlyKeys("mq.ssl." + blamed);
+    assertThat(problems.toString()).doesNotContainPattern("[A-Za-z0-9+/]{30}");
+  }
+
+  @Test
+  void aStoreIsEitherAFileOrText() throws Exception {
+    assertThat(
+            problems(
+                client(
+                    true,
+                    "truststore.certificates",
+                    text("trust.pem"),
+                    "truststore.location",
+                    "trust.pem")))
+        .containsOnlyKeys("mq.ssl.truststore.location");
+  }
+
+  private static String text(String file) throws Exception {
+    return file == null ? "" : Files.readString(folder.resolve(file));
   }
 
   private static KeyStore store() throws Exception {

@@ -26,6 +26,7 @@ import org.apache.pulsar.client.api.AuthenticationFactory;
 import org.apache.pulsar.client.api.ClientBuilder;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException.UnsupportedAuthenticationException;
+import org.apache.pulsar.client.impl.auth.AuthenticationDisabled;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,19 +139,34 @@ public final class PulsarSettings {
           SERVICE_URL.key(), "TLS is switched on, so the URL must begin with pulsar+ssl://");
     }
     tls.check(problems);
-    if (tls.keyStore().isPem()) {
+    if (needsOwnContext()
+        && (hasClientTls() || (usesTlsPlugin() && AUTH_PARAMS.of(config) != null))) {
       problems.accept(
-          tls.keyStore().locationKey(),
-          "Pulsar's client does not accept a PEM key store; instead set pulsar.client.tlsTrustCertsFilePath,"
-              + " tlsCertificateFilePath and tlsKeyFilePath");
-    } else if (tls.keyStore().location() != null && tls.trustStore().isPem()) {
-      problems.accept(
-          tls.trustStore().locationKey(),
-          "Pulsar's client does not accept a PEM trust store together with "
-              + tls.keyStore().locationKey());
+          (tls.keyStore().isSet() ? tls.keyStore() : tls.trustStore()).key(),
+          "cannot be combined with pulsar.client.tls* or with files in "
+              + AUTH_PARAMS
+              + "; give all certificates and the key in pulsar.ssl.*");
     }
     tls.checkNeeded(PassThrough.CLIENT.given(config, "tls"), problems);
     PassThrough.CLIENT.check(config, problems);
+  }
+
+  /** Whether Pulsar's client cannot read the stores: it takes no text, and PEM only to trust. */
+  private boolean needsOwnContext() {
+    TlsStore trustStore = tls.trustStore();
+    TlsStore keyStore = tls.keyStore();
+    return trustStore.isText()
+        || keyStore.isText()
+        || keyStore.isPem()
+        || (keyStore.isSet() && trustStore.isPem());
+  }
+
+  private boolean hasClientTls() {
+    return !PassThrough.CLIENT.given(config, "tls").isEmpty();
+  }
+
+  private boolean usesTlsPlugin() {
+    return String.valueOf(AUTH_PLUGIN.of(config)).matches(".*\\.Authentication(KeyStore)?Tls");
   }
 
   /** The key of the credential in use, to blame when the cluster refuses it. */
@@ -233,7 +249,7 @@ public final class PulsarSettings {
       tls.tryHandshake(addresses.get(0).getHostString(), addresses.get(0).getPort());
     } catch (BrokerException e) {
       // An authentication plugin may supply its own client certificate.
-      if (AUTH_PLUGIN.of(config) == null || !tls.keyStore().locationKey().equals(e.setting())) {
+      if (AUTH_PLUGIN.of(config) == null || !tls.keyStore().key().equals(e.setting())) {
         throw e;
       }
     }
@@ -273,6 +289,10 @@ public final class PulsarSettings {
     TlsStore trustStore = tls.trustStore();
     TlsStore keyStore = tls.keyStore();
     builder.enableTlsHostnameVerification(tls.verifiesHostname());
+    if (needsOwnContext()) {
+      SslEngines.install(builder, tls);
+      return;
+    }
     if (trustStore.isPem()) {
       builder.tlsTrustCertsFilePath(trustStore.location());
       return;
@@ -300,6 +320,15 @@ public final class PulsarSettings {
     String plugin = AUTH_PLUGIN.of(config);
     if (plugin == null) {
       return null;
+    }
+    if (usesTlsPlugin() && AUTH_PARAMS.of(config) == null && tls.keyStore().isSet()) {
+      // The plugin insists on files of its own, but the broker only needs the method's name.
+      return new AuthenticationDisabled() {
+        @Override
+        public String getAuthMethodName() {
+          return "tls";
+        }
+      };
     }
     try {
       Password params = AUTH_PARAMS.of(config);

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.pulsar;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -123,6 +124,28 @@ class PulsarSettingsTest {
                 : Stream.of(places.split(",", -1))
                     .map(one -> address(one.split(":", -1)))
                     .toList());
+  }
+
+  @Test
+  void tlsAuthenticationNeedsNoFilesBesideAKeyInText() {
+    PulsarSettings settings =
+        SettingsFixture.settings(
+            "pulsar.service.url", "pulsar+ssl://a:6651",
+            "pulsar.auth.plugin", "org.apache.pulsar.client.impl.auth.AuthenticationTls",
+            "pulsar.ssl.keystore.key", "any");
+
+    assertThat(settings.authentication().getAuthMethodName()).isEqualTo("tls");
+    assertThatCode(() -> settings.authentication().getAuthData("a")).doesNotThrowAnyException();
+  }
+
+  @Test
+  void textIsRefusedBesideTheClientsOwnFiles() {
+    assertThat(
+            problems(
+                "pulsar.service.url", "pulsar+ssl://a:6651",
+                "pulsar.client.tlsKeyFilePath", "key.pem",
+                "pulsar.ssl.truststore.certificates", "any"))
+        .extractingByKey("pulsar.ssl.truststore.certificates").asString().contains("pulsar.client.tls*");
   }
 
   private static InetSocketAddress address(String... parts) {

@@ -163,9 +163,9 @@ public final class RabbitMqSettings {
     ClientSettings.check(config, problems);
     oauth2.check(login() == Login.OAUTH2, problems);
     tls.check(problems);
-    if (login() == Login.CERTIFICATE && tls.keyStore().location() == null) {
+    if (login() == Login.CERTIFICATE && !tls.keyStore().isSet()) {
       problems.accept(
-          tls.keyStore().locationKey(),
+          tls.keyStore().key(),
           "must name a key store with the client certificate, since " + LOGIN + " is certificate");
     }
   }

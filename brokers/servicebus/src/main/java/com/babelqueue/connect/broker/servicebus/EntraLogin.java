@@ -9,8 +9,11 @@ import com.azure.identity.DefaultAzureCredentialBuilder;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.HttpAddress;
 import com.babelqueue.connect.broker.RotatableConfig;
+import com.babelqueue.connect.broker.tls.PemText;
 import com.babelqueue.connect.config.Setting;
+import java.io.ByteArrayInputStream;
 import java.io.File;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,7 +38,7 @@ final class EntraLogin {
       Setting.text("servicebus.client.id")
           .medium(
               "Application",
-              "The application (client) id to authenticate as, with servicebus.client.secret or servicebus.client.certificate.location. If unset, Azure's default credential chain is used.");
+              "The application (client) id to authenticate as, with servicebus.client.secret or servicebus.client.certificate.*. If unset, Azure's default credential chain is used.");
 
   static final Setting<Password> SECRET =
       Setting.secret("servicebus.client.secret")
@@ -48,6 +51,18 @@ final class EntraLogin {
           .low(
               "Application certificate",
               "A PEM file with the certificate and private key of the application in servicebus.client.id.");
+
+  private static final Setting<Password> CHAIN =
+      Setting.secret("servicebus.client.certificate.chain")
+          .low(
+              "Application certificate text",
+              "The application's certificate, as PEM text instead of a file.");
+
+  private static final Setting<Password> KEY =
+      Setting.secret("servicebus.client.certificate.key")
+          .low(
+              "Application key",
+              "The application's unencrypted PKCS #8 private key, as PEM text instead of a file.");
 
   static final Setting<String> MANAGED_IDENTITY =
       Setting.text("servicebus.managed.identity.client.id")
@@ -97,6 +112,8 @@ final class EntraLogin {
         CLIENT,
         SECRET,
         CERTIFICATE,
+        CHAIN,
+        KEY,
         MANAGED_IDENTITY,
         AUTHORITY);
   }
@@ -108,17 +125,14 @@ final class EntraLogin {
    */
   void check(boolean inUse, BiConsumer<String, String> problems) {
     for (Setting<?> setting :
-        List.of(TENANT, CLIENT, SECRET, CERTIFICATE, MANAGED_IDENTITY, AUTHORITY)) {
+        List.of(TENANT, CLIENT, SECRET, CERTIFICATE, CHAIN, KEY, MANAGED_IDENTITY, AUTHORITY)) {
       if (!inUse && text(setting).isPresent()) {
         problems.accept(setting.key(), "has no effect without " + ServiceBusSettings.NAMESPACE);
       }
     }
     boolean secret = text(SECRET).isPresent();
-    boolean certificate = text(CERTIFICATE).isPresent();
-    if (secret && certificate) {
-      problems.accept(
-          CERTIFICATE.key(), "Only one of " + SECRET + " and " + CERTIFICATE + " may be set");
-    }
+    boolean certificate = text(CERTIFICATE).isPresent() || hasPemText();
+    checkCertificate(problems);
     if (text(TENANT).filter(tenant -> tenant.contains(" ")).isPresent()) {
       problems.accept(TENANT.key(), "must be the tenant's id or domain, not its display name");
     }
@@ -147,6 +161,36 @@ final class EntraLogin {
     }
   }
 
+  private void checkCertificate(BiConsumer<String, String> problems) {
+    if (text(SECRET).isPresent() && text(CERTIFICATE).isPresent()) {
+      problems.accept(
+          CERTIFICATE.key(), "Only one of " + SECRET + " and " + CERTIFICATE + " may be set");
+    }
+    if (!hasPemText()) {
+      return;
+    }
+    if (text(SECRET).isPresent() || text(CERTIFICATE).isPresent()) {
+      problems.accept(KEY.key(), "cannot be combined with " + SECRET + " or " + CERTIFICATE);
+    }
+    if (!pemText().contains("BEGIN PRIVATE KEY")) {
+      problems.accept(
+          KEY.key(),
+          "must be an unencrypted PKCS #8 key, from its BEGIN line to its END line; openssl pkcs8 -topk8 -nocrypt converts other keys");
+    }
+    if (!PemText.hasCertificate(pemText())) {
+      problems.accept(
+          CHAIN.key(), "must be a PEM certificate, from its BEGIN line to its END line");
+    }
+  }
+
+  private String pemText() {
+    return PemText.blocks(text(KEY).orElse("")) + PemText.blocks(text(CHAIN).orElse(""));
+  }
+
+  private boolean hasPemText() {
+    return text(KEY).isPresent() || text(CHAIN).isPresent();
+  }
+
   /**
    * Returns the credential, which is rebuilt only if the settings' credentials or the certificate
    * file change. It caches tokens, so a reconnect works while the token service is unavailable.
@@ -171,7 +215,7 @@ final class EntraLogin {
    * environment alone.
    */
   Optional<String> credentialKey() {
-    return Stream.of(SECRET, CERTIFICATE, MANAGED_IDENTITY)
+    return Stream.of(SECRET, CERTIFICATE, CHAIN, KEY, MANAGED_IDENTITY)
         .filter(setting -> text(setting).isPresent())
         .map(Setting::key)
         .findFirst();
@@ -215,13 +259,19 @@ final class EntraLogin {
           .clientSecret(text(SECRET).get())
           .build();
     }
-    if (text(CERTIFICATE).isPresent()) {
-      return new ClientCertificateCredentialBuilder()
-          .httpClient(http)
-          .authorityHost(authority())
-          .tenantId(text(TENANT).orElse(null))
-          .clientId(text(CLIENT).orElse(null))
-          .pemCertificate(text(CERTIFICATE).get())
+    if (text(CERTIFICATE).isPresent() || hasPemText()) {
+      ClientCertificateCredentialBuilder application =
+          new ClientCertificateCredentialBuilder()
+              .httpClient(http)
+              .authorityHost(authority())
+              .tenantId(text(TENANT).orElse(null))
+              .clientId(text(CLIENT).orElse(null));
+      return text(CERTIFICATE)
+          .map(application::pemCertificate)
+          .orElseGet(
+              () ->
+                  application.pemCertificate(
+                      new ByteArrayInputStream(pemText().getBytes(StandardCharsets.UTF_8))))
           .build();
     }
     DefaultAzureCredentialBuilder chain =

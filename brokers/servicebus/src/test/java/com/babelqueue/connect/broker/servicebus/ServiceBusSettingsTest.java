@@ -176,6 +176,28 @@ class ServiceBusSettingsTest {
             "servicebus.managed.identity.client.id");
   }
 
+  @Test
+  void anApplicationsPemTextNeedsAPlainKeyAndACertificate() {
+    String key = "servicebus.client.certificate.key";
+    Map<String, String> props =
+        new HashMap<>(
+            Map.of(
+                "servicebus.namespace",
+                "h",
+                "servicebus.tenant.id",
+                "t",
+                "servicebus.client.id",
+                "c"));
+    props.put(key, "-----BEGIN RSA PRIVATE KEY----- AAAA -----END RSA PRIVATE KEY-----");
+    assertThat(problems(props)).containsOnlyKeys(key, "servicebus.client.certificate.chain");
+
+    props.put(key, props.get(key).replace("RSA ", ""));
+    props.put(
+        "servicebus.client.certificate.chain",
+        "-----BEGIN CERTIFICATE----- AAAA -----END CERTIFICATE-----");
+    assertThat(problems(props)).isEmpty();
+  }
+
   private static Map<String, String> problems(Map<String, String> props) {
     Map<String, String> problems = new HashMap<>();
     settings(props).check(List.of(), "the.entities", problems::put);

@@ -20,6 +20,7 @@ import com.babelqueue.connect.harness.WorkerSettings;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -167,6 +168,9 @@ class ServiceBusAzureIT {
   void namesRefusalOfEntra() throws Exception {
     assertRefused(application(SECRET, "dummy-wrong"), SECRET, "AADSTS7000215");
     assertRefused(application(CERTIFICATE, pem("unknown", unknown)), CERTIFICATE, "AADSTS700027");
+    String pasted = Files.readString(Path.of(pem("pasted", unknown))).replace("\n", "\\n");
+    String key = "servicebus.client.certificate.key";
+    assertRefused(application(key, pasted), key, "AADSTS700027");
     Map<String, String> login = application(SECRET, tokens.secret);
     login.put("servicebus.client.id", "stranger");
     assertRefused(login, "servicebus.client.id", "AADSTS700016");

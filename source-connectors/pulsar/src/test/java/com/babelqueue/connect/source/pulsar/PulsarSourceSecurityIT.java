@@ -74,11 +74,15 @@ class PulsarSourceSecurityIT extends TlsContract {
     fixture.rest().delete("untrusting");
   }
 
-  /** The client takes PEM for both or for neither. */
   @Test
-  @Override
-  protected void whomToTrustMayBePem() throws Exception {
-    assertThat(errors(trustingPem())).containsOnlyKeys("pulsar.ssl.truststore.location");
+  void messagesComeWithCertificatesAsText() throws Exception {
+    broker.createQueue("text");
+    broker.send("text", List.of(Envelopes.of(4)));
+    Map<String, String> settings = withText(HOST);
+    settings.put("pulsar.topics", "text");
+    settings.put("kafka.topic", "text");
+
+    assertArrives(settings, 4);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.source.redis;
 
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectorExample;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.contract.TlsContract;
@@ -32,6 +34,23 @@ class RedisTlsTest extends TlsContract {
     if (broker != null) {
       broker.close();
     }
+  }
+
+  @Test
+  void theIdempotencyStoreTakesTextToo() throws Exception {
+    Map<String, String> settings = withStores("localhost");
+    settings.put("idempotency.store", "redis");
+    withText("localhost")
+        .forEach(
+            (key, value) -> {
+              if (key.matches("redis\\.(host|ssl)\\..*")) {
+                settings.put("idempotency." + key, value);
+              }
+            });
+    assertThat(errors(settings)).isEmpty();
+
+    settings.remove("idempotency.redis.ssl.truststore.certificates");
+    assertThat(errors(settings)).containsOnlyKeys("idempotency.redis.ssl.truststore.location");
   }
 
   @Override
