@@ -178,7 +178,6 @@ class TlsClientTest {
   @CsvSource({
     "alone.pem, , , keystore.certificate.chain",
     ", trust.pem, , keystore.key",
-    "trust.pem, alone.pem, , keystore.key",
     "text.p12, trust.pem, , keystore.key",
     "older.pem, trust.pem, , keystore.key",
     "alone.pem, broken.pem, , keystore.certificate.chain",

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.pulsar;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
@@ -145,7 +145,9 @@ class PulsarSettingsTest {
                 "pulsar.service.url", "pulsar+ssl://a:6651",
                 "pulsar.client.tlsKeyFilePath", "key.pem",
                 "pulsar.ssl.truststore.certificates", "any"))
-        .extractingByKey("pulsar.ssl.truststore.certificates").asString().contains("pulsar.client.tls*");
+        .extractingByKey("pulsar.ssl.truststore.certificates")
+        .asString()
+        .contains("pulsar.client.tls*");
   }
 
   private static InetSocketAddress address(String... parts) {

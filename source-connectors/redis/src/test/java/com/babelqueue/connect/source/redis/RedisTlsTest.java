@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.redis;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.babelqueue.connect.contract.ConnectorExample;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.contract.TlsContract;
@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 @SystemTest
 class RedisTlsTest extends TlsContract {
