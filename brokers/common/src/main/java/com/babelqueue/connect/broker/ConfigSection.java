@@ -108,7 +108,7 @@ public final class ConfigSection {
    * so that a form leads with what a first connector needs.
    */
   public static ConfigDef withEssentialsFirst(ConfigDef def) {
-    ConfigDef sorted = new ConfigDef();
+    ConfigDef sorted = FormValues.newDefinition();
     ConfigSection first = new ConfigSection(sorted, FIRST_GROUP);
     for (ConfigKey key : def.configKeys().values()) {
       if (key.group != null && key.importance == Importance.HIGH) {

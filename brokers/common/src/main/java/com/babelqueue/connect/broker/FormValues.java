@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker;
 
+import org.apache.kafka.common.config.ConfigValue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -22,11 +23,21 @@ public final class FormValues {
 
   private FormValues() {}
 
+  /** Returns an empty definition that validates settings {@link #withoutEmpty}. */
+  static ConfigDef newDefinition() {
+    return new ConfigDef() {
+      @Override
+      public Map<String, ConfigValue> validateAll(Map<String, String> props) {
+        return super.validateAll(withoutEmpty(this, props));
+      }
+    };
+  }
+
   /**
    * Returns a copy without the empty values of settings that have no default. An empty value that
    * turns something off is kept, unless the settings name its whole group, as only a form does.
    */
-  public static Map<String, String> withoutEmpty(ConfigDef def, Map<String, String> props) {
+  static Map<String, String> withoutEmpty(ConfigDef def, Map<String, String> props) {
     Map<String, String> kept = new HashMap<>(props);
     for (ConfigKey key : def.configKeys().values()) {
       String value = props.get(key.name);

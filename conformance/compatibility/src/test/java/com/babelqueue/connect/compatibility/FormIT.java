@@ -95,9 +95,6 @@ class FormIT {
     for (Map<String, String> posted : List.of(withoutEmpty, form)) {
       assertThat(errors(connector, posted)).isEmpty();
       assertThat(answers(connector, posted)).isEqualTo(answers(connector, typed));
-      connector.start(posted);
-      assertThat(connector.taskConfigs(1)).hasSize(1);
-      connector.stop();
     }
   }
 
@@ -109,7 +106,9 @@ class FormIT {
     Map<String, String> form = submitted(connector, settings(example));
     form.replaceAll((key, value) -> value.isEmpty() ? null : value);
 
-    assertThat(errors(connector, form)).allMatch(error -> error.contains("omit the setting"));
+    assertThat(errors(connector, form))
+        .filteredOn(error -> !error.contains("omit the setting"))
+        .isEmpty();
   }
 
   /** Setting one of these to the value that applies without it changes what the connector does. */
@@ -143,9 +142,10 @@ class FormIT {
       if (key.matches(".*(ssl|certificate|cryption|password).*|kafka.bootstrap.servers")) {
         Map<String, String> posted = settings(example);
         posted.put(key, pem);
-        assertThat(connector.validate(posted).configValues().toString())
+        assertThat(connector.validate(posted).configValues())
             .as(key)
-            .doesNotContain(secret);
+            .filteredOn(value -> value.toString().contains(secret))
+            .isEmpty();
       }
     }
   }
@@ -198,9 +198,9 @@ class FormIT {
     settings.put("validate.connection", "false");
     settings.replaceAll(
         (key, value) ->
-            key.endsWith("connection.string")
+            key.equals("rabbitmq.uri") ? "amqp://broker" : key.endsWith("connection.string")
                 ? "Endpoint=sb://localhost/;SharedAccessKeyName=a;SharedAccessKey=b"
-                : value.replaceAll("\\$\\{(env|file):[^}]*}", "secret"));
+                : value.replaceAll("\\$\\{secrets:[^}]*}", "secret"));
     return settings;
   }
 

@@ -22,21 +22,8 @@ public final class MisreadValues {
   private static final Pattern QUOTED = Pattern.compile("(\"[^\"]*\"|'[^']*'),?");
   private static final Pattern COMMENT = Pattern.compile("\\S\\s+#");
 
-  private static final String HIDDEN_KEY = "[hidden private key]";
-
   private MisreadValues() {}
 
-  /**
-   * Replaces each private key in a setting that is no password, so that no error or log repeats it.
-   * {@link #unresolved} then refuses the setting.
-   */
-  static void hidePrivateKeys(Map<String, String> props, ConfigDef def) {
-    for (ConfigDef.ConfigKey key : def.configKeys().values()) {
-      if (key.type != ConfigDef.Type.PASSWORD && PemText.hasKey(props.getOrDefault(key.name, ""))) {
-        props.put(key.name, HIDDEN_KEY);
-      }
-    }
-  }
 
   /** The name in {@code ${NAME}}, {@code $(NAME)} or {@code $NAME}. */
   public static Optional<String> shellVariable(String value) {
@@ -73,14 +60,14 @@ public final class MisreadValues {
 
   /**
    * Returns a validation error for each unresolved config provider placeholder. A worker silently
-   * leaves a placeholder unresolved if the provider or the provider's key is missing. Also refuses
-   * what {@link #hidePrivateKeys} has hidden.
+   * leaves a placeholder unresolved if the provider or the provider's key is missing. Also refuses a private key in a setting that is no password.
    */
   static Map<String, String> unresolved(
       ConnectorSettings settings, ConfigDef def, List<String> prefixes) {
     Map<String, String> found = new TreeMap<>();
     for (String key : settings.asMap().keySet()) {
-      if (settings.is(key, HIDDEN_KEY)) {
+      ConfigDef.ConfigKey defined = def.configKeys().get(key);
+ if (defined != null && defined.type != ConfigDef.Type.PASSWORD && PemText.hasKey(settings.text(key))) {
         found.put(
             key,
             key
@@ -121,10 +108,11 @@ public final class MisreadValues {
   /**
    * Appends each warning to the validation error that it may explain: the error of the same key, or
    * else of another key with the same prefix. For example, a quoted password can cause an
-   * authentication error under the URI's key.
+   * authentication error under the URI's key. Removes the values that hold a private key.
    */
   static void explain(Map<String, String> misread, List<ConfigValue> values) {
     List<ConfigValue> wrong = values.stream().filter(v -> !v.errorMessages().isEmpty()).toList();
+ wrong.stream().filter(value -> PemText.hasKey(String.valueOf(value.value()))).forEach(value -> value.value(null));
     misread.forEach(
         (key, message) -> {
           String client = key.substring(0, key.indexOf('.') + 1);
