@@ -1,6 +1,5 @@
 package com.babelqueue.connect.broker;
 
-import org.apache.kafka.common.config.ConfigValue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +10,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * Tells a user's values from those that a form submits for untouched fields: the default, or an

@@ -198,9 +198,11 @@ class FormIT {
     settings.put("validate.connection", "false");
     settings.replaceAll(
         (key, value) ->
-            key.equals("rabbitmq.uri") ? "amqp://broker" : key.endsWith("connection.string")
-                ? "Endpoint=sb://localhost/;SharedAccessKeyName=a;SharedAccessKey=b"
-                : value.replaceAll("\\$\\{secrets:[^}]*}", "secret"));
+            key.equals("rabbitmq.uri")
+                ? "amqp://broker"
+                : key.endsWith("connection.string")
+                    ? "Endpoint=sb://localhost/;SharedAccessKeyName=a;SharedAccessKey=b"
+                    : value.replaceAll("\\$\\{secrets:[^}]*}", "secret"));
     return settings;
   }
 

@@ -24,7 +24,6 @@ public final class MisreadValues {
 
   private MisreadValues() {}
 
-
   /** The name in {@code ${NAME}}, {@code $(NAME)} or {@code $NAME}. */
   public static Optional<String> shellVariable(String value) {
     return VARIABLE.matcher(value).results().findFirst().map(v -> v.group().replaceAll("\\W", ""));
@@ -60,14 +59,17 @@ public final class MisreadValues {
 
   /**
    * Returns a validation error for each unresolved config provider placeholder. A worker silently
-   * leaves a placeholder unresolved if the provider or the provider's key is missing. Also refuses a private key in a setting that is no password.
+   * leaves a placeholder unresolved if the provider or the provider's key is missing. Also refuses
+   * a private key in a setting that is no password.
    */
   static Map<String, String> unresolved(
       ConnectorSettings settings, ConfigDef def, List<String> prefixes) {
     Map<String, String> found = new TreeMap<>();
     for (String key : settings.asMap().keySet()) {
       ConfigDef.ConfigKey defined = def.configKeys().get(key);
- if (defined != null && defined.type != ConfigDef.Type.PASSWORD && PemText.hasKey(settings.text(key))) {
+      if (defined != null
+          && defined.type != ConfigDef.Type.PASSWORD
+          && PemText.hasKey(settings.text(key))) {
         found.put(
             key,
             key
@@ -112,7 +114,9 @@ public final class MisreadValues {
    */
   static void explain(Map<String, String> misread, List<ConfigValue> values) {
     List<ConfigValue> wrong = values.stream().filter(v -> !v.errorMessages().isEmpty()).toList();
- wrong.stream().filter(value -> PemText.hasKey(String.valueOf(value.value()))).forEach(value -> value.value(null));
+    wrong.stream()
+        .filter(value -> PemText.hasKey(String.valueOf(value.value())))
+        .forEach(value -> value.value(null));
     misread.forEach(
         (key, message) -> {
           String client = key.substring(0, key.indexOf('.') + 1);
