@@ -88,6 +88,11 @@ public final class TextFile {
       ResourceBundle bundle = new PropertyResourceBundle(lines);
       Map<String, String> settings = new TreeMap<>();
       bundle.keySet().forEach(key -> settings.put(key, bundle.getString(key)));
+      // The remaining lines of a private key would be printed as unknown settings.
+      if (settings.containsKey("-----END")) {
+        throw new CommandFailure(
+            file + " has PEM text of several lines. In a .properties file write it on one line.");
+      }
       return settings;
     } catch (IOException | IllegalArgumentException e) {
       throw malformedEscape(e);

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,8 +51,8 @@ class SecretsTest {
     TextFile file =
         new TextFile(
             folder,
-            "a.key=-----BEGIN PRIVATE KEY-----\nMIIcanary\n-----END PRIVATE KEY-----",
-            false);
+            "a.key=-----BEGIN PRIVATE KEY-----\nMIIcanary\n-----END PRIVATE KEY-----"
+                .getBytes(UTF_8));
 
     assertThatThrownBy(file::properties)
         .hasMessageContaining("one line")

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.pulsar;
 
+import com.babelqueue.connect.broker.pulsar.internal.SslEngines;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.ConfigSection;
@@ -26,7 +27,6 @@ import org.apache.pulsar.client.api.AuthenticationFactory;
 import org.apache.pulsar.client.api.ClientBuilder;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException.UnsupportedAuthenticationException;
-import org.apache.pulsar.client.impl.auth.AuthenticationDisabled;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -322,13 +322,7 @@ public final class PulsarSettings {
       return null;
     }
     if (usesTlsPlugin() && AUTH_PARAMS.of(config) == null && tls.keyStore().isSet()) {
-      // The plugin insists on files of its own, but the broker only needs the method's name.
-      return new AuthenticationDisabled() {
-        @Override
-        public String getAuthMethodName() {
-          return "tls";
-        }
-      };
+      return SslEngines.authentication();
     }
     try {
       Password params = AUTH_PARAMS.of(config);

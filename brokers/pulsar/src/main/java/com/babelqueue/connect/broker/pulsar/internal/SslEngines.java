@@ -1,5 +1,7 @@
-package com.babelqueue.connect.broker.pulsar;
+package com.babelqueue.connect.broker.pulsar.internal;
 
+import org.apache.pulsar.client.api.Authentication;
+import org.apache.pulsar.client.impl.auth.AuthenticationDisabled;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import java.util.Map;
@@ -26,13 +28,26 @@ public final class SslEngines extends DefaultPulsarSslFactory {
   private volatile @Nullable String id;
 
   /** Makes a client use these TLS settings. The caller must keep them while the client is open. */
-  static void install(ClientBuilder builder, TlsClient tls) {
+  public static void install(ClientBuilder builder, TlsClient tls) {
     synchronized (IDS) {
       builder
           .useKeyStoreTls(true)
           .sslFactoryPlugin(SslEngines.class.getName())
           .sslFactoryPluginParams(IDS.computeIfAbsent(tls, absent -> UUID.randomUUID().toString()));
     }
+  }
+
+  /**
+   * Returns authentication by the connection's client certificate. Pulsar's plugin insists on files
+   * of its own, but the broker only needs the method's name.
+   */
+  public static Authentication authentication() {
+    return new AuthenticationDisabled() {
+      @Override
+      public String getAuthMethodName() {
+        return "tls";
+      }
+    };
   }
 
   @Override
