@@ -1,11 +1,11 @@
 package com.babelqueue.connect.broker.pulsar;
 
-import com.babelqueue.connect.broker.pulsar.internal.SslEngines;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.ProtocolCheck;
 import com.babelqueue.connect.broker.WireProtocol;
+import com.babelqueue.connect.broker.pulsar.internal.SslEngines;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import com.babelqueue.connect.broker.tls.TlsSettings;
 import com.babelqueue.connect.broker.tls.TlsStore;

@@ -1,7 +1,5 @@
 package com.babelqueue.connect.broker.pulsar.internal;
 
-import org.apache.pulsar.client.api.Authentication;
-import org.apache.pulsar.client.impl.auth.AuthenticationDisabled;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import java.util.Map;
@@ -9,7 +7,9 @@ import java.util.UUID;
 import java.util.WeakHashMap;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import org.apache.pulsar.client.api.Authentication;
 import org.apache.pulsar.client.api.ClientBuilder;
+import org.apache.pulsar.client.impl.auth.AuthenticationDisabled;
 import org.apache.pulsar.common.util.DefaultPulsarSslFactory;
 import org.apache.pulsar.common.util.PulsarSslConfiguration;
 import org.apache.pulsar.shade.io.netty.buffer.ByteBufAllocator;
