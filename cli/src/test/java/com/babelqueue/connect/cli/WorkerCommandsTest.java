@@ -627,6 +627,22 @@ class WorkerCommandsTest {
             "isolation.level=read_committed", "goes quiet", "identical.messages=may-duplicate");
   }
 
+  /** Connect 4.4 hides the errors of a setting whose value comes from a provider. */
+  @Test
+  void checkBlamesAProviderOnlyIfNoConnectionTestHasFailed() throws IOException {
+    byte[] file = "connector.class=RedisSource\nredis.uri=${env:URI}".getBytes(UTF_8);
+    refuse("redis.uri", "Invalid value for configuration redis.uri");
+    assertThat(check("a.properties", file).exits(1).out()).contains("config.providers");
+    assertThat(request).contains(CheckKey.CONNECTION.key());
+
+    validation =
+        validation.replace(
+            "[{", "[{\"value\":{\"name\":\"cli.check.connection\",\"value\":\"FAILED\"}},{");
+    assertThat(check("a.properties", file).exits(1).out())
+        .contains("The connection failed")
+        .doesNotContain("config.providers");
+  }
+
   private void refuse(String key, String error) {
     validation =
         "{\"configs\":[{\"value\":{\"name\":\"%s\",\"errors\":[\"%s\"]}}]}".formatted(key, error);

@@ -251,7 +251,12 @@ final class FileFindings {
     if (connector.isOurs()) {
       config =
           connector.configAsking(
-              CheckKey.TOPICS, CheckKey.JMX, CheckKey.UNKNOWN, CheckKey.WARNINGS, CheckKey.QUEUES);
+              CheckKey.TOPICS,
+              CheckKey.CONNECTION,
+              CheckKey.JMX,
+              CheckKey.UNKNOWN,
+              CheckKey.WARNINGS,
+              CheckKey.QUEUES);
       config.put(CheckKey.CLUSTER.key(), servers.cluster());
     }
     Worker worker = servers.worker();

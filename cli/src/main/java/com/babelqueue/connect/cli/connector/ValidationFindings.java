@@ -42,6 +42,7 @@ public final class ValidationFindings {
   public static List<Finding> in(
       List<ConfigValue> result, ConnectorState connector, Function<String, @Nullable String> docs) {
     List<Finding> found = new ArrayList<>();
+    boolean connectionFailed = CheckKey.CONNECTION.answerIn(result).isPresent();
     for (ConfigValue value : result) {
       String key = value.name();
       List<String> errors = CheckKey.isOne(key) ? List.of() : value.errorMessages();
@@ -57,7 +58,8 @@ public final class ValidationFindings {
                   key,
                   message,
                   similarQueue(value, connector)
-                      .orElse(remedy(connector.view().provider(key), message, doc))));
+                      .orElse(
+                          remedy(connector.view().provider(key), connectionFailed, message, doc))));
         }
       }
     }
@@ -151,7 +153,12 @@ public final class ValidationFindings {
   }
 
   /** Returns a remedy for Connect's own messages, which say only what is wrong; may be empty. */
-  private static String remedy(Optional<String> provider, String message, String doc) {
+  private static String remedy(
+      Optional<String> provider, boolean connectionFailed, String message, String doc) {
+    // The provider has worked if the connection was tested, but the worker may hide the error.
+    if (provider.isPresent() && connectionFailed) {
+      return "The connection failed. Check the server, and the value that the config provider gives. The worker's log has the cause.";
+    }
     if (provider.isPresent()) {
       return "The value refers to the config provider %s. Check that the worker's config.providers lists that provider, and that the provider has this entry."
           .formatted(provider.get());
