@@ -24,6 +24,9 @@ final class BoundedPattern implements RegularExpression {
   /** With a shorter text, an overflow is due to the nesting of the value, not to the pattern. */
   private static final int MIN_OVERFLOW_LENGTH = 200;
 
+  /** How many character reads take about as long as creating a matcher. */
+  private static final int READS_PER_MATCHER = 20;
+
   private final Pattern pattern;
   private final ValidationBudget budget;
   private final long firstReadsPerCharacter;
@@ -50,7 +53,7 @@ final class BoundedPattern implements RegularExpression {
    */
   @Override
   public boolean matches(String text) {
-    budget.step();
+    budget.read(READS_PER_MATCHER);
     long length = text.length();
     if (length < overflowLength) {
       try {

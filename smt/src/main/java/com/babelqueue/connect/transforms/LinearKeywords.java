@@ -61,7 +61,7 @@ final class LinearKeywords {
    */
   private record Item(JsonNode json, ValidationBudget budget) implements Comparable<Item> {
     /** How many character reads take about as long as hashing or comparing one value. */
-    private static final int READS_PER_VALUE = 15;
+    private static final int READS_PER_VALUE = 25;
 
     /** The levels that are hashed, so that a deep value is not read again at each level. */
     private static final int HASHED_LEVELS = 3;

@@ -51,7 +51,7 @@ record WeightedKeyword(KeywordValidator keyword, int size, Weight weight)
   private static long digitReads(JsonNode value) {
     long digits =
         value.isBigInteger() || value.isBigDecimal() ? value.decimalValue().precision() : 0;
-    return digits == 0 ? 0 : 60 + digits * (5 + digits / 30);
+    return digits == 0 ? 0 : 60 + digits * (12 + digits / 30);
   }
 
   @Override
