@@ -199,7 +199,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       if (!TopicLedger.isForbidden(e)) {
         throw e;
       }
-      // Continue without a ledger: ACLs set up for release 1.0.0 do not cover the ledger topic.
+      // Continue without a ledger: existing ACLs may not cover the ledger topic.
       LOG.warn(
           "Kafka denies access to topic {}, which tracks redriven dead letters. Unless "
               + "this is a dry run, the redrive therefore copies skipped dead letters to the end "

@@ -137,7 +137,7 @@ public final class SourceTopicRules {
     }
     written.addAll(certain);
     if (settings.has("topic.creation.groups")) {
-      // A topic creation group may give a new topic another limit. So, for compatibility, topics
+      // A topic creation group may give a new topic another limit. So topics
       // that do not exist yet cause only a warning.
       certain.retainAll(existing);
     }
