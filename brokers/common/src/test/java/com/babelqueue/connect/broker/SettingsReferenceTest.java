@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.metrics.Intake;
-import com.babelqueue.connect.config.SettingsReference;
+import com.babelqueue.connect.contract.SettingsReference;
 import com.babelqueue.connect.envelope.Refusal;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package com.babelqueue.connect.contract;
 
-import com.babelqueue.connect.config.SettingsReference;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -3,7 +3,6 @@ package com.babelqueue.connect.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.config.Setting;
-import com.babelqueue.connect.config.SettingsReference;
 import com.babelqueue.connect.contract.BrokerPage.Row;
 import java.io.IOException;
 import java.lang.reflect.Method;

@@ -226,10 +226,7 @@ public final class SqsSettings {
     return Duration.ofMillis(REQUEST_TIMEOUT.of(config));
   }
 
-  /**
-   * Returns the socket's read timeout. A call's own timeout expires sooner, unless the sink has
-   * extended it after a send timeout.
-   */
+  /** Returns the read timeout of a long poll's socket. A call's own timeout expires sooner. */
   public Duration socketTimeout() {
     return requestTimeout().multipliedBy(MAX_TIMEOUT_MULTIPLE).plus(MAX_POLL_WAIT);
   }

@@ -2,8 +2,8 @@ package com.babelqueue.connect.sink.reinject;
 
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.config.SettingsReference;
 import com.babelqueue.connect.contract.ReferencePages;
+import com.babelqueue.connect.contract.SettingsReference;
 import java.io.IOException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package com.babelqueue.connect.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SettingsReference;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

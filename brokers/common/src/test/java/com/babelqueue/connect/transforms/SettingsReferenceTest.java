@@ -2,7 +2,7 @@ package com.babelqueue.connect.transforms;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.config.SettingsReference;
+import com.babelqueue.connect.contract.SettingsReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
-package com.babelqueue.connect.config;
+package com.babelqueue.connect.contract;
 
+import com.babelqueue.connect.config.Choices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
