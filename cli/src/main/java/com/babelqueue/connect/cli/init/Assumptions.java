@@ -2,8 +2,6 @@ package com.babelqueue.connect.cli.init;
 
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.GroupRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +67,6 @@ final class Assumptions {
                   ? "none."
                   : "key, which keeps only each key's order."));
     }
-    GroupRules.ofSingleGroup(sink).map(Finding::line).ifPresent(lines::add);
     return lines;
   }
 }

@@ -7,7 +7,7 @@ import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
-import com.babelqueue.connect.broker.rules.SourceTopics;
+import com.babelqueue.connect.broker.rules.StarterSettings;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.CommandFailure;
@@ -276,8 +276,6 @@ public final class InitCommand implements Callable<Integer> {
     }
     Map<String, String> config =
         config(queue == null && topic == null ? exampleQueue() : queueName, topicName);
-    warnOfLoop(config, queueName, topicName);
-    SourceSettingRules.forReaders(new ConnectorSettings(config)).ifPresent(terminal::note);
     String subject = topicName.contains("${") ? shortName(queueName) : topicName;
     if (name == null && queue != null && topic != null && !queue.equals(topic)) {
       terminal.note(
@@ -292,20 +290,21 @@ public final class InitCommand implements Callable<Integer> {
                     .replaceAll("^-|-$", "")
                 + (direction == Direction.source ? "-from-" : "-to-")
                 + broker;
-    ConnectorSettings view = new ConnectorSettings(config);
-    if (view.isSource()
-        && (broker.equals(BrokerFacts.PULSAR)
-            || (broker.equals(BrokerFacts.REDIS) && broker.readsStreams(view)))
-        && !settings.containsKey(broker.subscriptionKey())) {
-      // Names the subscription or consumer group, so that the source shares it with no other, and
-      // keeps it if it is renamed.
-      config.put(broker.subscriptionKey(), config.getOrDefault("name", connector));
-    }
+    StarterSettings starter =
+        new StarterSettings(
+            new ConnectorSettings(config),
+            settings.getOrDefault("name", connector),
+            settings.keySet());
+    config.putAll(starter.lines());
+    config.values().removeIf(String::isEmpty);
+    warnOfLoop(config, queueName, topicName);
+    SourceSettingRules.forReaders(new ConnectorSettings(config)).ifPresent(terminal::note);
     Map<String, String> worker = worker();
     ProducerOptions.noteForbidden(terminal, "these settings of the file", config.keySet(), worker);
     Map<String, String> fitted = producer.fit(context, config, settings.keySet(), worker);
     write(fitted, false, shown -> chosenFormat().write(connector, shown, cluster, ""));
     DemandRules.of(new ConnectorSettings(fitted)).forEach(missing -> terminal.note(missing.line()));
+    terminal.note(starter.notes());
     noteDefaults(config, topicName);
     // The notes are not wrapped, so that their flags can be copied.
     terminal.note(
@@ -399,8 +398,18 @@ public final class InitCommand implements Callable<Integer> {
     return names.split(",", -1)[0].strip();
   }
 
+  /**
+   * Returns the connector's class, broker, queue and topic, and the user's settings. The example's
+   * other keys are empty, and only keep their position for the {@link StarterSettings}.
+   */
   private Map<String, String> config(String queueName, String topicName) throws IOException {
     Map<String, String> config = example();
+    config.replaceAll(
+        (key, value) ->
+            key.equals(Keys.CLASS)
+                    || (key.startsWith(broker + ".") && !key.equals(broker.subscriptionKey()))
+                ? value
+                : "");
     if (chosenFormat() == ConfigFormat.strimzi) {
       // Strimzi mounts volumes only under /mnt.
       config.replaceAll((key, value) -> value.replace(":/etc/", ":/mnt/"));
@@ -424,37 +433,12 @@ public final class InitCommand implements Callable<Integer> {
       config.put("sqs.region", named.find() ? named.group(1) : "");
     }
     config.put(direction == Direction.source ? Keys.KAFKA_TOPIC : Keys.TOPICS, topicName);
-    config.computeIfPresent(
-        Keys.ERRORS_TOPIC, (key, value) -> first(topicName) + value.substring(EXAMPLE.length()));
     if (exactlyOnce) {
       config.put(Keys.EXACTLY_ONCE, "required");
-      config.put(Keys.BOUNDARY, "connector");
     }
     config.putAll(settings);
-    chooseKey(config);
     decideOnIdenticalMessages(config);
-    config.values().removeIf(String::isEmpty);
     return config;
-  }
-
-  /**
-   * Uses the message group as the default record key, which is harmless for a message without a
-   * group. A compacted topic would keep only each group's last message.
-   */
-  private void chooseKey(Map<String, String> config) {
-    ConnectorSettings source = new ConnectorSettings(config);
-    SourceTopics topics = new SourceTopics(source);
-    // Validation accepts kafka.key only with a key converter.
-    boolean mayHaveGroups =
-        broker.readsGroups(source)
-            || (broker.hasOptionalGroups() && source.has(Keys.KEY_CONVERTER));
-    if (direction == Direction.source
-        && !settings.containsKey(Keys.KAFKA_KEY)
-        && mayHaveGroups
-        && !topics.maySpread()
-        && !topics.createsCompactedTarget()) {
-      config.put(Keys.KAFKA_KEY, Keys.GROUP_AS_KEY);
-    }
   }
 
   private void decideOnIdenticalMessages(Map<String, String> config) {

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.WildcardPattern;
 import java.util.List;
 
@@ -45,7 +46,7 @@ final class Nordstrom implements Vendor {
     conversion.set("kafka.topic", conversion.topic("topics"));
     conversion.shareQueues();
     if (!keyAttribute.isEmpty()) {
-      conversion.set("kafka.key.fallback", SqsConversion.MESSAGE_ID);
+      conversion.set(Keys.KEY_FALLBACK, SqsConversion.MESSAGE_ID);
       conversion.note(
           "The attribute "
               + keyAttribute

@@ -364,11 +364,12 @@ class OrdinaryIT {
     site.fill("one-group", Duration.ZERO, 120, i -> KEYS.get(i % 3), i -> body("any", i));
     Map<String, String> sink = site.init("sink", sqs, createQueue(sqs, "one-group"), "one-group");
 
+    assertThat(site.check(sink)).isEmpty();
+    sink.remove("sqs.message.group.id");
     assertThat(site.check(sink))
         .singleElement(STRING)
         .startsWith("note sqs.message.group.id")
         .contains("sqs.message.group.id=${key}");
-    assertThat(site.check(with(sink, "sqs.message.group.id", "${key}"))).isEmpty();
   }
 
   @Test

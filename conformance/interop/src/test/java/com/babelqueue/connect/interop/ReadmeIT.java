@@ -1,19 +1,26 @@
 package com.babelqueue.connect.interop;
 
+import static com.babelqueue.connect.contract.Stage.LIMIT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.RecordText;
+import com.babelqueue.connect.harness.TopicWriter;
+import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.header.Header;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the command line as the README shows it, and compares the output and the file. */
+/** Runs the README's commands, connectors and transforms from its text, on a stock worker. */
 @SystemTest
 class ReadmeIT {
   private static final ManualPage README = ManualPage.read("README.md");
@@ -50,6 +57,48 @@ class ReadmeIT {
       assertThat(site.records("orders", 3))
           .map(record -> RecordText.text(record.value()))
           .containsExactlyInAnyOrderElementsOf(bodies);
+    }
+  }
+
+  @Test
+  void theTransformsRunAsPrintedInTheSmallestSourceAndInTheSink() throws Exception {
+    Map<String, String> chain = README.fragment("\"transforms\"");
+    List<String> shown = README.block("text", "before ").lines().map(String::strip).toList();
+    String before = shown.get(1);
+    try (SqsTestBroker sqs = SqsTestBroker.start();
+        RabbitMqTestBroker rabbit = RabbitMqTestBroker.startRabbitMq();
+        ProductionSite site = new ProductionSite()) {
+      sqs.createQueue("orders");
+      sqs.send("orders", List.of(before));
+      rabbit.createQueue("shipping");
+      Map<String, String> source = README.connector("orders-from-sqs");
+      // A source needs no header converter of its own until a transform writes bytes.
+      source.remove("header.converter");
+      source.putAll(sqs.connection(sqs.address()));
+      source.putAll(chain);
+      site.post(OrdinaryIT.with(source, "name", "orders-from-sqs"));
+
+      assertThat(site.records("orders", 1).get(0).headers())
+          .map(header -> header.key() + "=" + RecordText.text(header.value()))
+          .contains("bq-schema-version=1", "bq-job=urn:babel:orders:paid");
+
+      try (TopicWriter writer = site.kafka.writer()) {
+        List<Header> headers =
+            Stream.of(shown.get(0).split(" +", -1))
+                .skip(1)
+                .map(header -> header.split("=", 2))
+                .map(header -> TopicWriter.header(header[0], header[1].getBytes(UTF_8)))
+                .toList();
+        writer.write("orders", null, before.getBytes(UTF_8), headers);
+      }
+      Map<String, String> sink = README.connector("orders-to-rabbitmq");
+      sink.putAll(rabbit.connection(rabbit.address()));
+      sink.putAll(chain);
+      site.post(OrdinaryIT.with(sink, "name", "orders-to-rabbitmq"));
+
+      assertThat(rabbit.take("shipping", 2, LIMIT))
+          .map(NativeMessage::text)
+          .containsExactlyInAnyOrder(before, shown.get(3));
     }
   }
 

@@ -299,7 +299,10 @@ class SmallestJsonIT {
     // A busy machine exceeds the default.
     settings.put("validate.connection.timeout.ms", "25000");
     String errors = rest.validate(settings.get("connector.class"), settings).toString();
-    List<String> demanded = CHOICES.keySet().stream().filter(errors::contains).toList();
+    List<String> demanded =
+        CHOICES.keySet().stream()
+            .filter(key -> key.endsWith(".converter") || errors.contains("Choose " + key))
+            .toList();
     demanded.forEach(key -> settings.put(key, CHOICES.get(key)));
     rest.put(connector, settings);
     return demanded;

@@ -181,6 +181,11 @@ public abstract class BridgeSinkConnector extends SinkConnector {
     }
 
     @Override
+    public boolean hasSessions(SinkConfig parsed) throws BrokerException {
+      return requiresSessions(parsed);
+    }
+
+    @Override
     public void survey(SinkConfig parsed, QueueSurvey survey) throws BrokerException {
       NameTemplate destination = parsed.destination();
       boolean byTopic =

@@ -88,6 +88,15 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   protected abstract void tryConnection(SourceConfig parsed)
       throws BrokerException, InterruptedException;
 
+  /**
+   * Asks the broker whether all queues have sessions. Callable from any thread.
+   *
+   * @return false by default, and if the broker does not say
+   */
+  protected boolean requiresSessions(SourceConfig parsed) throws BrokerException {
+    return false;
+  }
+
   /** The key that holds the broker's address; validation reports an unreachable broker under it. */
   protected abstract String addressSetting();
 
@@ -406,6 +415,11 @@ public abstract class BridgeSourceConnector extends SourceConnector {
           new OtherServer(listingSetting(parsed), () -> tryListing(parsed)),
           new OtherServer(KafkaSettings.BOOTSTRAP_SERVERS, () -> SourceTopicRules.run(parsed)),
           new OtherServer(IdempotencySettings.STORE.key(), parsed.idempotency()::tryConnection));
+    }
+
+    @Override
+    public boolean hasSessions(SourceConfig parsed) throws BrokerException {
+      return !patterns.any() && requiresSessions(parsed);
     }
 
     @Override

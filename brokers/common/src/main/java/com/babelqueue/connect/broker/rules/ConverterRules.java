@@ -5,10 +5,11 @@ import static com.babelqueue.connect.broker.rules.Finding.warning;
 
 import com.babelqueue.connect.broker.rules.TransformChain.Value;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +22,14 @@ public final class ConverterRules {
   private static final String VALUE = Keys.VALUE_CONVERTER;
   private static final String HEADERS = Keys.HEADER_CONVERTER;
 
+  /** The keys of a connector's converters. */
+  public static final List<String> KEYS = List.of(VALUE, KEY, HEADERS);
+
   static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
+  private static final String TEXT = "org.apache.kafka.connect.storage.StringConverter";
+
+  /** Stands in for a converter that no rule knows. */
+  private static final String UNKNOWN = "?";
 
   /**
    * Converters that produce numbers or booleans; SimpleHeaderConverter does so for any text that
@@ -136,7 +144,7 @@ public final class ConverterRules {
   public static List<Finding> sink(ConnectorSettings settings) {
     List<Finding> problems = sinkChain(settings);
     refuse(VALUE, settings, Stream.of(NUMBER_CONVERTERS), problems);
-    require(List.of(VALUE, KEY, HEADERS), settings, problems);
+    require(KEYS, settings, problems);
     refuse(HEADERS, settings, Stream.of(NUMBER_CONVERTERS, List.of("JsonConverter")), problems);
     return problems;
   }
@@ -147,7 +155,7 @@ public final class ConverterRules {
    */
   public static List<Finding> carried(ConnectorSettings settings) {
     List<Finding> problems = sinkChain(settings);
-    require(List.of(VALUE, KEY, HEADERS), settings, problems);
+    require(KEYS, settings, problems);
     for (String setting : List.of(KEY, VALUE, HEADERS)) {
       if (settings.has(setting) && !uses(settings, setting, BYTE_ARRAY)) {
         problems.add(
@@ -165,7 +173,7 @@ public final class ConverterRules {
    * original bytes, so only Connect can write such a record back to Kafka.
    */
   public static Optional<String> firstDecoding(ConnectorSettings settings) {
-    return Stream.of(VALUE, KEY, HEADERS)
+    return KEYS.stream()
         .filter(setting -> settings.has(setting) && !uses(settings, setting, BYTE_ARRAY))
         .findFirst();
   }
@@ -414,14 +422,31 @@ public final class ConverterRules {
         + " the message body, unless the transform ParseJson comes before it";
   }
 
-  /** Reports all missing converters in one error, which ends with the JSON to paste. */
+  /**
+   * Returns a converter for a setting that is not set: the first that keeps the data unchanged, and
+   * to which no rule objects. Empty if the transforms need another.
+   */
+  static Optional<String> suitable(ConnectorSettings settings, String setting) {
+    List<Finding> anyway = objections(settings, setting, UNKNOWN);
+    return Stream.of(BYTES, TEXT)
+        .filter(converter -> anyway.containsAll(objections(settings, setting, converter)))
+        .findFirst();
+  }
+
+  private static List<Finding> objections(
+      ConnectorSettings settings, String setting, String converter) {
+    Map<String, String> values = new HashMap<>(settings.asMap());
+    KEYS.stream().filter(key -> !settings.has(key)).forEach(key -> values.put(key, UNKNOWN));
+    values.put(setting, converter);
+    ConnectorSettings tried = new ConnectorSettings(values);
+    List<Finding> found = warnings(tried);
+    found.addAll(tried.isSource() ? source(tried) : sink(tried));
+    return found;
+  }
+
+  /** Reports the first missing converter. Validation adds the lines for all of them. */
   private static void require(
       List<String> needed, ConnectorSettings settings, List<Finding> problems) {
-    String lacking =
-        Stream.of(KEY, VALUE, HEADERS)
-            .filter(setting -> !settings.has(setting))
-            .map(setting -> "\"%s\": \"%s\"".formatted(setting, BYTES))
-            .collect(Collectors.joining(", "));
     needed.stream()
         .filter(setting -> !settings.has(setting))
         .findFirst()
@@ -432,6 +457,6 @@ public final class ConverterRules {
                         setting,
                         setting
                             + " is not set, and the worker's default converter may change the data",
-                        "add " + lacking)));
+                        "")));
   }
 }

@@ -42,6 +42,15 @@ public final class DemandRules {
 
   /** Returns all refusals, including the demand that only validation makes. */
   public static List<Finding> of(ConnectorSettings settings) {
+    return refusals(settings, forValidation(settings));
+  }
+
+  /** Returns the keys of the settings that the user has yet to choose. */
+  public static List<String> missing(ConnectorSettings settings) {
+    return forValidation(settings).stream().map(Demand::setting).toList();
+  }
+
+  private static List<Demand> forValidation(ConnectorSettings settings) {
     List<Demand> missing = forStart(settings);
     BrokerFacts broker = settings.broker();
     String shared = broker.get(BrokerFact.DEFAULT_SUBSCRIPTION);
@@ -54,7 +63,7 @@ public final class DemandRules {
                   + " a name of its own, such as the connector's. If this source has run without the setting, %s continues its subscription"
                       .formatted(shared)));
     }
-    return refusals(settings, missing);
+    return missing;
   }
 
   /** Returns the refusal for a source without a key whose wildcards match a FIFO queue. */
@@ -68,6 +77,7 @@ public final class DemandRules {
     List<Finding> found = new ArrayList<>(asOne(missing).stream().toList());
     if (settings.isSource()) {
       found.addAll(ofDiscarding(settings));
+      ofBinaryHeaders(settings).ifPresent(found::add);
     }
     if (settings.is(READ_COMPACTED, "true")) {
       found.add(
@@ -158,10 +168,10 @@ public final class DemandRules {
         Stream.of(
                 MessageFormat.EMPTY_LIST.key(),
                 MessageFormat.NONCONFORMING.key(),
-                "poison.sdk.format")
+                Keys.POISON_SDK_FORMAT)
             .filter(key -> settings.is(key, "true"));
     Stream<String> values =
-        Stream.of(Keys.POISON_POLICY, Keys.KAFKA_KEY, "kafka.key.fallback")
+        Stream.of(Keys.POISON_POLICY, Keys.KAFKA_KEY, Keys.KEY_FALLBACK)
             .filter(key -> settings.is(key, "forward") || settings.text(key).startsWith("data."))
             .map(key -> key + "=" + settings.text(key));
     return Stream.concat(steps, Stream.concat(flags, values));
@@ -230,6 +240,25 @@ public final class DemandRules {
                     "Set %1$sbehavior=route or fail, or %1$sunknown.members=drop."
                         .formatted(step.prefix())))
         .toList();
+  }
+
+  /**
+   * Demands a source's header converter beside {@code header.type=bytes}. A sink always has one.
+   */
+  private static Optional<Finding> ofBinaryHeaders(ConnectorSettings source) {
+    if (source.has(Keys.HEADER_CONVERTER)) {
+      return Optional.empty();
+    }
+    return source.transforms().steps().stream()
+        .filter(step -> step.has(Trait.ADDS_OUR_HEADERS) && step.is("header.type", "", "bytes"))
+        .findFirst()
+        .map(
+            step ->
+                Finding.refusal(
+                    Keys.HEADER_CONVERTER,
+                    "header.converter must be set beside %sheader.type=bytes, since Connect's default converter writes such headers in Base64"
+                        .formatted(step.prefix()),
+                    "Set header.converter=" + ConverterRules.BYTES + "."));
   }
 
   private static Demand poisonPolicy(Step masking) {

@@ -10,9 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Rules that keep FIFO groups and sessions in order, for sources and sinks. Stateless. */
 public final class GroupRules {
-  private static final String KEY = "${key}";
+  /** The template that makes a record's key its group or session. */
+  public static final String KEY = "${key}";
+
   private static final String GROUP_HEADER = MessageProperty.GROUP.header();
-  private static final String ANY_GROUP = "message.group";
+  static final String ANY_GROUP = "message.group";
   private static final String SET_KEY =
       "Set kafka.key=group, with a key.converter such as ByteArrayConverter.";
 
@@ -51,7 +53,7 @@ public final class GroupRules {
   }
 
   /** Returns a note if a sink writes to a FIFO queue and its settings choose no group. */
-  public static Optional<Finding> ofSingleGroup(ConnectorSettings sink) {
+  private static Optional<Finding> ofSingleGroup(ConnectorSettings sink) {
     return isFifo(sink) && template(sink).isEmpty()
         ? Optional.of(
             Finding.note(
@@ -149,7 +151,7 @@ public final class GroupRules {
                 remedy));
   }
 
-  private static boolean isFifo(ConnectorSettings sink) {
+  static boolean isFifo(ConnectorSettings sink) {
     return sink.broker().isFifo(destination(sink));
   }
 
@@ -161,7 +163,7 @@ public final class GroupRules {
    * Returns the sink's last fallback for a group: {@code message.group} if set, otherwise the
    * broker-specific template.
    */
-  private static String template(ConnectorSettings sink) {
+  public static String template(ConnectorSettings sink) {
     return sink.has(ANY_GROUP) ? sink.text(ANY_GROUP) : sink.text(sink.broker().groupKey());
   }
 }

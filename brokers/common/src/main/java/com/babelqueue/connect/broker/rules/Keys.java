@@ -27,6 +27,7 @@ public final class Keys {
   public static final String KAFKA_TOPIC = "kafka.topic";
   public static final String TOPIC_SANITIZE = "kafka.topic.sanitize";
   public static final String KAFKA_KEY = "kafka.key";
+  public static final String KEY_FALLBACK = "kafka.key.fallback";
   public static final String NO_KEY = "none";
   public static final String GROUP_AS_KEY = "group";
   public static final String QUEUE_AS_KEY = "queue";
@@ -34,6 +35,7 @@ public final class Keys {
   public static final String NULL_VALUES = "null.values";
   public static final String DEAD_LETTER_TOPIC = "dead.letter.topic";
   public static final String POISON_POLICY = "poison.policy";
+  public static final String POISON_SDK_FORMAT = "poison.sdk.format";
   public static final String DROPPED_RECORDS = "dropped.records";
   public static final String IDENTICAL_MESSAGES = "identical.messages";
   public static final String MAX_RECORD_BYTES = "max.record.bytes";

@@ -25,7 +25,7 @@ public final class ProducerSettings {
   public static final String PREFIX = "producer.override.";
   public static final String BATCH_SIZE = PREFIX + "batch.size";
   public static final String COMPRESSION = PREFIX + "compression.type";
-  private static final String LINGER = PREFIX + "linger.ms";
+  static final String LINGER = PREFIX + "linger.ms";
   private static final String SEND_BUFFER = PREFIX + "send.buffer.bytes";
 
   /**

@@ -187,8 +187,7 @@ public final class TopicRules {
       if (settings.is(Keys.KAFKA_KEY, Keys.GROUP_AS_KEY) && !settings.transforms().maySetKey()) {
         String cause = fact + "keeps only the last message of each group or key";
         return Optional.of(
-            settings.broker().hasOptionalGroups()
-                    && settings.is("kafka.key.fallback", "", Keys.NO_KEY)
+            settings.broker().hasOptionalGroups() && settings.is(Keys.KEY_FALLBACK, "", Keys.NO_KEY)
                 ? Finding.note(
                     Keys.KAFKA_KEY,
                     cause + ", and refuses messages without a group or key",

@@ -30,7 +30,7 @@ public abstract class BridgeConfig extends RotatableConfig {
   public static final String TASK_ID = "task.id";
 
   private static final Setting<Boolean> SDK_POISON =
-      Setting.flag("poison.sdk.format", false)
+      Setting.flag(Keys.POISON_SDK_FORMAT, false)
           .low(
               "Dead letters in SDK format",
               "Whether an invalid envelope goes to dead.letter.topic in the BabelQueue "

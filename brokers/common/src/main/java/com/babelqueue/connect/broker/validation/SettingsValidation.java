@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.config.ConfigException;
 /**
  * Validates a connector's settings as a whole, the same way for sources and sinks. It checks
  * individual and unknown keys first, and then combinations of keys. It connects to the broker last,
- * and only if nothing else is wrong. Stateless.
+ * and only if nothing else is wrong, except to complete {@link MissingLines}. Stateless.
  */
 public final class SettingsValidation {
   private static final EscapingLogger LOG = EscapingLogger.of(SettingsValidation.class);
@@ -45,6 +46,9 @@ public final class SettingsValidation {
    * after 90 s.
    */
   private static final Duration MAX_DURATION = Duration.ofSeconds(75);
+
+  /** The time limit for asking whether a queue has sessions, while the worker loads classes. */
+  private static final Duration MAX_SESSION_CHECK = Duration.ofSeconds(25);
 
   private SettingsValidation() {}
 
@@ -61,6 +65,9 @@ public final class SettingsValidation {
     props.values().removeIf(Objects::isNull);
     List<Finding> findings = new ArrayList<>(SettingRules.of(rules.asPosted(props), isOldWorker()));
     Config checked = check(posted, props, def, rules, findings);
+    if (!CheckKey.TASKS.isAskedIn(props)) {
+      MissingLines.offer(checked, rules.asPosted(props), () -> hasSessions(rules, props));
+    }
     MisreadValues.explain(MisreadValues.in(posted, def, prefixes(rules)), checked.configValues());
     RestErrors.complete(checked, props, def);
     checked.configValues().addAll(UnknownSettings.requested(props, def, prefixes(rules)));
@@ -163,6 +170,28 @@ public final class SettingsValidation {
         result.configValues().addAll(survey(rules, parsed, left).answers(settings));
       }
     }
+  }
+
+  /** Asks the broker whether the queues have sessions; false if it does not say so in time. */
+  private static <T extends AbstractConfig> boolean hasSessions(
+      Rules<T> rules, Map<String, String> props) {
+    T parsed;
+    try {
+      parsed = rules.parse(props);
+    } catch (ConfigException e) {
+      return false;
+    }
+    // Another error may have kept these checks from running, and they guard every connection.
+    ConfigErrors problems = new ConfigErrors(new Config(new ArrayList<>()));
+    rules.checkTogether(parsed, problems);
+    AtomicBoolean sessions = new AtomicBoolean();
+    return !problems.any()
+        && ConnectionKeys.VALIDATE_CONNECTION.of(parsed)
+        && ConnectionCheck.succeeds(
+            () -> sessions.set(rules.hasSessions(parsed)),
+            ConnectionKeys.validateTimeout(parsed),
+            MAX_SESSION_CHECK)
+        && sessions.get();
   }
 
   /**
@@ -284,6 +313,11 @@ public final class SettingsValidation {
      * #connect} has succeeded. It may also report {@link PluginFindings}.
      */
     default void survey(T parsed, QueueSurvey survey) throws BrokerException {}
+
+    /** Asks the broker whether the connector's queues have sessions, on a separate thread. */
+    default boolean hasSessions(T parsed) throws BrokerException {
+      return false;
+    }
 
     /** Returns further servers to check after {@link #connect}, on the same thread. */
     default List<ConnectionCheck.OtherServer> otherServers(T parsed) {

@@ -2,13 +2,10 @@ package com.babelqueue.connect.broker.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.ConfigErrors;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.config.Config;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -161,15 +158,5 @@ class ConverterRulesTest {
     assertThat(
             blamed(ConverterRules.sink(new ConnectorSettings(settings(chain, value, "ByteArray")))))
         .hasSize(errors);
-  }
-
-  @Test
-  void oneErrorNamesAllMissingConverters() {
-    Config found = new Config(new ArrayList<>());
-    Finding.refuse(ConverterRules.source(new ConnectorSettings(Map.of())), new ConfigErrors(found));
-
-    assertThat(found.configValues().get(0).errorMessages().get(0))
-        .startsWith("value.converter is not set")
-        .contains("key.converter", "header.converter");
   }
 }

@@ -103,6 +103,7 @@ class DemandRulesTest {
         "RedisSource exactly.once.support=required redis.queue.type=${env:TYPE}",
         "ArtemisSource envelope.accept.empty.list=false poison.sdk.format=false",
         "RedisSource t=ParseJson",
+        "RedisSource message.format=auto t=ReconcileAttempts t.write=body t.header.type=bytes",
         "RedisSource t=ExtractField$Value t.field=metadata",
         "RedisSource t=RegexRouter t.regex=data t.replacement=job",
         "RedisSource t=InsertHeader t.predicate=p predicates.p.type=HasHeaderKey predicates.p.name=bq-error-reason",
@@ -114,6 +115,18 @@ class DemandRulesTest {
       })
   void demandsNothingWhereOneValueIsRight(String words) {
     assertThat(refusals(words)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ProjectHeaders", "AnnotateDeadLetter", "ExtractPayload"})
+  void demandsAHeaderConverterBesideBinaryHeaders(String transform) {
+    String text = "RedisSource message.format=auto t=" + transform;
+    String bytes = text + " t.header.type=bytes";
+
+    assertThat(error(bytes)).startsWith("header.converter must be set").contains("ByteArray");
+    assertThatThrownBy(() -> DemandRules.enforce(connector(bytes))).hasMessage(error(bytes));
+    assertThat(refusals(bytes + " header.converter=ByteArrayConverter")).isEmpty();
+    assertThat(refusals(text)).isEmpty();
   }
 
   @Test

@@ -84,6 +84,17 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
     }
   }
 
+  @Override
+  protected boolean requiresSessions(SourceConfig parsed) throws BrokerException {
+    ServiceBusSourceConfig config = (ServiceBusSourceConfig) parsed;
+    ServiceBusClients clients = ServiceBusClients.of(config.settings());
+    return Flux.fromIterable(config.entities())
+        .concatMap(entity -> clients.hasSessions(entity).defaultIfEmpty(false))
+        .all(has -> has)
+        .blockOptional()
+        .orElse(false);
+  }
+
   private static void checkSessions(
       ServiceBusSourceConfig config, List<EntityPath> entities, ServiceBusClients clients)
       throws BrokerException {

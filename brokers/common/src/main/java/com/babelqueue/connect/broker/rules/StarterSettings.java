@@ -1,0 +1,147 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.config.TopicTemplate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.PatternSyntaxException;
+
+/**
+ * The settings that a new connector should have besides its broker, queue and topic. The command
+ * {@code init} writes them, and a validation error offers them. Immutable.
+ */
+public final class StarterSettings {
+  private static final String CLUSTER_DEFAULT = "-1";
+
+  private final ConnectorSettings settings;
+  private final Set<String> chosen;
+  private final Map<String, String> lines = new LinkedHashMap<>();
+  private final List<String> notes = new ArrayList<>();
+
+  /**
+   * Finds the starter settings that a connector lacks.
+   *
+   * @param name the connector's name; empty if it has none yet
+   * @param chosen the keys that the user chooses, which get no line even if they are not set
+   */
+  public StarterSettings(ConnectorSettings settings, String name, Set<String> chosen) {
+    this.settings = settings;
+    this.chosen = chosen;
+    add(Keys.TASKS_MAX, "1");
+    for (String key : ConverterRules.KEYS) {
+      if (lacks(key)) {
+        ConverterRules.suitable(settings, key)
+            .ifPresentOrElse(
+                converter -> add(key, converter),
+                () -> notes.add("Choose a " + key + " that suits the transforms."));
+      }
+    }
+    if (settings.isSource()) {
+      addForSource(name);
+    } else {
+      add(Keys.ISOLATION, "read_committed");
+      if (!settings.isReinjector()) {
+        addDeadLetterQueue(name);
+        addGroup();
+      }
+    }
+  }
+
+  public Map<String, String> lines() {
+    return Collections.unmodifiableMap(lines);
+  }
+
+  /** Returns sentences on the cases in which the lines do not suffice, or must be changed. */
+  public List<String> notes() {
+    return Collections.unmodifiableList(notes);
+  }
+
+  private void addForSource(String name) {
+    add("topic.creation.default.partitions", CLUSTER_DEFAULT);
+    add("topic.creation.default.replication.factor", CLUSTER_DEFAULT);
+    add(ProducerSettings.BATCH_SIZE, Integer.toString(ProducerSettings.EXAMPLE_BATCH));
+    add(ProducerSettings.LINGER, "0");
+    if (settings.isExactlyOnceSource()) {
+      add(Keys.BOUNDARY, "connector");
+    }
+    BrokerFacts broker = settings.broker();
+    if (broker.equals(BrokerFacts.PULSAR)
+        || (broker.equals(BrokerFacts.REDIS) && broker.readsStreams(settings))) {
+      // Names the subscription or consumer group, so that the source shares it with no other, and
+      // keeps it if it is renamed.
+      add(broker.subscriptionKey(), name);
+    }
+    // Validation accepts kafka.key only with a key converter.
+    boolean mayHaveGroups =
+        broker.readsGroups(settings)
+            || (broker.hasOptionalGroups()
+                && (settings.has(Keys.KEY_CONVERTER) || lines.containsKey(Keys.KEY_CONVERTER)));
+    SourceTopics topics = new SourceTopics(settings);
+    if (mayHaveGroups
+        && lacks(Keys.KAFKA_KEY)
+        && !topics.maySpread()
+        && !topics.createsCompactedTarget()) {
+      add(Keys.KAFKA_KEY, Keys.GROUP_AS_KEY);
+      notes.add(
+          "kafka.key=group keeps each group's order. A compacted topic would keep only each group's last message, so there choose a key such as id.");
+    }
+  }
+
+  /** Adds {@code errors.tolerance=all} only with a topic that keeps what the sink skips. */
+  private void addDeadLetterQueue(String name) {
+    String origin =
+        settings.list(Keys.TOPICS).stream()
+            .findFirst()
+            .orElse(name.isEmpty() ? "" : TopicTemplate.legalized(name));
+    String topic = origin + ".sink.dlq";
+    boolean hasTopic =
+        settings.has(Keys.ERRORS_TOPIC)
+            || (lacks(Keys.ERRORS_TOPIC) && !origin.isEmpty() && !mayRead(topic));
+    if (!hasTopic || settings.is(Keys.TOLERANCE, "none")) {
+      return;
+    }
+    add(Keys.TOLERANCE, "all");
+    add(Keys.ERRORS_TOPIC, topic);
+    add("errors.deadletterqueue.topic.replication.factor", CLUSTER_DEFAULT);
+    add("errors.deadletterqueue.context.headers.enable", "true");
+  }
+
+  /** Whether the sink may read a topic, which Connect then refuses as its dead-letter queue. */
+  private boolean mayRead(String topic) {
+    try {
+      return settings.list(Keys.TOPICS).contains(topic)
+          || topic.matches(settings.text(Keys.TOPICS_REGEX));
+    } catch (PatternSyntaxException e) {
+      // The pattern is a placeholder, or a mistake that Connect reports.
+      return true;
+    }
+  }
+
+  private void addGroup() {
+    String key = settings.broker().groupKey();
+    if (!lacks(key) || settings.has(GroupRules.ANY_GROUP)) {
+      return;
+    }
+    if (GroupRules.isFifo(settings)) {
+      add(key, GroupRules.KEY);
+      notes.add(
+          key
+              + "=${key} gives each record key a message group. Leave it out to keep the groups of the header mq_group.");
+    } else if (settings.broker().equals(BrokerFacts.SERVICE_BUS)) {
+      notes.add("A queue or subscription with sessions also needs " + key + "=${key}.");
+    }
+  }
+
+  private boolean lacks(String key) {
+    return !settings.has(key) && !chosen.contains(key);
+  }
+
+  private void add(String key, String value) {
+    if (lacks(key) && !value.isEmpty()) {
+      lines.put(key, value);
+    }
+  }
+}
