@@ -29,6 +29,23 @@ class InitTest {
   @TempDir Path folder;
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      source | Paid\\, Shop | rabbitmq.queues | Paid\\, Shop
+      sink   | Paid\\, Shop | rabbitmq.queue  | Paid, Shop
+      sink   | Paid, Shop   | rabbitmq.queue  | Paid, Shop
+      """)
+  void writesANameWithACommaAsItsSettingTakesIt(
+      String direction, String queue, String key, String written) {
+    JsonNode file =
+        InProcess.piped("init", direction, "rabbitmq", "--queue", queue).exits(0).json();
+
+    assertThat(file.path("config").path(key).asText()).isEqualTo(written);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"sqs", "rabbitmq", "servicebus", "pulsar", "redis", "artemis"})
   void writesTheExampleWithTheUsersNames(String broker) throws IOException {
     for (String direction : List.of("source", "sink")) {

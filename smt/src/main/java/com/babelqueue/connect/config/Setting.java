@@ -74,9 +74,11 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
     return list(key, fallback, null);
   }
 
-  /** Defines a list of strings, with the parameters of {@link #text(String, Object, Validator)}. */
+  /**
+   * Defines a {@link NameList}, with the parameters of {@link #text(String, Object, Validator)}.
+   */
   public static Form<List<String>> list(String key, Object fallback, @Nullable Validator check) {
-    return new Form<>(key, Type.LIST, fallback, check, AbstractConfig::getList);
+    return new Form<>(key, Type.LIST, fallback, check, NameList::of);
   }
 
   /** Defines a choice among an enum's constants, written as {@link EnumSetting} describes. */

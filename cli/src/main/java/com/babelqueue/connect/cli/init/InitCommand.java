@@ -18,6 +18,7 @@ import com.babelqueue.connect.cli.console.TextFile;
 import com.babelqueue.connect.cli.migration.Difference;
 import com.babelqueue.connect.cli.migration.Migration;
 import com.babelqueue.connect.cli.migration.Redirection;
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -237,7 +238,8 @@ public final class InitCommand implements Callable<Integer> {
       if (words > 0 || exactlyOnce || address != null || region != null) {
         throw usage("With --from, change settings by --queue, --topic and --set only");
       }
-      if ((queue != null && (queue.isBlank() || queue.matches(".*[*,].*")))
+      if ((queue != null
+              && (queue.isBlank() || queue.contains("*") || NameList.split(queue).size() > 1))
           || (topic != null && !TopicTemplate.isLegal(topic))) {
         throw usage(
             "With --from, --queue and --topic take one name each; for lists, wildcards and templates use --set");
@@ -395,7 +397,7 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private static String first(String names) {
-    return names.split(",", -1)[0].strip();
+    return NameList.split(names).get(0);
   }
 
   /**
@@ -417,7 +419,9 @@ public final class InitCommand implements Callable<Integer> {
     // In each example, the broker's first setting is its address, and only one queue name occurs.
     List<String> own =
         config.keySet().stream().filter(key -> key.startsWith(broker + ".")).toList();
-    own.forEach(key -> config.replace(key, exampleQueue(), queueName));
+    // A sink's setting is one name, in which a comma needs no escape.
+    String queues = direction == Direction.sink ? NameList.unescape(queueName) : queueName;
+    own.forEach(key -> config.replace(key, exampleQueue(), queues));
     if (address != null) {
       String key = addressKey(address, own.get(0));
       if (!broker.equals(BrokerFacts.SQS) && !key.equals(own.get(0))) {

@@ -16,6 +16,7 @@ import com.babelqueue.connect.broker.settings.BridgeConfig;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.AllowedNames;
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.TopicTemplate;
@@ -317,7 +318,8 @@ public abstract class SinkConfig extends BridgeConfig {
   public final AllowedNames allowedDestinations() {
     AllowedNames names =
         recordsChoose()
-            ? AllowedNames.of(getList(destinationSetting() + AllowedNames.SUFFIX), reservedNames())
+            ? AllowedNames.of(
+                NameList.of(this, destinationSetting() + AllowedNames.SUFFIX), reservedNames())
             : AllowedNames.allBut(reservedNames());
     return names.guarding(replyPrefixes());
   }
@@ -357,7 +359,7 @@ public abstract class SinkConfig extends BridgeConfig {
           setting
               + " routes by record content, so this setting must list the allowed names, or patterns such as orders-*");
     }
-    for (String entry : getList(setting + AllowedNames.SUFFIX)) {
+    for (String entry : NameList.of(this, setting + AllowedNames.SUFFIX)) {
       if (!entry.contains("${") && !allowedDestinations().allow(entry)) {
         PluginFindings.report(
             this,

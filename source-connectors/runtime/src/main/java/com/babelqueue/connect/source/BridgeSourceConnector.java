@@ -20,6 +20,7 @@ import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.broker.validation.ConnectionCheck.OtherServer;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.assignment.QueueSearch;
@@ -335,7 +336,11 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     if (ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
       // If the listing fails, the error gets no recommendations.
       ConnectionCheck.run(
-          () -> wrong.get(0).recommendedValues(List.copyOf(patterns.in(listing, parsed))),
+          () ->
+              wrong
+                  .get(0)
+                  .recommendedValues(
+                      patterns.in(listing, parsed).stream().<Object>map(NameList::escape).toList()),
           addressSetting(),
           ConnectionKeys.validateTimeout(parsed));
     }

@@ -14,6 +14,7 @@ import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.settings.BridgeConfig;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.EnumSetting;
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.envelope.RecentTime;
@@ -334,7 +335,11 @@ public abstract class SourceConfig extends BridgeConfig {
     props.forEach(
         (key, value) -> {
           if (key.startsWith(TASK_SHARE)) {
-            own.put(key.substring(TASK_SHARE.length()), value);
+            // A stored share with a reader for each comma has no escapes, only final backslashes.
+            List<String> plain = List.of(value.split(",", -1));
+            boolean unescaped =
+                plain.size() == props.getOrDefault(TASK_READERS, "").split(",", -1).length;
+            own.put(key.substring(TASK_SHARE.length()), unescaped ? NameList.join(plain) : value);
           }
         });
     return own;

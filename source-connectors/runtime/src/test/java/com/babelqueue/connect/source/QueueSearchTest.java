@@ -53,10 +53,26 @@ class QueueSearchTest {
 
   @Test
   void queuesThatFitAreReadBesideThoseThatAreNamed() {
-    listing.queues = List.of("orders-2", "orders-1", "orders-dead", "payments", "a,b", "invoices");
+    listing.queues = List.of("orders-2", "orders-1", "orders-dead", "payments", "a*b", "invoices");
     start("payments, orders-*,invoices, *a*");
 
     awaitRead("payments", "invoices", "orders-1", "orders-2");
+  }
+
+  @Test
+  void readsAndExcludesNamesWithCommas() {
+    listing.queues =
+        List.of(
+            "Shop.Paid, Shop_a",
+            "Shop.Sent, Shop_a",
+            "Shop.Sent, Shop_b",
+            "Shop_c\\",
+            "Shop_d",
+            "Bill, Bills");
+    more = new String[] {"queues.exclude", "*\\, Shop_b"};
+    start("Bill\\, Bills,Shop*");
+
+    awaitRead("Bill, Bills", "Shop.Paid, Shop_a", "Shop.Sent, Shop_a", "Shop_c\\", "Shop_d");
   }
 
   @Test

@@ -29,7 +29,7 @@ class TaskReportsTest {
 
   @Test
   void namesEachSkippedMatchOnceWithItsReason() {
-    listing.queues = List.of("q-1", "q-dead", "q-old", "q-a,b", "q-named-dead", "other-dead");
+    listing.queues = List.of("q-1", "q-dead", "q-old", "q-a*b", "q-named-dead", "other-dead");
     try (LogCapture log = LogCapture.of("The wildcard skips")) {
       start("scripted.queues", "q-*,q-named-dead", "queues.exclude", "*-old");
       // Dead-letter queues are checked again meanwhile.
@@ -39,12 +39,12 @@ class TaskReportsTest {
           .containsExactly(
               "skipped 0 DEAD_LETTERS 1 q-dead",
               "skipped 0 EXCLUDED 1 q-old",
-              "skipped 0 UNSUPPORTED_NAME 1 q-a,b");
+              "skipped 0 UNSUPPORTED_NAME 1 q-a*b");
       assertThat(log.lines())
           .satisfiesExactly(
               line -> assertThat(line).contains("WARN", "q-dead", "queues.include.dead.letters"),
               line -> assertThat(line).contains("INFO", "q-old", "queues.exclude"),
-              line -> assertThat(line).contains("WARN", "q-a,b", "comma"));
+              line -> assertThat(line).contains("WARN", "q-a*b", "rename it"));
     }
 
     listing.queues = List.of("q-1");

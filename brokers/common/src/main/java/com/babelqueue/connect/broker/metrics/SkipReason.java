@@ -26,7 +26,7 @@ public enum SkipReason {
   SESSIONS(
       "its use of sessions does not match servicebus.sessions.enabled; read it with another source"),
   NOT_RECEIVABLE("disabled for receiving, or forwards its messages"),
-  UNSUPPORTED_NAME("its name has a comma, a * or surrounding spaces; rename it"),
+  UNSUPPORTED_NAME("its name has a * or surrounding spaces; rename it"),
   OTHER_TYPE(
       "not of the type that this source reads (a source reads either streams or other queues); check redis.queue.type or rabbitmq.stream.offset"),
 

@@ -4,12 +4,12 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.rules.ParkedQueues;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
+import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.settings.WildcardSettings;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +51,7 @@ public record QueuePatterns(
     if (listing == null || list == null || !list.contains(ANY)) {
       return new QueuePatterns("", List.of(), List.of(), List.of());
     }
-    List<String> entries = Arrays.asList(list.strip().split("\\s*,\\s*", -1));
+    List<String> entries = NameList.split(list);
     Predicate<String> isPattern = entry -> entry.contains(ANY);
     return new QueuePatterns(
         listing.setting(),
@@ -110,8 +110,8 @@ public record QueuePatterns(
     for (String queue : found) {
       if (excluded.test(queue)) {
         reasons.put(queue, SkipReason.EXCLUDED);
-      } else if (queue.contains(",") || queue.contains(ANY) || !queue.equals(queue.strip())) {
-        // A task's comma-separated list of queues cannot hold this name.
+      } else if (queue.contains(ANY) || !queue.equals(queue.strip())) {
+        // A task's list of queues cannot hold this name.
         reasons.put(queue, SkipReason.UNSUPPORTED_NAME);
       }
     }
@@ -215,7 +215,7 @@ public record QueuePatterns(
       return props;
     }
     Map<String, String> changed = new HashMap<>(props);
-    changed.put(setting, String.join(",", queues));
+    changed.put(setting, NameList.join(queues));
     return changed;
   }
 }
