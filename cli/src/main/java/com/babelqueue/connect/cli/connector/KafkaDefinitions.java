@@ -19,7 +19,11 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.runtime.SinkConnectorConfig;
 import org.apache.kafka.connect.runtime.SourceConnectorConfig;
 import org.apache.kafka.connect.runtime.TopicCreationConfig;
+import org.apache.kafka.connect.runtime.isolation.PluginUtils;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.apache.maven.artifact.versioning.DefaultArtifactVersion;
+import org.apache.maven.artifact.versioning.InvalidVersionSpecificationException;
+import org.apache.maven.artifact.versioning.VersionRange;
 
 /**
  * Kafka's own definitions of a connector's settings, from the Kafka version that the command line
@@ -32,6 +36,16 @@ public final class KafkaDefinitions {
   public static final String TOPIC_CREATION = "topic.creation.";
 
   private KafkaDefinitions() {}
+
+  /** Whether a version satisfies the value of a {@code plugin.version} setting. */
+  public static boolean allows(String pin, String version) {
+    try {
+      VersionRange range = PluginUtils.connectorVersionRequirement(pin);
+      return range == null || range.containsVersion(new DefaultArtifactVersion(version));
+    } catch (InvalidVersionSpecificationException e) {
+      return false;
+    }
+  }
 
   /** Returns the settings that a worker validates for every source or sink. */
   public static ConfigDef ofConnect(boolean source) {

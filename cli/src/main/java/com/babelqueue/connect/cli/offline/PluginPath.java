@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.offline;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.cli.connector.KafkaDefinitions;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.TextFile;
 import com.babelqueue.connect.config.NearestName;
@@ -115,7 +116,7 @@ public final class PluginPath implements AutoCloseable {
         .max(
             Comparator.comparing(
                     (Class<?> type) ->
-                        !version.isEmpty() && VersionRules.allows(version, versionOf(type)))
+                        !version.isEmpty() && KafkaDefinitions.allows(version, versionOf(type)))
                 .thenComparing(type -> type.getClassLoader().equals(preferred))
                 .thenComparing(type -> new DefaultArtifactVersion(versionOf(type))));
   }

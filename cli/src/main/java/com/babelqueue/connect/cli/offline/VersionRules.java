@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli.offline;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.cli.connector.KafkaDefinitions;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,14 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.connect.runtime.isolation.PluginUtils;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.apache.kafka.connect.transforms.predicates.Predicate;
-import org.apache.maven.artifact.versioning.DefaultArtifactVersion;
-import org.apache.maven.artifact.versioning.InvalidVersionSpecificationException;
-import org.apache.maven.artifact.versioning.VersionRange;
 
 /**
  * Validates the settings whose effect depends on the version of a plugin or of Kafka. Stateless.
@@ -56,7 +53,7 @@ public final class VersionRules {
       // they report to a worker.
       type.filter(plugin -> plugin.getName().startsWith("com.babelqueue."))
           .map(PluginPath::versionOf)
-          .filter(version -> !allows(pin, version))
+          .filter(version -> !KafkaDefinitions.allows(pin, version))
           .ifPresent(
               version ->
                   found.add(
@@ -67,16 +64,6 @@ public final class VersionRules {
                           "Unpack that version there, or change this setting.")));
     }
     return found;
-  }
-
-  /** Whether a version satisfies the value of a {@code plugin.version} setting. */
-  static boolean allows(String pin, String version) {
-    try {
-      VersionRange range = PluginUtils.connectorVersionRequirement(pin);
-      return range == null || range.containsVersion(new DefaultArtifactVersion(version));
-    } catch (InvalidVersionSpecificationException e) {
-      return false;
-    }
   }
 
   /**
