@@ -248,15 +248,17 @@ final class SendSession implements AutoCloseable {
       Outgoing refused = batch.messages.get(0);
       boolean mayLackSession =
           reason.equals("not_allowed") && refused.message().getSessionId() == null;
+      String remedy =
+          config.sessionId() == null
+              ? "for sessions, set " + ServiceBusSinkConfig.SESSION_ID + "=${key}"
+              : ServiceBusSinkConfig.SESSION_ID + " has no value for the record";
       refused
           .send()
           .rejected(
               reason,
               batch.entity.name
                   + " refused the message"
-                  + (mayLackSession
-                      ? ", sent without a session id (" + ServiceBusSinkConfig.SESSION_ID + "): "
-                      : ": ")
+                  + (mayLackSession ? ", sent without a session id (" + remedy + "): " : ": ")
                   + ServiceBusFailures.reason(cause));
     }
     done(batch);

@@ -204,7 +204,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                 BrokerException.misconfigured(
                     SESSION_ID.key(),
                     entity
-                        + " has sessions, so each message needs a session id; set servicebus.session.id, for example to ${key}",
+                        + " has sessions, so each message needs a session id; set servicebus.session.id=${key}, or another template",
                     null));
   }
 

@@ -69,6 +69,17 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
     assertThat(with.outcome(LIMIT).kind()).isEqualTo(Kind.SENT);
   }
 
+  @Test
+  void anOrdinaryMessageWithoutSessionNamesTheLineToAdd() throws Exception {
+    open(sessionQueue("orders"));
+    SendProbe probe =
+        SendProbe.of(OutboundMessage.to("orders", new byte[1], "t-0@0").raw(null).build());
+
+    send(List.of(probe));
+
+    assertThat(probe.outcome(LIMIT).detail()).contains("servicebus.session.id=${key}");
+  }
+
   /** All of them would be dead letters otherwise. */
   @Test
   void aQueueWithSessionsIsTheSettingsFaultWhereTheyGiveNone() throws Exception {
@@ -77,7 +88,9 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
     send(probes);
 
-    assertThat(loss().setting()).isEqualTo(ServiceBusSinkConfig.SESSION_ID.key());
+    BrokerException failure = loss();
+    assertThat(failure.setting()).isEqualTo(ServiceBusSinkConfig.SESSION_ID.key());
+    assertThat(failure).hasMessageContaining("servicebus.session.id=${key}");
     assertThat(probes).noneMatch(SendProbe::isDone);
   }
 
@@ -312,7 +325,9 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
     send(numbered("orders", 0, 3));
 
-    assertThat(loss().setting()).isEqualTo(ServiceBusSinkConfig.SESSION_ID.key());
+    BrokerException failure = loss();
+    assertThat(failure.setting()).isEqualTo(ServiceBusSinkConfig.SESSION_ID.key());
+    assertThat(failure).hasMessageContaining("servicebus.session.id=${key}");
   }
 
   @Test
@@ -322,7 +337,9 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
     send(numbered("orders", 0, 3));
 
-    assertThat(loss().setting()).isEqualTo(ServiceBusSinkConfig.SESSION_ID.key());
+    BrokerException failure = loss();
+    assertThat(failure.setting()).isEqualTo(ServiceBusSinkConfig.SESSION_ID.key());
+    assertThat(failure).hasMessageContaining("servicebus.session.id=${key}");
   }
 
   /** The first batch still waits for its link when the pause comes. */
