@@ -8,8 +8,9 @@ import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures.Undelivered;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.sink.GroupedSends;
+import com.babelqueue.connect.sink.OpenDestinations;
 import com.babelqueue.connect.sink.Send;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,8 +32,6 @@ import reactor.core.publisher.Mono;
  * resends the unconfirmed messages.
  */
 final class SendSession implements AutoCloseable {
-  /** The limit of open sender links. It is exceeded only while all links have messages to send. */
-  private static final int MAX_ENTITIES = 100;
 
   private final ServiceBusSinkConfig config;
   private final ServiceBusClients clients;
@@ -40,8 +39,8 @@ final class SendSession implements AutoCloseable {
   private final Consumer<BrokerException> lost;
   private final ExecutorService thread;
 
-  /** The links by entity name, least recently used first. */
-  private final Map<String, EntityLink> entities = new LinkedHashMap<>(16, 0.75f, true);
+  /** The links by entity name. */
+  private final Map<String, EntityLink> entities = new HashMap<>();
 
   /** The waiting messages. Shared, since the task thread adds to them. */
   private final GroupedSends<Outgoing> sends = new GroupedSends<>();
@@ -130,16 +129,8 @@ final class SendSession implements AutoCloseable {
     if (known != null) {
       return known;
     }
-    if (entities.size() >= MAX_ENTITIES) {
-      entities.values().stream()
-          .filter(link -> sends.isIdle(link.name))
-          .findFirst()
-          .ifPresent(
-              idle -> {
-                entities.remove(idle.name);
-                idle.client.close();
-              });
-    }
+    OpenDestinations.evict(entities, OpenDestinations.LIMIT - 1, link -> sends.isIdle(link.name))
+        .forEach(idle -> idle.client.close());
     EntityLink made = newLink(name);
     entities.put(name, made);
     return made;
@@ -221,7 +212,7 @@ final class SendSession implements AutoCloseable {
       return;
     }
     Optional<BrokerException> missingSession = config.missingSession();
-    if (missingSession.isEmpty() || first.send().message().isRaw()) {
+    if (missingSession.isEmpty()) {
       reject(batch, "not_allowed", cause);
       return;
     }

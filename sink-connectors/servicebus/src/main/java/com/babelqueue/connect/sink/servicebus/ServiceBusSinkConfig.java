@@ -4,6 +4,7 @@ import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;
@@ -42,7 +43,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
 
   static final Setting<String> SESSION_ID =
       Setting.text("servicebus.session.id", null, new NameTemplate.Validator(VARIABLES))
-          .medium(
+          .high(
               "Session",
               "The session id of each message, usually ${key}. A session-enabled queue or "
                   + "subscription requires one, and keeps the order within each session. If a "
@@ -191,14 +192,17 @@ public final class ServiceBusSinkConfig extends SinkConfig {
   }
 
   /**
-   * Returns the misconfiguration to report if the entity requires sessions, and an envelope has
-   * none.
+   * Returns the misconfiguration to report if the entity requires sessions.
    *
-   * @return empty if the settings give a session id, or the entity is a template
+   * @return empty if messages may have a session id, or the entity is a template
    */
   Optional<BrokerException> missingSession() {
     return fixedEntity()
-        .filter(entity -> sessionId == null && getString("message.group") == null)
+        .filter(
+            entity ->
+                sessionId == null
+                    && messageFormat() == MessageFormat.BABELQUEUE
+                    && getString("message.group") == null)
         .map(
             entity ->
                 BrokerException.misconfigured(

@@ -3,7 +3,6 @@ package com.babelqueue.connect.sink.servicebus;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
-import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.servicebus.EntityCounts;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
@@ -76,10 +75,7 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
       sender.openAndCheck(failure -> {});
     }
     Optional<BrokerException> missingSession = config.missingSession();
-    // With another format, records may bring their own session ids.
-    if (config.messageFormat() == MessageFormat.BABELQUEUE
-        && missingSession.isPresent()
-        && requiresSessions(config)) {
+    if (missingSession.isPresent() && requiresSessions(config)) {
       throw missingSession.get();
     }
     if (config.delivery() == SinkConfig.Delivery.EFFECTIVELY_ONCE) {

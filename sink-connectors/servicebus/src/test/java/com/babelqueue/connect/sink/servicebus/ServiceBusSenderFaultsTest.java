@@ -25,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,10 +81,21 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
     assertThat(probe.outcome(LIMIT).detail()).contains("servicebus.session.id=${key}");
   }
 
+  /** Other records of a mixed topic bring their own session ids. */
+  @Test
+  void anEnvelopeWithoutSessionStopsNoOtherRecordUnderAuto() throws Exception {
+    open(sessionQueue("orders"), "message.format", "auto");
+    List<SendProbe> envelopes = numbered("orders", 0, 1);
+
+    send(envelopes);
+
+    assertThat(envelopes.get(0).outcome(LIMIT).detail()).contains("servicebus.session.id=${key}");
+  }
+
   /** All of them would be dead letters otherwise. */
   @Test
   void aQueueWithSessionsIsTheSettingsFaultWhereTheyGiveNone() throws Exception {
-    open(sessionQueue("orders"));
+    open(sessionQueue("orders"), "message.format", "babelqueue");
     List<SendProbe> probes = numbered("orders", 0, 3);
 
     send(probes);
@@ -319,6 +331,8 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
   void aQueueWithSessionsIsRecognizedByASenderThatMayOnlySend() throws Exception {
     open(
         sessionQueue("orders"),
+        "message.format",
+        "babelqueue",
         "servicebus.connection.string",
         ServiceBusServer.connectionString(
             broker.address(), ServiceBusEmulator.KEY_NAME + "-Send", "any"));
@@ -332,7 +346,7 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
   @Test
   void aQueueWithSessionsIsRecognizedWhateverTheWording() throws Exception {
-    open(sessionQueue("orders"));
+    open(sessionQueue("orders"), "message.format", "babelqueue");
     emulator.refuseSends("orders", SendRefusal.ofAll("amqp:not-allowed"));
 
     send(numbered("orders", 0, 3));
@@ -383,6 +397,18 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
       assertThat(emulator.depth("orders")).isEqualTo(2);
     }
+  }
+
+  @Test
+  void keepsTheLinksOfManyQueues() throws Exception {
+    List<String> queues = IntStream.range(0, 200).mapToObj(i -> queue("q" + i)).toList();
+    open("${topic}");
+
+    for (int round = 0; round < 2; round++) {
+      deliver(queues.stream().map(name -> probe(name, 0)).toArray(SendProbe[]::new));
+    }
+
+    assertThat(emulator.sendersAttached()).isEqualTo(queues.size());
   }
 
   @Test
