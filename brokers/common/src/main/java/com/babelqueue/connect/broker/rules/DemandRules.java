@@ -225,7 +225,8 @@ public final class DemandRules {
     return new Demand(
         step.prefix() + UNKNOWN_MEMBERS,
         "a message may have members that the schema does not name. drop leaves them out, and acknowledges the message. "
-            + fail);
+            + fail
+            + ". If only BabelQueue envelopes may pass, also set message.format=babelqueue");
   }
 
   /** Refuses {@code unknown.members=fail} where a source would discard the refused message. */

@@ -33,11 +33,6 @@ public final class TopicReaders {
     this.kafka = kafka;
   }
 
-  static Optional<Finding> warning(KafkaAdmin admin, String topic, Set<String> own)
-      throws BrokerException, InterruptedException {
-    return new TopicReaders(admin).warning(topic, own);
-  }
-
   /** The topics that a group's members are assigned now. */
   public static Set<String> topicsOf(KafkaAdmin kafka, String group)
       throws BrokerException, InterruptedException {

@@ -5,7 +5,6 @@ import static com.babelqueue.connect.broker.rules.Finding.warning;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.CompactedReturns;
-import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
@@ -241,31 +240,6 @@ public final class TopicRules {
 
   private static String subject(WrittenTopic target, TopicFacts facts) {
     return "Topic " + target.topic() + (facts.exists() ? "" : ", if Connect creates it,");
-  }
-
-  /** Returns the findings about the retries and dead letters of a sink's input topic. */
-  public static List<Finding> ofInput(ConnectorSettings sink, String topic, KafkaAdmin kafka)
-      throws BrokerException, InterruptedException {
-    List<Finding> found = new ArrayList<>();
-    ReturnAddress back =
-        ReturnAddress.of(topic, sink.list(Keys.TOPICS), ReturnAddress.groupOf(sink.asMap()));
-    if (sink.has(Keys.RETRY_TIERS) && !back.topic().contains(ReturnAddress.INFIX)) {
-      TopicReaders.warning(kafka, topic, Set.of(back.group())).ifPresent(found::add);
-    }
-    TopicFacts input = kafka.facts(topic);
-    ofRetries(sink, topic, input).ifPresent(found::add);
-    for (var side : kafka.facts(ofSink(sink, List.of(topic)).topics()).entrySet()) {
-      int limit = side.getValue().maxBytes();
-      if (input.hasKnownLimit() && limit < input.maxBytes()) {
-        found.add(
-            warning(
-                Keys.TOPICS,
-                "Topic %s takes %d bytes per record, but a record of %s may have %d bytes"
-                    .formatted(side.getKey(), limit, topic, input.maxBytes()),
-                "Raise max.message.bytes of " + side.getKey() + "."));
-      }
-    }
-    return found;
   }
 
   /** Refuses retry topics if a sink's retries would return to an input topic that is compacted. */

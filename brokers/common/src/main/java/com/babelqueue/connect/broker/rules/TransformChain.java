@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.rules;
 import java.text.SimpleDateFormat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TimeZone;
 import java.util.function.BiFunction;
@@ -293,7 +294,10 @@ public final class TransformChain {
                       .getKey()
                       .matches(
                           "fields?|field\\..*|(in|ex)clude|(white|black)list|renames|spec|name|content|schema\\.json"))
-          .anyMatch(entry -> PART_OF_ENVELOPE.matcher(entry.getValue()).find());
+          .map(Map.Entry::getValue)
+          // A mask that misses its field leaks it, so flattened names such as data_card count too.
+          .map(value -> masks() ? value.replace("data_", "data.") : value)
+          .anyMatch(value -> PART_OF_ENVELOPE.matcher(value).find());
     }
 
     /** Whether this transform masks or removes data. Third-party ones are recognized by name. */

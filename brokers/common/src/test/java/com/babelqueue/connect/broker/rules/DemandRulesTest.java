@@ -55,6 +55,7 @@ class DemandRulesTest {
           RedisSource poison.policy=reject t=MaskField$Value t.fields=id,data.card | message.format | babelqueue
           RedisSource t=ParseJson t.schema.json={"properties":{"job":{}}} t.unknown.members=drop | message.format | raw
           SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${header.bq-job} | message.format | auto
+          RedisSource poison.policy=reject t=MaskField$Value t.fields=data_card | message.format | babelqueue
           RedisSource t=ReplaceField$Value t.include=id | poison.policy | reject
           RedisSource envelope.accept.empty.list=true | message.format | babelqueue
           SqsSink envelope.accept.nonconforming=true | message.format | babelqueue

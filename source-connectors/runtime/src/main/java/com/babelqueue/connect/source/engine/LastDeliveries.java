@@ -34,6 +34,12 @@ final class LastDeliveries {
   /** The time within which a broker delivers the messages that the previous task had received. */
   static final Duration ARRIVAL = Duration.ofSeconds(1);
 
+  /**
+   * The lowest limit at which the head becomes a dead letter early. A few failures also precede an
+   * ordinary repair outside the settings, such as a corrected schema file.
+   */
+  private static final int MIN_LIMIT_FOR_HEAD = 10;
+
   private final String task;
   private final int settingsHash;
   private final boolean followsFailure;
@@ -91,7 +97,8 @@ final class LastDeliveries {
       extendDeferral();
     }
     int count = delivery.deliveryCount();
-    return count == delivery.lastDelivery() || (isSuspect && count == delivery.deliveryLimit())
+    return count == delivery.lastDelivery()
+            || (isSuspect && count == delivery.deliveryLimit() && count >= MIN_LIMIT_FOR_HEAD)
         ? mapper.beforeDrop(delivery)
         : null;
   }
