@@ -41,7 +41,7 @@ class ReadmeIT {
 
       run(steps.get(0), "");
       Path file = folder.resolve("orders.json");
-      
+
       // The emulator takes the place of AWS, and the tests' servers that of the default addresses.
       ObjectNode connector = (ObjectNode) Message.tree(Files.readString(file));
       sqs.connection(sqs.address()).forEach(connector.withObjectProperty("config")::put);
