@@ -99,6 +99,19 @@ class InitTest {
                 + "] (case-insensitive) but was 'nats'.");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "sqs --queue q.fifo, sqs.message.group.id, ${key}",
+    "sqs --queue q.fifo --set sqs.message.group.id=, sqs.message.group.id,",
+    "sqs --queue q, sqs.message.group.id,",
+    "redis --set errors.deadletterqueue.topic.name=, errors.tolerance,"
+  })
+  void writesTheStarterSettingsThatSuitASink(String words, String key, String value) {
+    Run run = InProcess.piped((Object[]) ("init sink " + words).split(" ", -1)).exits(0);
+
+    assertThat(run.json().path("config").path(key).textValue()).isEqualTo(value);
+  }
+
   @Test
   void warnsOfASinkWhoseQueueIsNamedAfterItsTopic() {
     Run run = InProcess.piped("init", "sink", "redis", "--topic", "jobs").exits(0);

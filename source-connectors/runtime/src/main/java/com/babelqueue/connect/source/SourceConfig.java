@@ -95,7 +95,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "always refused.");
 
   public static final Setting<String> KEY_FALLBACK =
-      Setting.text("kafka.key.fallback", KeySource.NONE, KeySource.CHOICES)
+      Setting.text(Keys.KEY_FALLBACK, KeySource.NONE, KeySource.CHOICES)
           .low(
               "Fallback key",
               "The record key if a message lacks the field that kafka.key selects. Takes the same values as kafka.key, and has no effect with kafka.key=none.");
