@@ -207,9 +207,9 @@ class DocumentationTest {
       }
     }
 
-    assertThat(guides).as("words of the guides, without generated settings").isBetween(1L, 48_500L);
-    assertThat(manual).as("words in docs/").isBetween(guides, 96_000L);
-    assertThat(others).as("words of the pages outside docs/").isBetween(1L, 12_500L);
+    assertThat(guides).as("words of the guides, without generated settings").isBetween(1L, 47_500L);
+    assertThat(manual).as("words in docs/").isBetween(guides, 95_000L);
+    assertThat(others).as("words of the pages outside docs/").isBetween(1L, 11_000L);
     assertThat(words(Files.readString(docs.resolve("reference/rare-cases.md"))))
         .as("words of the rare cases")
         .isLessThanOrEqualTo(9_500L);
