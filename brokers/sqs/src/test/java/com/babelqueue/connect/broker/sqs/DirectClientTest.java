@@ -193,9 +193,9 @@ class DirectClientTest {
   }
 
   @Test
-  void copiesLargeBodiesOnlyOnce() {
+  void sendsLargeBodiesWithoutAllocatingACopy() {
     byte[] body =
-        "{\"sku\":\"0123456789ab\",\"quantity\":1,\"price\":12345},".repeat(2_000).getBytes(UTF_8);
+        "{\"sku\":\"0123456789ab\",\"quantity\":1,\"price\":12345},".repeat(400).getBytes(UTF_8);
     List<SendEntry> batch =
         Collections.nCopies(
             10, new SendEntry(SendMessageBatchRequestEntry.builder().id("0").build(), body));
@@ -206,7 +206,7 @@ class DirectClientTest {
     clients.direct().send(URL, batch, LIMIT);
 
     assertThat(threads.getCurrentThreadAllocatedBytes() - before)
-        .isLessThan(2L * batch.size() * body.length);
+        .isLessThan((long) batch.size() * body.length);
   }
 
   @Test

@@ -33,7 +33,17 @@ public final class DirectClient {
   /** The expected JSON size of one entry, without a message body. */
   private static final int ENTRY_BYTES = 768;
 
+  /** The largest buffer that a thread keeps for its next batch. */
+  private static final int MAX_KEPT_BYTES = 384 * 1024;
+
   private final SignedCalls calls;
+
+  /**
+   * The buffer of each calling thread's last batch, which ends with that thread or this client. New
+   * buffers would be two fifths of all that a sink allocates for large bodies.
+   */
+  @SuppressWarnings("ThreadLocalUsage")
+  private final ThreadLocal<RequestBuffer> kept = new ThreadLocal<>();
 
   /**
    * Creates a client that uses the SDK client's connections and endpoint.
@@ -50,7 +60,8 @@ public final class DirectClient {
   }
 
   public List<Message> receive(ReceiveMessageRequest request, Duration limit, ResponseGate gate) {
-    ByteBuffer body = body(request.queueUrl(), request, ENTRY_BYTES, DirectClient::write);
+    ByteBuffer body =
+        body(request.queueUrl(), request, new RequestBuffer(ENTRY_BYTES), DirectClient::write);
     return calls.call(SignedCalls.RECEIVE, body, limit, gate, ResponseJson::messages);
   }
 
@@ -100,11 +111,12 @@ public final class DirectClient {
       int bodyBytes,
       Duration limit,
       Members<E> members) {
+    RequestBuffer buffer = emptyBuffer(bodyBytes + entries.size() * ENTRY_BYTES);
     ByteBuffer body =
         body(
             url,
             entries,
-            bodyBytes + entries.size() * ENTRY_BYTES,
+            buffer,
             (json, all) -> {
               json.writeArrayFieldStart("Entries");
               for (E entry : all) {
@@ -114,11 +126,23 @@ public final class DirectClient {
               }
               json.writeEndArray();
             });
+    if (body.capacity() <= MAX_KEPT_BYTES) {
+      kept.set(buffer);
+    }
     return calls.call(action, body, limit, null, ResponseJson::batchResult);
   }
 
-  private static <T> ByteBuffer body(String url, T value, int expectedBytes, Members<T> members) {
-    RequestBuffer bytes = new RequestBuffer(expectedBytes);
+  private RequestBuffer emptyBuffer(int expectedBytes) {
+    RequestBuffer last = kept.get();
+    kept.remove();
+    if (last == null || last.written().capacity() < expectedBytes) {
+      return new RequestBuffer(expectedBytes);
+    }
+    last.reset();
+    return last;
+  }
+
+  private static <T> ByteBuffer body(String url, T value, RequestBuffer bytes, Members<T> members) {
     try (JsonGenerator json = JSON.createGenerator(bytes)) {
       json.writeStartObject();
       text(json, "QueueUrl", url);
