@@ -104,6 +104,8 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-transforms</artifactId>
+      <!-- The newest, for ValueToKey's nested fields. Only their version(), which no command calls, needs a newer client. -->
+      <version>4.4.0</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

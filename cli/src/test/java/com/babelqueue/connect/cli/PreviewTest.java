@@ -60,6 +60,29 @@ class PreviewTest {
         .doesNotContain("ambiguous");
   }
 
+  @Test
+  void takesAKeyFromANestedFieldAsKafka44Does() throws IOException {
+    Files.writeString(
+        connector,
+        """
+        connector.class=org.example.OtherSinkConnector
+        topics=orders
+        key.converter=ByteArrayConverter
+        value.converter=JsonConverter
+        value.converter.schemas.enable=false
+        header.converter=ByteArrayConverter
+        transforms=key
+        transforms.key.type=ValueToKey
+        transforms.key.fields=customer.id
+        transforms.key.field.syntax.version=V2
+        """);
+
+    JsonNode result =
+        preview(file("{\"customer\":{\"id\":7}}".getBytes(UTF_8)), "--json").exits(0).json();
+
+    assertThat(result.path("results").toString()).containsPattern("customer\\.id\\W+7");
+  }
+
   private Path file(byte[] content) throws IOException {
     return Files.write(folder.resolve("samples"), content);
   }
