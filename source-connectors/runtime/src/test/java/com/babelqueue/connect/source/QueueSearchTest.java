@@ -409,6 +409,14 @@ class QueueSearchTest {
     assertThat(validated("order").recommendedValues()).isEmpty();
   }
 
+  @Test
+  void anOfferedNameHasItsCommaEscaped() {
+    listing.queues = List.of("Paid, Shop");
+    connector.failure = BrokerException.unusable("scripted.queues", "is not there", null);
+
+    assertThat(validated("Paid, Shop").recommendedValues()).containsExactly("Paid\\, Shop");
+  }
+
   /** SOURCE-8 holds for names of queues that nobody has written into the settings, too. */
   @Test
   void whoeverMakesAQueueDoesNotChooseAnyTopic() {

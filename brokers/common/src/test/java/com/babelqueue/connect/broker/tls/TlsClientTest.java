@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.tls;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.RotatableConfig;
 import com.babelqueue.connect.config.Setting;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -24,9 +25,12 @@ import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigTransformer;
+import org.apache.kafka.common.config.provider.DirectoryConfigProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,6 +167,33 @@ class TlsClientTest {
       assertThat(problems(client)).isEmpty();
       assertThat(client.trustStore().trusted().getAcceptedIssuers()).hasSize(1);
       assertThat(client.keyStore().keys().getClientAliases("EC", null)).hasSize(1);
+    }
+  }
+
+  @Test
+  void textMayComeFromAConfigProviderThatRotatesIt(@TempDir Path secrets) throws Exception {
+    Map<String, String> posted =
+        Map.of(
+            "mq.ssl.truststore.certificates", "${dir:" + folder + ":trust.pem}",
+            "mq.ssl.keystore.certificate.chain", "${dir:" + folder + ":trust.pem}",
+            "mq.ssl.keystore.key", "${dir:" + secrets + ":key}");
+    Files.writeString(secrets.resolve("key"), text("alone.pem"));
+    try (DirectoryConfigProvider provider = new DirectoryConfigProvider()) {
+      provider.configure(Map.of());
+      ConfigTransformer worker = new ConfigTransformer(Map.of("dir", provider));
+      Map<String, String> started = worker.transform(posted).data();
+      RotatableConfig config = new RotatableConfig(definition(), started, false) {};
+      config.rotateCredentialsFrom(started, () -> worker.transform(posted).data());
+      TlsClient client = new TlsClient(KEYS, config, "mq.address", true);
+      assertThat(problems(client)).isEmpty();
+      assertThat(client.trustStore().trusted().getAcceptedIssuers()).hasSize(1);
+
+      PrivateKey next = KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate();
+      Files.writeString(secrets.resolve("key"), pem("PRIVATE KEY", next.getEncoded()));
+      RotatableConfig.rereadCredentials(config);
+
+      X509KeyManager keys = client.keyStore().keys();
+      assertThat(keys.getPrivateKey(keys.getClientAliases("EC", null)[0])).isEqualTo(next);
     }
   }
 
@@ -326,6 +357,12 @@ class TlsClientTest {
     assertThat(problems.toString()).doesNotContain("canary");
   }
 
+  private static ConfigDef definition() {
+    ConfigDef definition = new ConfigDef();
+    KEYS.define(definition, Setting.text("mq.address").high(""), "^mqs:");
+    return definition;
+  }
+
   private static Map<String, String> problems(TlsClient client) {
     Map<String, String> problems = new TreeMap<>();
     client.check(problems::put);
@@ -333,8 +370,6 @@ class TlsClientTest {
   }
 
   private static TlsClient client(boolean addressAsks, String... pairs) {
-    ConfigDef definition = new ConfigDef();
-    KEYS.define(definition, Setting.text("mq.address").high(""), "^mqs:");
     Map<String, String> props = new HashMap<>();
     for (int i = 0; i < pairs.length; i += 2) {
       String value = pairs[i + 1];
@@ -342,6 +377,6 @@ class TlsClientTest {
       props.put("mq.ssl." + pairs[i], file ? folder.resolve(value).toString() : value);
     }
     return new TlsClient(
-        KEYS, new AbstractConfig(definition, props, false), "mq.address", addressAsks);
+        KEYS, new AbstractConfig(definition(), props, false), "mq.address", addressAsks);
   }
 }
