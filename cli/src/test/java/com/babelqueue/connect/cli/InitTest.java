@@ -104,6 +104,7 @@ class InitTest {
     "sqs --queue q.fifo, sqs.message.group.id, ${key}",
     "sqs --queue q.fifo --set sqs.message.group.id=, sqs.message.group.id,",
     "sqs --queue q, sqs.message.group.id,",
+    "redis --name n --set topics=${env:T}, errors.deadletterqueue.topic.name, n.sink.dlq",
     "redis --set errors.deadletterqueue.topic.name=, errors.tolerance,"
   })
   void writesTheStarterSettingsThatSuitASink(String words, String key, String value) {

@@ -18,7 +18,8 @@ record WeightedKeyword(KeywordValidator keyword, int size, Weight weight)
   private static final Weight BY_NAMES = (size, value) -> value.isObject() ? 2L * size : 0;
   private static final Weight BY_LENGTH =
       (size, value) -> value.isTextual() ? value.textValue().length() / 16 : 0;
-  private static final Weight BY_DIGITS = (size, value) -> digitReads(value);
+  private static final Weight BY_DIGITS =
+      (size, value) -> isShortDecimal(value) ? 20 : digitReads(value);
 
   /** The measured weights, by keyword. */
   static final Map<String, Weight> WEIGHTS =
@@ -45,6 +46,14 @@ record WeightedKeyword(KeywordValidator keyword, int size, Weight weight)
 
   static KeywordValidator unwrap(KeywordValidator keyword) {
     return keyword instanceof WeightedKeyword weighted ? weighted.keyword : keyword;
+  }
+
+  /** Whether a number is one like a price, which the library compares as a long. */
+  private static boolean isShortDecimal(JsonNode value) {
+    return value.isBigDecimal()
+        && value.decimalValue().precision() <= 9
+        && value.decimalValue().scale() >= 0
+        && value.decimalValue().scale() <= 9;
   }
 
   /** The library converts a long number to text or strips its zeros, which is quadratic. */

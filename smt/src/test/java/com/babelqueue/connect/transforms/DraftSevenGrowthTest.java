@@ -91,6 +91,15 @@ class DraftSevenGrowthTest {
   }
 
   @Test
+  void manyShortDecimalsPassManyConditions() throws IOException {
+    String conditions = list(20, i -> "{'if':{'const':" + i + ".25},'then':{'minimum':0}}");
+
+    assertThat(
+            violation(schema("{'items':{'allOf':" + conditions + "}}"), list(60_000, i -> "1.5")))
+        .isNull();
+  }
+
+  @Test
   void aLongListOfTitledCodesPasses() throws IOException {
     String codes = list(249, i -> "{'const':'c" + i + "','title':'Country " + i + "'}");
 

@@ -21,6 +21,9 @@ public final class FormValues {
   private static final Pattern OFF_IF_EMPTY =
       Pattern.compile("message\\..*|.*redis\\.client\\.name");
 
+  /** Matches the start of a URI that has a user and no password. */
+  private static final Pattern USER_ALONE = Pattern.compile("\\w+://[^:/@]+@");
+
   private FormValues() {}
 
   /** Returns an empty definition that validates settings {@link #withoutEmpty}. */
@@ -44,11 +47,24 @@ public final class FormValues {
       if (key.defaultValue == null
           && value != null
           && value.isBlank()
+          && !isPasswordOfNamedUser(key.name, props)
           && (!OFF_IF_EMPTY.matcher(key.name).matches() || hasWholeGroup(def, key, props))) {
         kept.remove(key.name);
       }
     }
     return kept;
+  }
+
+  /** A user's password may be empty. Without any, a client would connect as its default user. */
+  private static boolean isPasswordOfNamedUser(String key, Map<String, String> props) {
+    if (!key.endsWith(".password")) {
+      return false;
+    }
+    String prefix = key.substring(0, key.lastIndexOf('.'));
+    String user = props.get(prefix + ".username");
+    String uri = props.get(prefix + ".uri");
+    return (user != null && !user.isBlank())
+        || (uri != null && USER_ALONE.matcher(uri).lookingAt());
   }
 
   private static boolean hasWholeGroup(ConfigDef def, ConfigKey member, Map<String, String> props) {

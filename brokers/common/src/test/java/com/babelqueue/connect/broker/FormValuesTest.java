@@ -23,6 +23,17 @@ class FormValuesTest {
         .containsOnlyKeys("mq.suffix", "x");
   }
 
+  /** Without the password, Redis' client would connect as the default user. */
+  @Test
+  void aNamedUserKeepsAnEmptyPassword() {
+    assertThat(FormValues.withoutEmpty(def, Map.of("mq.password", "", "mq.username", "app")))
+        .containsKey("mq.password");
+    assertThat(FormValues.withoutEmpty(def, Map.of("mq.password", "", "mq.uri", "mq://app@host")))
+        .containsKey("mq.password");
+    assertThat(FormValues.withoutEmpty(def, Map.of("mq.password", "", "mq.uri", "mq://a:b@host")))
+        .doesNotContainKey("mq.password");
+  }
+
   @Test
   void aSingleEmptyTemplateStillOmitsItsProperty() {
     assertThat(FormValues.withoutEmpty(def, Map.of("message.id", ""))).containsKey("message.id");

@@ -89,7 +89,8 @@ public final class TextFile {
       Map<String, String> settings = new TreeMap<>();
       bundle.keySet().forEach(key -> settings.put(key, bundle.getString(key)));
       // The remaining lines of a private key would be printed as unknown settings.
-      if (settings.containsKey("-----END")) {
+      if (settings.values().stream()
+          .anyMatch(value -> value.strip().matches("-----BEGIN [A-Z ]+-----"))) {
         throw new CommandFailure(
             file + " has PEM text of several lines. In a .properties file write it on one line.");
       }

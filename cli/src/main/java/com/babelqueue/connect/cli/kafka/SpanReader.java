@@ -33,6 +33,9 @@ public final class SpanReader implements AutoCloseable {
   private static final int MAX_FETCHED_PARTITIONS = 1_000;
   private static final int MAX_BATCH_RECORDS = 1_000;
 
+  /** The records of one poll. They are few, since only a poll's end shows their real size. */
+  private static final int POLL_RECORDS = 50;
+
   /** The estimated heap size of a record's or header's objects. */
   private static final int OVERHEAD_BYTES = 200;
 
@@ -65,6 +68,10 @@ public final class SpanReader implements AutoCloseable {
       return position >= span.to();
     }
 
+    boolean hasFullBatch() {
+      return isFetched() || records.size() >= MAX_BATCH_RECORDS || bytes >= MAX_BUFFERED_BYTES;
+    }
+
     /** Passes the buffered records on, and returns whether to continue reading. */
     boolean drainTo(Batch batch) throws BrokerException, InterruptedException {
       int from = 0;
@@ -76,6 +83,7 @@ public final class SpanReader implements AutoCloseable {
         from = to;
       } while (from < records.size());
       records.clear();
+      bytes = 0;
       return true;
     }
 
@@ -94,7 +102,7 @@ public final class SpanReader implements AutoCloseable {
 
   SpanReader(KafkaAdmin admin) throws BrokerException {
     this.admin = admin;
-    this.consumer = admin.consumer();
+    this.consumer = admin.consumer(POLL_RECORDS);
   }
 
   /** Announces the next reads, in their order. Any may be skipped, and others may come between. */
@@ -162,18 +170,21 @@ public final class SpanReader implements AutoCloseable {
         || denial.unauthorizedTopics().contains(span.partition().topic());
   }
 
-  /** Polls once, and returns whether any position has advanced. */
+  /** Polls for one batch while records keep coming, and returns whether any position advanced. */
   private boolean fetch(Cursor own) {
-    assign(own);
-    ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
     boolean advanced = false;
-    for (Cursor cursor : assigned.values()) {
-      TopicPartition partition = cursor.span.partition();
-      long reached = consumer.position(partition, admin.timeout());
-      polled.records(partition).forEach(cursor::add);
-      advanced |= reached != cursor.position;
-      cursor.position = reached;
-    }
+    ConsumerRecords<byte[], byte[]> polled;
+    do {
+      assign(own);
+      polled = consumer.poll(POLL);
+      for (Cursor cursor : assigned.values()) {
+        TopicPartition partition = cursor.span.partition();
+        long reached = consumer.position(partition, admin.timeout());
+        polled.records(partition).forEach(cursor::add);
+        advanced |= reached != cursor.position;
+        cursor.position = reached;
+      }
+    } while (polled.count() == POLL_RECORDS && !own.hasFullBatch());
     return advanced;
   }
 

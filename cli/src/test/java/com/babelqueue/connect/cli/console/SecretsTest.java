@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SecretsTest {
   @ParameterizedTest
@@ -46,13 +46,12 @@ class SecretsTest {
     assertThat(Secrets.isSecret(setting)).isTrue();
   }
 
-  @Test
-  void refusesAKeyWhoseLinesWouldBecomeSettingNames(@TempDir Path folder) {
+  @ParameterizedTest
+  @ValueSource(strings = {"\n-----END PRIVATE KEY-----", "-----END PRIVATE KEY-----", ""})
+  void refusesAKeyWhoseLinesWouldBecomeSettingNames(String end, @TempDir Path folder) {
     TextFile file =
         new TextFile(
-            folder,
-            "a.key=-----BEGIN PRIVATE KEY-----\nMIIcanary\n-----END PRIVATE KEY-----"
-                .getBytes(UTF_8));
+            folder, ("a.key=-----BEGIN PRIVATE KEY-----\nMIIcanary" + end).getBytes(UTF_8));
 
     assertThatThrownBy(file::properties)
         .hasMessageContaining("one line")

@@ -8,6 +8,8 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.contract.KafkaRights;
 import com.babelqueue.connect.harness.SharedKafka;
 import com.babelqueue.connect.harness.TopicWriter;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +38,27 @@ class SpanReaderTest {
         assertThat(offsets(reader, span))
             .isEqualTo(LongStream.range(span.from(), span.to()).boxed().toList());
       }
+    }
+  }
+
+  /** A fetch's limit counts compressed bytes, so one poll could return all these records. */
+  @Test
+  void readsLittleAheadOfCompressedTopics() throws Exception {
+    List<Span> spans = new ArrayList<>(List.of(write("small", 1, 1)));
+    for (int i = 0; i < 12; i++) {
+      SharedKafka.get().createTopic(prefix + i, 1, Map.of("compression.type", "gzip"));
+      spans.add(write("" + i, 60, 100_000));
+    }
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    try (KafkaAdmin admin = admin(Map.of());
+        SpanReader reader = new SpanReader(admin)) {
+      reader.plan(spans);
+      long before = threads.getCurrentThreadAllocatedBytes();
+
+      assertThat(offsets(reader, spans.get(0))).containsExactly(0L);
+      assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(60_000_000);
+      assertThat(offsets(reader, spans.get(12))).hasSize(60);
     }
   }
 

@@ -63,7 +63,6 @@ public final class KafkaAdmin implements AutoCloseable {
   private static final String LOG_APPEND_TIME = "LogAppendTime";
   private static final String AUTO_CREATE = "auto.create.topics.enable";
   private static final int TASK_BACKOFF_MS = 30_000;
-  private static final int MAX_POLL_RECORDS = 1_000;
 
   /**
    * The fetch size limit, lowered since the default of 50 MiB overflows a small heap. A larger
@@ -641,7 +640,7 @@ public final class KafkaAdmin implements AutoCloseable {
    *
    * @throws BrokerException when the client rejects its settings
    */
-  public Consumer<byte[], byte[]> consumer() throws BrokerException {
+  public Consumer<byte[], byte[]> consumer(int maxPollRecords) throws BrokerException {
     Map<String, Object> own = new HashMap<>(clients.get().properties);
     own.remove(ConsumerConfig.GROUP_ID_CONFIG);
     own.put(
@@ -651,7 +650,7 @@ public final class KafkaAdmin implements AutoCloseable {
     own.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
     own.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
     own.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
-    own.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, MAX_POLL_RECORDS);
+    own.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, maxPollRecords);
     own.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MAX_FETCH_BYTES);
     own.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, MAX_FETCH_WAIT_MS);
     try {

@@ -94,13 +94,23 @@ public final class StarterSettings {
   private void addDeadLetterQueue(String name) {
     String origin =
         settings.list(Keys.TOPICS).stream()
+            .filter(first -> !settings.isUnknown(Keys.TOPICS))
             .findFirst()
             .orElse(name.isEmpty() ? "" : TopicTemplate.legalized(name));
     String topic = origin + ".sink.dlq";
     boolean hasTopic =
         settings.has(Keys.ERRORS_TOPIC)
             || (lacks(Keys.ERRORS_TOPIC) && !origin.isEmpty() && !mayRead(topic));
-    if (!hasTopic || settings.is(Keys.TOLERANCE, "none")) {
+    if (settings.is(Keys.TOLERANCE, "none")) {
+      return;
+    }
+    if (!hasTopic) {
+      if (lacks(Keys.ERRORS_TOPIC)) {
+        notes.add(
+            "For dead letters, set errors.tolerance=all, and "
+                + Keys.ERRORS_TOPIC
+                + " to a topic that the sink does not read.");
+      }
       return;
     }
     add(Keys.TOLERANCE, "all");

@@ -51,6 +51,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   private static final int MAX_TOPIC_LENGTH = 249;
   private static final String SUFFIX = ".redriven";
   private static final Duration POLL = Duration.ofMillis(100);
+  private static final int POLL_RECORDS = 1_000;
 
   private final KafkaAdmin kafka;
   private final RecordWriter writer;
@@ -370,7 +371,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
 
   private Consumer<byte[], byte[]> consumer() throws BrokerException {
     if (consumer == null) {
-      consumer = kafka.consumer();
+      consumer = kafka.consumer(POLL_RECORDS);
       consumer.assign(List.of(log));
       consumer.seek(log, seen);
       exists = true;
