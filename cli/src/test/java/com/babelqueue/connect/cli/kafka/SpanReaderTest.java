@@ -29,7 +29,7 @@ class SpanReaderTest {
     Span second = write("b", 25, 500_000);
     Span third = write("c", 25, 500_000);
     List<Span> spans =
-        List.of(new Span(first.partition(), 0, 2), first.last(3), second, third, first);
+        List.of(new Span(first.partition(), 0, 1), first.last(3), second, third, first);
 
     try (KafkaAdmin admin = admin(Map.of());
         SpanReader reader = new SpanReader(admin)) {
@@ -64,13 +64,13 @@ class SpanReaderTest {
 
   @Test
   void aDeniedTopicFailsOnlyItsOwnRead() throws Exception {
-    List<Span> spans = List.of(write("ok1", 2, 1), write("denied", 2, 1), write("ok2", 2, 1));
+    List<Span> spans = List.of(write("ok1", 6, 500_000), write("denied", 2, 1), write("ok2", 2, 1));
     List<String> rights = List.of("Describe Topic " + prefix + "*", "Read Topic " + prefix + "ok*");
 
     try (KafkaAdmin admin = admin(KafkaRights.give(SharedKafka.get(), rights, ""));
         SpanReader reader = new SpanReader(admin)) {
       reader.plan(spans);
-      assertThat(offsets(reader, spans.get(0))).containsExactly(0L, 1L);
+      assertThat(offsets(reader, spans.get(0))).hasSize(6);
       assertThatThrownBy(() -> offsets(reader, spans.get(1)))
           .hasCauseInstanceOf(TopicAuthorizationException.class);
       assertThat(offsets(reader, spans.get(2))).containsExactly(0L, 1L);

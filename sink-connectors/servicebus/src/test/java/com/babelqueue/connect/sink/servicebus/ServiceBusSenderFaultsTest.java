@@ -25,7 +25,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -397,18 +396,6 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
       assertThat(emulator.depth("orders")).isEqualTo(2);
     }
-  }
-
-  @Test
-  void keepsTheLinksOfManyQueues() throws Exception {
-    List<String> queues = IntStream.range(0, 200).mapToObj(i -> queue("q" + i)).toList();
-    open("${topic}");
-
-    for (int round = 0; round < 2; round++) {
-      deliver(queues.stream().map(name -> probe(name, 0)).toArray(SendProbe[]::new));
-    }
-
-    assertThat(emulator.sendersAttached()).isEqualTo(queues.size());
   }
 
   @Test

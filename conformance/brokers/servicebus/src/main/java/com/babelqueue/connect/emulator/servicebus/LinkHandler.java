@@ -56,7 +56,6 @@ final class LinkHandler extends BaseHandler {
   private long watchedAtNanos = System.nanoTime();
   private int connectionsOpened;
   private int detached;
-  private int sendersAttached;
   private boolean locksOutliveConnections;
 
   LinkHandler(Namespace namespace, Clock clock) {
@@ -79,10 +78,6 @@ final class LinkHandler extends BaseHandler {
 
   int connectionsOpened() {
     return connectionsOpened;
-  }
-
-  int sendersAttached() {
-    return sendersAttached;
   }
 
   int detached() {
@@ -282,7 +277,6 @@ final class LinkHandler extends BaseHandler {
       link.open();
       link.flow(SENDER_CREDIT);
       links.watch(link);
-      sendersAttached++;
     } else {
       refuse(link, Refusal.NOT_FOUND.at(address, address));
     }

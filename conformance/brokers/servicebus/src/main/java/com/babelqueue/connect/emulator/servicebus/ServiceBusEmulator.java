@@ -190,11 +190,6 @@ public final class ServiceBusEmulator implements ServiceBusServer {
     return call(handler::detached);
   }
 
-  /** Links on which clients have begun to send to entities since the start. */
-  public int sendersAttached() {
-    return call(handler::sendersAttached);
-  }
-
   /** Receivers attached to an entity. */
   public int receivers(String path) {
     return count(path, Entity::receiverCount);
