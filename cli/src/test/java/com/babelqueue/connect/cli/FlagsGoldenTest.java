@@ -51,7 +51,9 @@ class FlagsGoldenTest {
       words.add(name + "(1)");
     }
     if (argument.isMultiValue()) {
-      words.add(name + ":repeats" + argument.splitRegex());
+      // A separator's pattern may also let an escaped comma pass.
+      String separator = argument.splitRegex();
+      words.add(name + ":repeats" + (",".matches(separator) ? "," : separator));
     }
     Object fallback =
         argument.defaultValue() == null ? argument.initialValue() : argument.defaultValue();

@@ -150,7 +150,7 @@ final class ReadmeBridge implements AutoCloseable {
           run(
               "curl",
               Map.of(
-                  "orders.json",
+                  "source.json",
                   file.toString(),
                   worker,
                   worker.replace("8083", String.valueOf(kafka.rest().address().getPort()))));
