@@ -239,7 +239,9 @@ class OrdinaryIT {
 
     assertThat(site.worker.rest().validate(type, source).toString())
         .contains("kafka.key must be set");
-    assertThat(site.worker.rest().validate(type, with(source, "kafka.key", "group"))).isEmpty();
+    Map<String, String> keyed =
+        with(source, "kafka.key", "group", "key.converter", source.get("value.converter"));
+    assertThat(site.worker.rest().validate(type, keyed)).isEmpty();
   }
 
   @Test

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** No command sends Kafka a request for each topic, partition or group. */
 @SystemTest
-class RoundTripsIT {
+class RoundTripsTest {
   private static final int MANY = 60;
   private static final List<String> TOPICS =
       IntStream.range(0, MANY).mapToObj(i -> "in" + i).toList();
@@ -58,7 +58,7 @@ class RoundTripsIT {
     kafka = KafkaServer.start(Map.of("offsets.topic.num.partitions", "1"));
     proxy = EventHubsProxy.to(kafka);
     worker = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    worker.createContext("/", RoundTripsIT::respond);
+    worker.createContext("/", RoundTripsTest::respond);
     worker.start();
     List<NewTopic> topics = new ArrayList<>(List.of(new NewTopic("wide.dlq", MANY, (short) 1)));
     for (String name : TOPICS) {
