@@ -133,16 +133,15 @@ final class OrdinaryRoundTrip {
     read("odd-in", "odd-in", Map.of("message.format", "raw", "poison.policy", "forward"), count);
 
     stage.createTopic("odd-refused");
-    startSink(
-        "odd-in",
-        "odd-out",
-        Map.of(
-            "errors.tolerance",
-            "all",
-            "errors.deadletterqueue.topic.name",
-            "odd-refused",
-            "errors.deadletterqueue.context.headers.enable",
-            "true"));
+    Map<String, String> sink = new HashMap<>();
+    sink.put("errors.tolerance", "all");
+    sink.put("errors.deadletterqueue.topic.name", "odd-refused");
+    sink.put("errors.deadletterqueue.context.headers.enable", "true");
+    if (broker.name().equals("artemis")) {
+      // One of its odd messages is an ObjectMessage, which the sink sends only with this line.
+      sink.put("message.body.kind", "${header.mq_body_kind}");
+    }
+    startSink("odd-in", "odd-out", sink);
     Await.until(
         "the sink has committed all records",
         LIMIT,

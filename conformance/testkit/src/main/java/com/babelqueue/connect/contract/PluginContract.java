@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -176,7 +177,14 @@ abstract class PluginContract {
 
     List<String> errors = shownErrors(settings);
     assertThat(errors).hasSize(1);
-    String pasted = errors.get(0).substring(errors.get(0).indexOf('"'));
+    // The first list of JSON members has the needed lines; the optional ones follow.
+    String pasted =
+        Pattern.compile("(?:\"[^\"]+\": \"[^\"]*\"(?:, )?)+")
+            .matcher(errors.get(0))
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group();
     new ObjectMapper()
         .readTree("{" + pasted + "}")
         .properties()
