@@ -55,16 +55,17 @@ public final class FormValues {
     return kept;
   }
 
-  /** A user's password may be empty. Without any, a client would connect as its default user. */
+  /** A Redis user's password may be empty. Without any, the client connects as the default user. */
   private static boolean isPasswordOfNamedUser(String key, Map<String, String> props) {
-    if (!key.endsWith(".password")) {
+    if (!key.endsWith("redis.password") && !key.endsWith("redis.sentinel.password")) {
       return false;
     }
     String prefix = key.substring(0, key.lastIndexOf('.'));
-    String user = props.get(prefix + ".username");
-    String uri = props.get(prefix + ".uri");
-    return (user != null && !user.isBlank())
-        || (uri != null && USER_ALONE.matcher(uri).lookingAt());
+    String user = Objects.toString(props.get(prefix + ".username"), "");
+    String uri = Objects.toString(props.get(prefix + ".uri"), "");
+    String login = Objects.toString(props.get(prefix + ".login"), "password");
+    return login.strip().equalsIgnoreCase("password")
+        && (uri.contains("@") ? USER_ALONE.matcher(uri).lookingAt() : !user.isBlank());
   }
 
   private static boolean hasWholeGroup(ConfigDef def, ConfigKey member, Map<String, String> props) {

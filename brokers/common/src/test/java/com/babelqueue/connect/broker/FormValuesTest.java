@@ -6,6 +6,8 @@ import com.babelqueue.connect.config.Setting;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FormValuesTest {
   private final ConfigDef def = new ConfigDef();
@@ -24,14 +26,26 @@ class FormValuesTest {
   }
 
   /** Without the password, Redis' client would connect as the default user. */
-  @Test
-  void aNamedUserKeepsAnEmptyPassword() {
-    assertThat(FormValues.withoutEmpty(def, Map.of("mq.password", "", "mq.username", "app")))
-        .containsKey("mq.password");
-    assertThat(FormValues.withoutEmpty(def, Map.of("mq.password", "", "mq.uri", "mq://app@host")))
-        .containsKey("mq.password");
-    assertThat(FormValues.withoutEmpty(def, Map.of("mq.password", "", "mq.uri", "mq://a:b@host")))
-        .doesNotContainKey("mq.password");
+  @ParameterizedTest
+  @CsvSource({
+    "redis, app, '', password, true",
+    "redis, '', redis://app@host, password, true",
+    "redis, app, redis://a:b@host, password, false",
+    "redis, app, '', token, false",
+    "mq, app, '', password, false"
+  })
+  void aNamedRedisUserKeepsAnEmptyPassword(
+      String broker, String user, String uri, String login, boolean kept) {
+    new ConfigSection(def, "Redis").add(Setting.secret("redis.password").low(""));
+    Map<String, String> props =
+        Map.of(
+            broker + ".password", "",
+            broker + ".username", user,
+            broker + ".uri", uri,
+            broker + ".login", login);
+
+    assertThat(FormValues.withoutEmpty(def, props).containsKey(broker + ".password"))
+        .isEqualTo(kept);
   }
 
   @Test

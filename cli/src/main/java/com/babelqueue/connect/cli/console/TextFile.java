@@ -89,8 +89,10 @@ public final class TextFile {
       Map<String, String> settings = new TreeMap<>();
       bundle.keySet().forEach(key -> settings.put(key, bundle.getString(key)));
       // The remaining lines of a private key would be printed as unknown settings.
-      if (settings.values().stream()
-          .anyMatch(value -> value.strip().matches("-----BEGIN [A-Z ]+-----"))) {
+      if (settings.containsKey("-----BEGIN")
+          || settings.containsKey("-----END")
+          || settings.values().stream()
+              .anyMatch(value -> value.strip().matches("\\W?-----BEGIN [A-Z ]+-----"))) {
         throw new CommandFailure(
             file + " has PEM text of several lines. In a .properties file write it on one line.");
       }

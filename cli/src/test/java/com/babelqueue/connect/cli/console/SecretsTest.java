@@ -47,6 +47,15 @@ class SecretsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"\n", "\""})
+  void refusesAKeyThatDoesNotBeginItsValue(String before, @TempDir Path folder) {
+    String text = "a.key=" + before + "-----BEGIN PRIVATE KEY-----\nMIIcanary";
+
+    assertThatThrownBy(new TextFile(folder, text.getBytes(UTF_8))::properties)
+        .hasMessageContaining("one line");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"\n-----END PRIVATE KEY-----", "-----END PRIVATE KEY-----", ""})
   void refusesAKeyWhoseLinesWouldBecomeSettingNames(String end, @TempDir Path folder) {
     TextFile file =
