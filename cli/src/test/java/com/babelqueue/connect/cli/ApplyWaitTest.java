@@ -3,6 +3,11 @@ package com.babelqueue.connect.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.metrics.TaskDetails;
+import com.babelqueue.connect.broker.metrics.TaskProgress;
+import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
+import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.contract.SystemTest;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
@@ -33,10 +38,6 @@ class ApplyWaitTest {
   private static final String CONFIG =
       "{\"connector.class\":\"RedisSource\",\"kafka.topic\":\"orders\",\"name\":\"%s\"}";
 
-  /** What follows the stage in a progress line with dead letters, as 1.7.0's plugins write it. */
-  private static final String UNDELIVERED =
-      " has delivered no message, and has dead-lettered or skipped $1; fix it";
-
   private static final String STATUS =
       """
       "%s": {"info": {"config": %s}, "status": {"type": "source",
@@ -57,6 +58,8 @@ class ApplyWaitTest {
   /** The connectors whose stages differ from {@link #stages}. */
   private final Map<String, List<String>> ownStages = new ConcurrentHashMap<>();
 
+  private volatile boolean ofOtherRelease;
+
   /** The tasks of each connector, as the worker lists them. */
   private volatile String tasks = tasks(1);
 
@@ -76,7 +79,6 @@ class ApplyWaitTest {
   @CsvSource({
     "NO_MESSAGE, 2",
     "FILTERED, 2",
-    "OF_AN_EARLIER_RELEASE, 2",
     "PENDING PENDING DELIVERED, 3",
     "DEAD_LETTERED REFUSED DELIVERED, 4"
   })
@@ -89,8 +91,8 @@ class ApplyWaitTest {
   }
 
   /**
-   * A number after a stage counts dead letters, and one after a slash filtered messages, which
-   * 1.7.0's plugins do not count. A plus sign separates tasks.
+   * A number after a stage counts dead letters, and one after a slash filtered messages. Without
+   * it, the task cannot count those. A plus sign separates tasks.
    */
   @ParameterizedTest
   @CsvSource({
@@ -115,7 +117,6 @@ class ApplyWaitTest {
         .contains("in is still emptying its queue", "PUT /connectors/in/stop", "in orders.dlq,");
   }
 
-  /** With each of these, 1.7.0 either exited with 0 after two polls, or failed a right filter. */
   @ParameterizedTest
   @CsvSource({
     "ROUTED:1, created",
@@ -141,10 +142,7 @@ class ApplyWaitTest {
     assertThat(polls).hasValue(2);
   }
 
-  /**
-   * 1.7.0's plugins report the dead letters alone, however many messages the filter has dropped.
-   * During an upgrade, only some tasks run on them.
-   */
+  /** A task on a worker without JMX cannot count what its filter drops. */
   @ParameterizedTest
   @CsvSource({
     "DEAD_LETTERED:3, 0, running",
@@ -231,11 +229,18 @@ class ApplyWaitTest {
     assertThat(polls).hasValue(2);
   }
 
-  @Test
-  void warnsOfAPluginThatReportsNoProgress() throws IOException {
-    script("OF_AN_EARLIER_RELEASE", "created");
+  @ParameterizedTest
+  @CsvSource({"--no-check", "--dry-run", "--wait=5m"})
+  void saysOnceThatThePluginIsOfAnotherRelease(String option) throws IOException {
+    ofOtherRelease = true;
+    write("in");
+    write("other");
+    String worker = "--worker=127.0.0.1:" + server.getAddress().getPort();
 
-    assertThat(apply("5m").exits(0).err()).contains("not verified for in:", "older than 1.7.0");
+    Run run = InProcess.piped("apply", folder, option, "--timeout=2m", worker).exits(0);
+
+    assertThat(run.err()).containsOnlyOnce("A plugin is not of");
+    assertThat(run.out()).doesNotContain("another release");
   }
 
   /** Scripts a connector that passes at the fourth poll, and one that is idle until then. */
@@ -342,9 +347,10 @@ class ApplyWaitTest {
               .collect(Collectors.joining(",", "{", "}"));
     } else if (path.endsWith("/validate")) {
       text =
-          request.contains("cli.check.reports")
+          request.contains(CheckKey.REPORTS.key())
               ? report(new ObjectMapper().readTree(request).path("name").asText())
-              : "{\"configs\":[]}";
+              : PluginAnswers.result();
+      text = ofOtherRelease ? PluginAnswers.result() : PluginAnswers.complete(request, text);
     } else if (exchange.getRequestMethod().equals("PUT")) {
       status = configs.put(name, request) == null ? 201 : 200;
     } else if (path.matches("/connectors/.*/config")) {
@@ -358,20 +364,39 @@ class ApplyWaitTest {
     }
   }
 
-  private String report(String connector) throws IOException {
+  private String report(String connector) {
     List<String> script = ownStages.getOrDefault(connector, stages);
-    List<String> lines = new ArrayList<>();
-    for (String stage : script.get(Math.min(polls.get(), script.size()) - 1).split("\\+", -1)) {
-      lines.add(lines.size() / 2 + (stage.equals("BACKLOG") ? " OK 5 -1 " : " OK 0 -1 "));
-      lines.add(
-          "progress "
-              + (stage.contains(":")
-                  ? stage
-                      .replaceFirst(":(.+)", UNDELIVERED)
-                      .replace("/", "; transforms have dropped ")
-                  : stage.replace("BACKLOG", "NO_MESSAGE") + " failed; fix it"));
+    List<TaskReport> reports = new ArrayList<>();
+    int poll = Math.max(1, Math.min(polls.get(), script.size()));
+    for (String stage : script.get(poll - 1).split("\\+", -1)) {
+      long depth = stage.equals("BACKLOG") ? 5 : 0;
+      reports.add(
+          new TaskReport(
+              reports.size(),
+              TaskReport.Code.OK,
+              "",
+              depth,
+              -1,
+              false,
+              false,
+              progress(stage),
+              TaskDetails.NONE));
     }
-    return "{\"configs\":[{\"value\":{\"name\":\"cli.check.reports\",\"errors\":%s}}]}"
-        .formatted(new ObjectMapper().writeValueAsString(lines));
+    return PluginAnswers.result(PluginAnswers.entry(CheckKey.REPORTS, reports));
+  }
+
+  private static TaskProgress progress(String script) {
+    String[] parts = script.replace("BACKLOG", "NO_MESSAGE").split("[:/]", -1);
+    Stage stage = Stage.valueOf(parts[0]);
+    if (parts.length == 1) {
+      return new TaskProgress(stage, 0, stage == Stage.FILTERED ? -1 : 0, "failed; fix it");
+    }
+    long dropped = parts.length == 3 ? Long.parseLong(parts[2]) : -1;
+    return new TaskProgress(
+        stage,
+        Long.parseLong(parts[1]),
+        dropped,
+        "has delivered no message, and has dead-lettered or skipped %s; transforms have dropped %d; fix it"
+            .formatted(parts[1], dropped));
   }
 }

@@ -3,6 +3,10 @@ package com.babelqueue.connect.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.metrics.TaskReport.Code;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
@@ -13,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +64,9 @@ class DeployedConnectorsTest {
               "{'in':{'info':{'config':%s},'status':%s}}".formatted(SOURCE, status);
           case "status" -> status;
           case "config" -> SOURCE;
-          case "validate" -> "{'configs':[" + validation.apply(request) + "]}";
+          case "validate" ->
+              PluginAnswers.complete(
+                  request.toString(), PluginAnswers.result(validation.apply(request)));
           default -> "{'version':'4'}";
         };
     byte[] body = text.replace('\'', '"').getBytes(UTF_8);
@@ -99,8 +106,10 @@ class DeployedConnectorsTest {
     state = "STOPPED";
     validation =
         settings ->
-            settings.has("cli.check.unknown")
-                ? "{'value':{'name':'cli.check.unknown.sqs.queues','value':'Unknown setting'}}"
+            settings.has(CheckKey.WARNINGS.key())
+                ? PluginAnswers.entry(
+                    CheckKey.WARNINGS,
+                    List.of(Finding.warning("sqs.queues", "Unknown setting", "")))
                 : "";
     String source = SOURCE.replace("}", ",'sqs.queues':'trial'}");
 
@@ -113,9 +122,10 @@ class DeployedConnectorsTest {
     validation =
         settings -> {
           boolean pinned = settings.path("connector.plugin.version").asText().equals("1.2.0");
-          return settings.has("cli.check.reports")
-              ? "{'value':{'name':'cli.check.reports','errors':[%s]}}"
-                  .formatted(pinned ? "'0 OK 7 -1 runs'" : "")
+          return settings.has(CheckKey.REPORTS.key())
+              ? PluginAnswers.entry(
+                  CheckKey.REPORTS,
+                  pinned ? List.of(PluginAnswers.report(Code.OK, "runs", 7)) : List.of())
               : "";
         };
 
@@ -128,12 +138,15 @@ class DeployedConnectorsTest {
   /** The connector allows its broker more time than this command does. */
   @ParameterizedTest
   @CsvSource({"TIMEOUT, any words, unknown", "FAILED, no response within 1 s, stalled"})
-  void statusGoesByTheCodeOfAFailureAndNotByItsWords(String code, String words, String flow) {
+  void statusGoesByTheCodeOfAFailureAndNotByItsWords(
+      ConnectionCheck.Code code, String words, String flow) {
     validation =
         settings ->
             settings.path("validate.connection").asBoolean()
-                ? "{'value':{'name':'redis.uri','errors':['%s']}},{'value':{'name':'cli.check.connection','value':'%s'}}"
-                    .formatted(words, settings.has("cli.check.connection") ? code : "")
+                ? PluginAnswers.error("redis.uri", words)
+                    + ","
+                    + PluginAnswers.entry(
+                        CheckKey.CONNECTION, new ConnectionCheck.Answer("redis.uri", code, false))
                 : "";
 
     assertThat(status().path("flow").asText()).isEqualTo(flow);

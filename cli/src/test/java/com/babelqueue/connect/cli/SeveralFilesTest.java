@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.sun.net.httpserver.HttpExchange;
@@ -76,8 +77,8 @@ class SeveralFilesTest {
           {"configs":[{"value":{"name":"sqs.queues","errors":["No such queue"],"recommended_values":["jobs","job","orders"]}}]}""";
     } else if (path.endsWith("/validate") && queues != null && !request.contains("wrong")) {
       text =
-          "{\"configs\":[{\"value\":{\"name\":\"cli.check.queues\",\"value\":%s}}]}"
-              .formatted(TextNode.valueOf(queues));
+          "{\"configs\":[{\"value\":{\"name\":\"%s\",\"value\":%s}}]}"
+              .formatted(CheckKey.QUEUES.key(), TextNode.valueOf(queues));
     } else if (path.endsWith("/validate")) {
       text =
           request.contains("wrong")
@@ -93,7 +94,7 @@ class SeveralFilesTest {
     } else if (path.endsWith("/status")) {
       status = 404;
     }
-    byte[] body = text.getBytes(UTF_8);
+    byte[] body = PluginAnswers.complete(request, text).getBytes(UTF_8);
     exchange.sendResponseHeaders(status, body.length);
     try (OutputStream out = exchange.getResponseBody()) {
       out.write(body);

@@ -5,10 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.metrics.Loss;
+import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.metrics.SkippedMatches;
+import com.babelqueue.connect.broker.metrics.TaskDetails;
+import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SettingRules;
-import com.babelqueue.connect.broker.settings.PluginFindings;
+import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.TempDirectory;
@@ -65,6 +71,7 @@ class WorkerCommandsTest {
   private volatile String request;
   private volatile String login;
   private volatile boolean unhealthy;
+  private volatile boolean ofOtherRelease;
   private final AtomicInteger connectionsTried = new AtomicInteger();
 
   @BeforeEach
@@ -96,6 +103,7 @@ class WorkerCommandsTest {
               .map("{\"name\":\"%s\",\"type\":\"STRING\"}"::formatted)
               .collect(Collectors.joining(",", "[", "]"));
     }
+    text = ofOtherRelease ? text : PluginAnswers.complete(request, text);
     int status = denied ? 401 : 200;
     if (unhealthy && path.equals("/health")) {
       status = 500;
@@ -373,7 +381,11 @@ class WorkerCommandsTest {
   void callsNoConnectorStalledWhoseBrokerWasNotReallyTried(
       String ownTimeout, String error, int exit, String flow) {
     listSources(1, "validate.connection.timeout.ms", ownTimeout);
-    refuse("redis.uri", error);
+    if (error.startsWith("Unknown")) {
+      refuse("redis.uri", error);
+    } else {
+      failConnection(error, ConnectionCheck.Code.TIMEOUT);
+    }
 
     Run run =
         InProcess.run(true, Map.of("NO_COLOR", "1"), "status", "--worker", url, "--timeout", "30s");
@@ -385,7 +397,8 @@ class WorkerCommandsTest {
   @Test
   void triesABrokerThatHangsForOneOfFiftyConnectors() {
     listSources(50, "redis.uri", "redis://one");
-    refuse("redis.uri", "redis.uri: the broker did not answer within 5000 ms");
+    failConnection(
+        "redis.uri: the broker did not answer within 5000 ms", ConnectionCheck.Code.TIMEOUT);
 
     Run run = InProcess.piped("status", "--json", "--worker", url, "--timeout", "30s").exits(1);
 
@@ -399,19 +412,19 @@ class WorkerCommandsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "transforms.t.type|RouteByUrn|task 0 is waiting for Kafka; check it|1|stalled",
-        "transforms.t.type|Filter|task 0 is waiting for Kafka; check it|0|unknown",
-        "transaction.boundary|interval|task 0 is waiting for Kafka; check it|0|unknown",
-        "transforms.t.type|Filter|task 0 has had no working connection|1|stalled"
+        "transforms.t.type|RouteByUrn|AWAITS_KAFKA|1|stalled",
+        "transforms.t.type|Filter|AWAITS_KAFKA|0|unknown",
+        "transaction.boundary|interval|AWAITS_KAFKA|0|unknown",
+        "transforms.t.type|Filter|NO_CONNECTION|1|stalled"
       })
   void believesATaskUnlessItMayWaitForATransaction(
-      String key, String value, String report, int exit, String flow) {
+      String key, String value, Code code, int exit, String flow) {
     listSources(1, key, value);
-    refuse("cli.check.tasks", report);
+    report(PluginAnswers.report(code, "waits; check it", -1));
 
     Run run = InProcess.piped("status", "--worker", url, "--timeout", "30s");
 
-    assertThat(run.exits(exit).out()).contains(flow + ": " + report);
+    assertThat(run.exits(exit).out()).contains(flow + ": task 0 waits; check it");
   }
 
   @ParameterizedTest
@@ -429,11 +442,12 @@ class WorkerCommandsTest {
       })
   void endsEachCauseWithItsRemedy(String cause, String remedy) {
     listSources(1, "redis.uri", "redis://one");
-    refuse("cli.check.tasks", cause);
+    report(PluginAnswers.report(Code.NO_CONNECTION, "is down: " + cause, -1));
 
     Run run = InProcess.piped("status", "--json", "--worker", url, "--timeout", "30s").exits(1);
 
-    assertThat(run.json().findValuesAsText("flow_detail")).containsExactly(cause + remedy);
+    assertThat(run.json().findValuesAsText("flow_detail"))
+        .containsExactly("task 0 is down: " + cause + remedy);
   }
 
   @Test
@@ -449,15 +463,11 @@ class WorkerCommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "PAUSED, cli.check.depth, 7",
-    "STOPPED, cli.check.depth, 7",
-    "PAUSED, cli.check.reports, '0 OK 7 -1 '"
-  })
-  void showsTheLagOfAPausedSource(String state, String key, String depth) {
+  @CsvSource({"PAUSED, DEPTH", "STOPPED, DEPTH", "PAUSED, REPORTS"})
+  void showsTheLagOfAPausedSource(String state, CheckKey key) {
     listSources(1, "redis.uri", "redis://one");
     response = response.replace("RUNNING", state);
-    refuse(key, depth);
+    answer(key, key == CheckKey.DEPTH ? 7 : List.of(PluginAnswers.report(Code.OK, "", 7)));
 
     Run run = InProcess.piped("status", "--json", "--worker", url, "--timeout", "30s").exits(0);
 
@@ -468,7 +478,7 @@ class WorkerCommandsTest {
   @Test
   void statusWarnsOfATaskThatDropsEverythingAndCallsItNoStall() {
     listSources(1, "redis.uri", "redis://one");
-    refuse("cli.check.reports", "0 OK 0 -1 has passed no message; correct its filter");
+    report(PluginAnswers.report(Code.OK, "has passed no message; correct its filter", 0));
 
     Run run = InProcess.piped("status", "--worker", url, "--timeout", "30s").exits(0);
 
@@ -482,21 +492,32 @@ class WorkerCommandsTest {
   void statusWarnsOfTheLossesOfAllTasks(String state, int exit) {
     listSources(1, "redis.uri", "redis://one");
     response = response.replace("RUNNING", state);
-    report("0 OK 0 -1 ", "lost 0 DELETED_UNREAD 1500", "lost 1 DELETED_UNREAD 500", "lost 0 NEW 7");
+    report(
+        details(0, Map.of(Loss.DELETED_UNREAD, 1500L, Loss.SKIPPED, 7L)),
+        details(1, Map.of(Loss.DELETED_UNREAD, 500L)));
 
     assertThat(status().exits(exit).out())
-        .contains("warning: 2,000 messages were deleted", "warning: 7 messages were lost");
+        .contains("warning: 2,000 messages were deleted", "warning: 7 messages were skipped");
     assertThat(status("--json").json().findValuesAsText("lost")).containsExactly("2000", "7");
   }
 
   @Test
   void statusNamesSkippedMatchesWithinBounds() {
     listSources(1, "redis.uri", "redis://one");
-    Stream<String> many =
-        IntStream.range(0, 100).mapToObj(i -> "skipped %d EXCLUDED 100 q-%1$d".formatted(i));
-    report(
-        Stream.concat(Stream.of("0 OK 0 -1 ", "skipped 0 DEAD_LETTERS 1 shop-eu\\u001b[2J"), many)
-            .toArray(String[]::new));
+    Stream<TaskReport> many =
+        IntStream.range(0, 100)
+            .mapToObj(
+                i ->
+                    details(
+                        i,
+                        Map.of(),
+                        new SkippedMatches(SkipReason.EXCLUDED, 100, List.of("q-" + i))));
+    TaskReport odd =
+        details(
+            100,
+            Map.of(),
+            new SkippedMatches(SkipReason.DEAD_LETTERS, 1, List.of("shop-eu\u001b[2J")));
+    report(Stream.concat(many, Stream.of(odd)).toArray(TaskReport[]::new));
 
     assertThat(status("in0").exits(0).out())
         .contains("shop-eu", "queues.include.dead.letters=true", "q-0", "9980")
@@ -507,8 +528,60 @@ class WorkerCommandsTest {
     assertThat(skipped.at("/1/queues").size()).isEqualTo(20);
   }
 
-  private void report(String... lines) {
-    refuse(CheckKey.REPORTS.key(), String.join("\",\"", lines));
+  private static TaskReport details(int task, Map<Loss, Long> losses, SkippedMatches... skipped) {
+    TaskDetails details = new TaskDetails(losses, List.of(skipped));
+    return new TaskReport(
+        task, Code.OK, "", 0, -1, false, task > 0, PluginAnswers.DELIVERED, details);
+  }
+
+  private void report(TaskReport... reports) {
+    answer(CheckKey.REPORTS, reports);
+  }
+
+  private void answer(CheckKey key, Object answer) {
+    validation = PluginAnswers.result(PluginAnswers.entry(key, answer));
+  }
+
+  private void failConnection(String error, ConnectionCheck.Code code) {
+    validation =
+        PluginAnswers.result(
+            PluginAnswers.error("redis.uri", error),
+            PluginAnswers.entry(
+                CheckKey.CONNECTION, new ConnectionCheck.Answer("redis.uri", code, false)));
+  }
+
+  /** Connect 4.4 hides the errors of a setting whose value comes from a provider. */
+  @Test
+  void checkBlamesAProviderOnlyIfNoConnectionTestHasFailed() throws IOException {
+    byte[] file = "connector.class=RedisSource\nredis.uri=${env:URI}".getBytes(UTF_8);
+    failConnection("Invalid value for configuration redis.uri", ConnectionCheck.Code.FAILED);
+    assertThat(check("a.properties", file).exits(1).out())
+        .contains("The connection failed")
+        .doesNotContain("config.providers");
+
+    refuse("redis.uri", "Invalid value for configuration redis.uri");
+    assertThat(check("a.properties", file).exits(1).out()).contains("config.providers");
+  }
+
+  @Test
+  void checkAndStatusSayOnceThatThePluginsAreOfAnotherRelease() throws IOException {
+    ofOtherRelease = true;
+    listSources(3, "redis.uri", "redis://one");
+    validation = PluginAnswers.result();
+    byte[] file = "connector.class=RedisSource".getBytes(UTF_8);
+
+    assertThat(status().exits(0).toString())
+        .containsOnlyOnce("A plugin is not of")
+        .doesNotContain("another release");
+    assertThat(status("--json").json().findValuesAsText("flow_detail"))
+        .hasSize(3)
+        .allMatch(detail -> detail.contains("another release"));
+    assertThat(check("a.properties", file).exits(0).err()).containsOnlyOnce("A plugin is not of");
+    assertThat(check("a.properties", file, "--json").json().path("unchecked").toString())
+        .contains("A plugin is not of");
+
+    refuse("connector.plugin.version", "No such version");
+    assertThat(check("a.properties", file).exits(1).err()).doesNotContain("A plugin is not of");
   }
 
   private Run status(String... more) {
@@ -531,7 +604,9 @@ class WorkerCommandsTest {
 
   @Test
   void checkWarnsOfWhatASourceWouldRunInto() throws IOException {
-    refuse("cli.check.jmx", "The worker has no JMX metrics");
+    answer(
+        CheckKey.WARNINGS,
+        List.of(Finding.warning("errors.tolerance", "The worker has no JMX metrics", "")));
     String file =
         """
         connector.class=RedisSourceConnector
@@ -549,7 +624,7 @@ class WorkerCommandsTest {
             "errors.tolerance (warning)",
             "poison.policy (warning)",
             "transaction.boundary (warning)");
-    assertThat(request).contains("cli.check.jmx");
+    assertThat(request).contains(CheckKey.CLUSTER.key());
   }
 
   @Test
@@ -563,16 +638,12 @@ class WorkerCommandsTest {
                         "connector.class", "RedisSource", "redis.queues", "a", "tasks.max", "2")),
                 false)
             .get(0);
-    validation =
-        "{\"configs\":[{\"value\":{\"name\":\"cli.check.warnings\",\"value\":%s}}]}"
-            .formatted(
-                new ObjectMapper()
-                    .writeValueAsString(PluginFindings.answer(List.of(ofQueue, ofTasks)).value()));
+    answer(CheckKey.WARNINGS, List.of(ofQueue, ofTasks));
 
     assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).out())
         .contains(
             "2 warnings", "redis.queues (warning)\n  Messages can be lost\n  Change the queue.");
-    assertThat(request).contains("cli.check.warnings");
+    assertThat(request).contains(CheckKey.WARNINGS.key());
   }
 
   @Test
@@ -593,9 +664,9 @@ class WorkerCommandsTest {
   @Test
   void checkPrintsProblemsThenWarningsThenNotesAndTheVerdictLast() throws IOException {
     validation =
-        """
-     {"configs":[{"value":{"name":"cli.check.warnings","value":"NOTE\\tn\\tA note\\t"}},
-      {"value":{"name":"redis.uri","errors":["A problem"]}}]}""";
+        PluginAnswers.result(
+            PluginAnswers.entry(CheckKey.WARNINGS, List.of(Finding.note("n", "A note", ""))),
+            PluginAnswers.error("redis.uri", "A problem"));
 
     assertThat(
             check(
@@ -625,22 +696,6 @@ class WorkerCommandsTest {
     assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).toString())
         .contains(
             "isolation.level=read_committed", "goes quiet", "identical.messages=may-duplicate");
-  }
-
-  /** Connect 4.4 hides the errors of a setting whose value comes from a provider. */
-  @Test
-  void checkBlamesAProviderOnlyIfNoConnectionTestHasFailed() throws IOException {
-    byte[] file = "connector.class=RedisSource\nredis.uri=${env:URI}".getBytes(UTF_8);
-    refuse("redis.uri", "Invalid value for configuration redis.uri");
-    assertThat(check("a.properties", file).exits(1).out()).contains("config.providers");
-    assertThat(request).contains(CheckKey.CONNECTION.key());
-
-    validation =
-        validation.replace(
-            "[{", "[{\"value\":{\"name\":\"cli.check.connection\",\"value\":\"FAILED\"}},{");
-    assertThat(check("a.properties", file).exits(1).out())
-        .contains("The connection failed")
-        .doesNotContain("config.providers");
   }
 
   private void refuse(String key, String error) {
@@ -732,9 +787,7 @@ class WorkerCommandsTest {
       String dead = "127.0.0.1:" + silent.getLocalPort();
       listSources(50, "redis.uri", "redis://one");
       response = response.replace("\"id\": 0,", "\"id\": 0, \"worker_id\": \"" + dead + "\",");
-      validation =
-          "{\"configs\":[{\"value\":{\"name\":\"%s\",\"errors\":[]}}]}"
-              .formatted(CheckKey.REPORTS.key());
+      report();
 
       Await.until(
           "status names the worker in time",

@@ -1,87 +1,53 @@
 package com.babelqueue.connect.broker;
 
+import com.babelqueue.connect.config.PluginVersion;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * The hidden keys that the command line adds to a validation request to ask a plugin for further
- * information. No other REST request reaches a plugin without a REST extension. The keys are not
- * user settings, and a plugin ignores the keys of later releases. Released command lines and
- * plugins rely on each key and on the form of its response.
+ * The questions that the command line asks a plugin, as hidden keys of a validation request. No
+ * other REST request reaches a plugin without a REST extension. Each answer is one JSON value, in
+ * the result's entry for that key. A key includes the release, so a plugin of another release gives
+ * no answer instead of a wrong one, and the answers' types may change freely.
  */
 public enum CheckKey {
+  /** Asks validation to also refuse topics that would stall the connector later. Has no answer. */
+  TOPICS,
+  /** Asks for the findings that do not fail validation. Always answered, with {@code Finding[]}. */
+  WARNINGS,
+  /** Asks, together with {@link #WARNINGS}, for the {@code SurveyResult}. */
+  QUEUES,
   /**
-   * Asks validation to also refuse topics that would stall the connector later. Has no response.
+   * Passes the id of the worker's Kafka cluster, which a plugin cannot look up. The answer is
+   * {@code true} if {@code kafka.bootstrap.servers} names another cluster.
    */
-  TOPICS(false),
-  /** Asks a source for a warning if the worker has no JMX metrics. */
-  JMX(true),
-  /** Asks for a warning for each unknown key, in an entry whose name ends with that key. */
-  UNKNOWN(false),
-  /** Asks for the findings that do not fail validation, one per line. Since 1.5.0. */
-  WARNINGS(false),
-  /** Asks, together with {@link #WARNINGS}, for the {@code SurveyResult} as JSON. Since 1.6.0. */
-  QUEUES(false),
-
+  CLUSTER,
+  /** Asks for the {@code ConnectionCheck.Answer} of a failed connection test. */
+  CONNECTION,
   /**
-   * Reports the consumers of a source's queues. Never requested directly: a request for {@link
-   * #WARNINGS} without {@link #QUEUES} returns it.
+   * Says that the connector is running, so that validation leaves out the checks that its tasks
+   * have made. Always answered, with {@code true}.
    */
-  CONSUMERS(false),
-
+  TASKS,
+  /** Asks a valid source without wildcards for the total depth of its queues, a {@code Long}. */
+  DEPTH,
   /**
-   * Reports that a sink's destination has sessions. Never requested directly: a request for {@link
-   * #WARNINGS} without {@link #QUEUES} returns it.
+   * Asks for the reports of the named connector's tasks instead of a validation. Sources and sinks
+   * always answer, with {@code TaskReport[]}.
    */
-  SESSIONS(false),
-
-  /** Passes the worker's Kafka cluster id to the plugin, which cannot look it up. Since 1.4.0. */
-  CLUSTER(false),
-  /**
-   * The response to {@link #CLUSTER} if {@code kafka.bootstrap.servers} names a different cluster
-   * than the worker's.
-   */
-  CLUSTER_MISMATCH(false),
-  /** Asks for the {@code ConnectionCheck.Code} of a failed connection. Since 1.3.0. */
-  CONNECTION(false),
-  /**
-   * Asks for the depth of a source's queues. There is no response if the queue names have
-   * wildcards, or if validation fails.
-   */
-  DEPTH(true),
-  /**
-   * Asks why a connector stalls; the key's value is the connector's name. Has no response if {@link
-   * #DEPTH} is also requested.
-   */
-  TASKS(true),
-  /**
-   * Asks for the {@code TaskReport} of each task of the named connector, and since 1.6.0 for its
-   * {@code TaskDetails}. Validation is skipped.
-   */
-  REPORTS(true);
+  REPORTS;
 
   private static final String PREFIX = "cli.check.";
 
-  /**
-   * Whether the response travels in the validation entry's error messages, instead of in its value.
-   */
-  private final boolean asErrors;
-
-  CheckKey(boolean asErrors) {
-    this.asErrors = asErrors;
-  }
-
   public String key() {
-    return PREFIX + name().toLowerCase(Locale.ROOT).replace('_', '.');
+    return PREFIX + PluginVersion.get() + "." + name().toLowerCase(Locale.ROOT);
   }
 
-  /** Whether a key is a check key, of this release or a later one. */
+  /** Whether a key is a check key of any release. */
   public static boolean isOne(String key) {
     return key.startsWith(PREFIX);
   }
@@ -90,44 +56,29 @@ public enum CheckKey {
     return settings.containsKey(key());
   }
 
-  /** Returns the entry that carries this key's response in a validation result. */
-  public ConfigValue answer(List<String> lines) {
-    String value = asErrors ? null : String.join("\n", lines);
-    return new ConfigValue(key(), value, List.of(), new ArrayList<>(asErrors ? lines : List.of()));
+  /** Returns the entry that carries this key's answer in a validation result. */
+  public ConfigValue answer(Object value) {
+    return new ConfigValue(key(), AnswerJson.of(value).toString(), List.of(), new ArrayList<>());
   }
 
-  /**
-   * Returns one entry of a multi-entry response, such as the {@link #UNKNOWN} warning for one key.
-   */
-  public ConfigValue answerOn(String subject, String text) {
-    return new ConfigValue(key() + "." + subject, text, List.of(), new ArrayList<>());
-  }
-
-  /** Returns this key's response in a validation result; empty if the plugin gave none. */
-  public Optional<List<String>> answerIn(List<ConfigValue> result) {
+  /** Returns this key's answer in a validation result; empty if the plugin gave none. */
+  public <T> Optional<T> answerIn(List<ConfigValue> result, Class<T> type) {
     return result.stream()
         .filter(entry -> entry.name().equals(key()))
         .findFirst()
-        .map(
-            entry ->
-                asErrors
-                    ? entry.errorMessages()
-                    : Objects.toString(entry.value(), "").lines().toList());
+        .map(entry -> AnswerJson.read(String.valueOf(entry.value()), type));
   }
 
-  public Optional<String> firstLineIn(List<ConfigValue> result) {
-    return answerIn(result).flatMap(lines -> lines.stream().findFirst());
-  }
-
-  /** Reads the entries that {@link #answerOn} created from a validation result, by subject. */
-  public Map<String, String> answersIn(List<ConfigValue> result) {
-    Map<String, String> answers = new LinkedHashMap<>();
-    result.stream()
-        .filter(entry -> entry.name().startsWith(key() + "."))
-        .forEach(
+  /**
+   * Whether a plugin of another release gave this result, for a key that is always answered. False
+   * if the worker asked no plugin, since it has none of the connector's version.
+   */
+  public boolean isIgnoredIn(List<ConfigValue> result) {
+    return result.stream()
+        .noneMatch(
             entry ->
-                answers.put(
-                    entry.name().substring(key().length() + 1), String.valueOf(entry.value())));
-    return answers;
+                entry.name().equals(key())
+                    || (entry.name().matches("connector\\.(class|plugin\\.version)")
+                        && !entry.errorMessages().isEmpty()));
   }
 }

@@ -7,33 +7,21 @@ import com.babelqueue.connect.broker.settings.PluginFindings;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigValue;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Released command lines and plugins rely on these names and forms. */
 class CheckKeyTest {
-  @ParameterizedTest
-  @CsvSource({
-    "TOPICS, topics, value",
-    "JMX, jmx, errors",
-    "UNKNOWN, unknown, value",
-    "WARNINGS, warnings, value",
-    "CONSUMERS, consumers, value",
-    "SESSIONS, sessions, value",
-    "CLUSTER, cluster, value",
-    "CLUSTER_MISMATCH, cluster.mismatch, value",
-    "CONNECTION, connection, value",
-    "DEPTH, depth, errors",
-    "TASKS, tasks, errors",
-    "REPORTS, reports, errors"
-  })
-  void keepsTheNameAndTheFormOfItsAnswer(CheckKey key, String name, String form) {
-    ConfigValue answer = key.answer(List.of("7"));
+  @Test
+  void anAnswerOfAnotherReleaseIsNoAnswer() {
+    List<ConfigValue> other =
+        List.of(
+            new ConfigValue("cli.check.depth", "7", List.of(), List.of()),
+            new ConfigValue("cli.check.0.1.0.depth", "7", List.of(), List.of()));
+    List<ConfigValue> own = List.of(CheckKey.DEPTH.answer(7));
 
-    assertThat(answer.name()).isEqualTo("cli.check." + name);
-    assertThat(answer.value()).isEqualTo(form.equals("value") ? "7" : null);
-    assertThat(answer.errorMessages()).isEqualTo(form.equals("errors") ? List.of("7") : List.of());
-    assertThat(key.firstLineIn(List.of(new ConfigValue("other"), answer))).hasValue("7");
+    assertThat(CheckKey.DEPTH.answerIn(other, Long.class)).isEmpty();
+    assertThat(CheckKey.DEPTH.isIgnoredIn(other)).isTrue();
+    assertThat(other).allMatch(entry -> CheckKey.isOne(entry.name()));
+    assertThat(CheckKey.DEPTH.answerIn(own, Long.class)).hasValue(7L);
+    assertThat(CheckKey.DEPTH.isIgnoredIn(own)).isFalse();
   }
 
   @Test

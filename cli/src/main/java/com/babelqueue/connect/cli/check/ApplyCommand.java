@@ -101,6 +101,9 @@ public final class ApplyCommand implements Callable<Integer> {
         return 1;
       }
       files.reports().forEach(CheckReport::noteWarnings);
+      if (files.reports().anyMatch(CheckReport::hasPluginOfOtherRelease)) {
+        inspection.noteOtherRelease();
+      }
       ObjectNode result = JsonNodeFactory.instance.objectNode().put("valid", true);
       terminal.collectJson(files.isSingle() ? null : result.putArray("connectors"));
       int exit = apply(inspection, files);

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.FindingJson;
 import com.babelqueue.connect.cli.connector.ProducerTip;
+import com.babelqueue.connect.cli.connector.ValidationFindings;
 import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Terminal.Style;
@@ -90,6 +91,10 @@ final class CheckReport {
 
   void addUnchecked(String reason) {
     unchecked.add(reason);
+  }
+
+  boolean hasPluginOfOtherRelease() {
+    return unchecked.contains(ValidationFindings.OTHER_RELEASE);
   }
 
   void addRemark(String remark) {

@@ -4,7 +4,6 @@ import static com.babelqueue.connect.broker.rules.BrokerFact.DELETE_KEY;
 import static com.babelqueue.connect.broker.rules.BrokerFact.EXCHANGE_KEY;
 import static com.babelqueue.connect.broker.rules.BrokerFact.ROUTING_KEY;
 
-import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueFacts.Subscription;
@@ -132,9 +131,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
             .filter(queue -> queue.state == State.SKIPPED)
             .collect(
                 Collectors.groupingBy(
-                    queue ->
-                        Objects.requireNonNullElse(queue.skipReason, SkipReason.OTHER)
-                            .explanation(),
+                    queue -> Objects.requireNonNull(queue.skipReason).explanation(),
                     TreeMap::new,
                     Collectors.toList()));
     long unlisted = all.skippedCount() - (all.queues().size() - used.size());

@@ -251,12 +251,7 @@ final class FileFindings {
     if (connector.isOurs()) {
       config =
           connector.configAsking(
-              CheckKey.TOPICS,
-              CheckKey.CONNECTION,
-              CheckKey.JMX,
-              CheckKey.UNKNOWN,
-              CheckKey.WARNINGS,
-              CheckKey.QUEUES);
+              CheckKey.TOPICS, CheckKey.CONNECTION, CheckKey.WARNINGS, CheckKey.QUEUES);
       config.put(CheckKey.CLUSTER.key(), servers.cluster());
     }
     Worker worker = servers.worker();
@@ -278,6 +273,9 @@ final class FileFindings {
       return validationFailure(worker.failed(response));
     }
 
+    if (connector.isOurs() && CheckKey.WARNINGS.isIgnoredIn(response.values())) {
+      report.addUnchecked(ValidationFindings.OTHER_RELEASE);
+    }
     report.add(connector, VersionRules.ignoredBy(response.body(), connector.view()));
     Map<String, String> docs = new HashMap<>();
     response
@@ -294,7 +292,7 @@ final class FileFindings {
             .filter(Finding::isProblem)
             .map(FileFindings::part)
             .collect(Collectors.toSet());
-    boolean described = CheckKey.QUEUES.answerIn(response.values()).isPresent();
+    boolean described = CheckKey.QUEUES.answerIn(response.values(), SurveyResult.class).isPresent();
     if (connector.isBridge() && (described || refused.isEmpty())) {
       surveys.put(connector.name(), survey(response.values(), connector));
     }

@@ -3,11 +3,12 @@ package com.babelqueue.connect.cli.connector;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.validation.ClusterCheck;
+import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.config.NameList;
+import com.babelqueue.connect.config.PluginVersion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -25,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns the result of a worker's or an offline validation into findings. Stateless. */
 public final class ValidationFindings {
+  /** What a command says once if a plugin gives no answer to a {@link CheckKey}. */
+  public static final String OTHER_RELEASE =
+      "A plugin is not of this command line's release, %s, so its warnings, queues and tasks were not checked. Use the command line of the plugin's release, or upgrade the plugin."
+          .formatted(PluginVersion.get());
+
   private static final String REQUIRED = "Missing required configuration";
 
   /** Matches Connect's refusal of a client override, with the policy and the client's key. */
@@ -42,7 +48,6 @@ public final class ValidationFindings {
   public static List<Finding> in(
       List<ConfigValue> result, ConnectorState connector, Function<String, @Nullable String> docs) {
     List<Finding> found = new ArrayList<>();
-    boolean connectionFailed = CheckKey.CONNECTION.answerIn(result).isPresent();
     for (ConfigValue value : result) {
       String key = value.name();
       List<String> errors = CheckKey.isOne(key) ? List.of() : value.errorMessages();
@@ -58,8 +63,8 @@ public final class ValidationFindings {
                   key,
                   message,
                   similarQueue(value, connector)
-                      .orElse(
-                          remedy(connector.view().provider(key), connectionFailed, message, doc))));
+                      .or(() -> failedConnection(result, key, connector))
+                      .orElse(remedy(connector.view().provider(key), message, doc))));
         }
       }
     }
@@ -73,12 +78,6 @@ public final class ValidationFindings {
                         cause ->
                             cause.startsWith("Unknown")
                                 && cause.contains(" " + missing.setting())));
-    CheckKey.UNKNOWN
-        .answersIn(result)
-        .forEach((key, text) -> found.add(Finding.warning(key, text, "")));
-    CheckKey.JMX
-        .firstLineIn(result)
-        .ifPresent(text -> found.add(Finding.warning(Keys.TOLERANCE, text, "")));
     otherCluster(result, connector).ifPresent(found::add);
     found.addAll(PluginFindings.in(result));
     return found;
@@ -94,7 +93,7 @@ public final class ValidationFindings {
    * @param result a validation's entry for each setting
    */
   public static Optional<Finding> otherCluster(List<ConfigValue> result, ConnectorState connector) {
-    if (CheckKey.CLUSTER_MISMATCH.answerIn(result).isEmpty()) {
+    if (CheckKey.CLUSTER.answerIn(result, Boolean.class).isEmpty()) {
       return Optional.empty();
     }
     boolean skips = connector.broker().skipsByOffset(connector.view());
@@ -152,13 +151,24 @@ public final class ValidationFindings {
         .findFirst();
   }
 
+  /**
+   * Returns the remedy for a failed connection test whose setting comes from a config provider. The
+   * provider has worked then, but the worker may hide the setting's error.
+   */
+  private static Optional<String> failedConnection(
+      List<ConfigValue> result, String key, ConnectorState connector) {
+    return CheckKey.CONNECTION
+        .answerIn(result, ConnectionCheck.Answer.class)
+        .filter(failure -> failure.setting().equals(key) && connector.view().isUnknown(key))
+        .map(
+            failure ->
+                failure.refused()
+                    ? "The connection test failed on the value that the config provider gave. The worker's log has the cause."
+                    : "The connection failed. Check that the server runs, and that the worker can reach it. The worker's log has the cause.");
+  }
+
   /** Returns a remedy for Connect's own messages, which say only what is wrong; may be empty. */
-  private static String remedy(
-      Optional<String> provider, boolean connectionFailed, String message, String doc) {
-    // The provider has worked if the connection was tested, but the worker may hide the error.
-    if (provider.isPresent() && connectionFailed) {
-      return "The connection failed. Check the server, and the value that the config provider gives. The worker's log has the cause.";
-    }
+  private static String remedy(Optional<String> provider, String message, String doc) {
     if (provider.isPresent()) {
       return "The value refers to the config provider %s. Check that the worker's config.providers lists that provider, and that the provider has this entry."
           .formatted(provider.get());

@@ -135,16 +135,19 @@ public final class OfflineConnector {
     return found;
   }
 
-  private static List<Finding> validateWith(
+  private List<Finding> validateWith(
       Class<?> found, ConnectorSettings tried, ConnectorState connector) {
     Connector plugin = (Connector) PluginPath.newInstance(found);
     Map<String, String> request = new HashMap<>(tried.asMap());
     request.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
     request.remove(ConnectionKeys.VALIDATE_TIMEOUT.key());
-    request.put(CheckKey.UNKNOWN.key(), "true");
     request.put(CheckKey.WARNINGS.key(), "true");
     List<ConfigValue> result =
         PluginPath.call(found, () -> plugin.validate(request).configValues());
+    if (CheckKey.WARNINGS.isIgnoredIn(result)
+        && !unchecked.contains(ValidationFindings.OTHER_RELEASE)) {
+      unchecked.add(ValidationFindings.OTHER_RELEASE);
+    }
     Map<String, ConfigDef.ConfigKey> keys = plugin.config().configKeys();
     return ValidationFindings.in(
         result,

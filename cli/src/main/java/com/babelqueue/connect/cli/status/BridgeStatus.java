@@ -82,6 +82,9 @@ public final class BridgeStatus {
   private boolean kafkaUnreachable;
   private boolean workerStuck;
 
+  /** Whether a plugin gave no answer, since it is of another release. */
+  boolean otherRelease;
+
   private BridgeStatus(List<ConnectorState> connectors, Collection<ConnectorState> all) {
     this.connectors = connectors;
     this.all = all;
@@ -178,7 +181,6 @@ public final class BridgeStatus {
     OffsetSnapshot before = OffsetSnapshot.take(kafka, topics, groups);
     long end = System.nanoTime() + WINDOW.toNanos();
     addDeadLetters(kafka, topicsOf, existing, before);
-    Set<String> reporting = groups.isEmpty() ? Set.of() : pluginsThatReportStalls(worker);
     OffsetSnapshot after = before;
     if (connectors.stream().anyMatch(ConnectorState::isRunning)) {
       TimeUnit.NANOSECONDS.sleep(end - System.nanoTime());
@@ -204,8 +206,7 @@ public final class BridgeStatus {
         if (movement.isCaughtUp(connector, own)) {
           caughtUp.add(name);
         }
-        boolean stalls = reporting.contains(pluginName(connector.setting(Keys.CLASS)));
-        movements.put(name, movement.ofSink(connector, own, stalls));
+        movements.put(name, movement.ofSink(connector, own, connector.isBridge()));
       } else if (connector.isSource()) {
         movements.put(name, movement.ofSource(connector, own));
       } else {
@@ -243,32 +244,13 @@ public final class BridgeStatus {
         });
   }
 
-  /** Returns the plugins that report stalls, as our brokers' sinks do since 1.1.0. */
-  private static Set<String> pluginsThatReportStalls(Worker worker) throws InterruptedException {
-    Set<String> reporting = new HashSet<>();
-    Set<String> silent = new HashSet<>();
-    for (JsonNode plugin : worker.find("/connector-plugins").body()) {
-      String type = plugin.path("class").asText();
-      boolean reports =
-          type.startsWith("com.babelqueue.")
-              && !type.contains("Reinject")
-              && !plugin.path("version").asText().startsWith("1.0.");
-      (reports ? reporting : silent).add(pluginName(type));
-    }
-    reporting.removeAll(silent);
-    return reporting;
-  }
-
-  private static String pluginName(String type) {
-    return type.replaceFirst(".*\\.", "").replaceFirst("Connector$", "");
-  }
-
   /**
    * Decides whether a connector's messages flow, from its validation, its tasks' reports and
    * Kafka's offsets.
    */
   void judge(ConnectorState connector, Validations.Result validation, TaskReports.Responses tasks) {
     reports.put(connector.name(), tasks);
+    otherRelease |= tasks.otherRelease() || validation.flow().equals(Flow.OTHER_RELEASE);
     if (connector.isSource()) {
       addLag(connector, validation.depth(), tasks.reports());
     }
@@ -304,8 +286,7 @@ public final class BridgeStatus {
   void judgeProducer(ConnectorState source, @Nullable KafkaSession kafka)
       throws InterruptedException {
     // A backlog is assumed if the lag is unknown, since not every broker reports its queue depth.
-    if (responses(source).reports().stream()
-            .anyMatch(report -> report.text().equals(TaskReport.LIMITED))
+    if (responses(source).reports().stream().anyMatch(TaskReport::limited)
         && source.isActive()
         && !flow(source).isStalled()
         && lags.getOrDefault(source.name(), 1L) > 0) {

@@ -58,7 +58,7 @@ record DetailsView(ConnectorState connector, TaskDetails details) {
         switch (loss) {
           case UNROUTED -> "rabbitmq.unroutable";
           case SKIPPED -> Keys.ERRORS_TOPIC;
-          case DELETED_UNREAD, OTHER -> connector.queueKey();
+          case DELETED_UNREAD -> connector.queueKey();
         };
     return Finding.warning(
         setting,

@@ -24,6 +24,8 @@ record Flow(Kind kind, String detail) {
   static final Flow FLOWING = new Flow(Kind.FLOWING, "");
   static final Flow IDLE = new Flow(Kind.IDLE, "");
   static final Flow PAUSED = new Flow(Kind.PAUSED, "");
+  static final Flow OTHER_RELEASE =
+      unknown("its plugin is of another release than this command line.");
 
   static Flow stalled(String cause) {
     return new Flow(Kind.STALLED, cause);

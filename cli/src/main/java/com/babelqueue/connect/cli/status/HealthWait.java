@@ -55,6 +55,9 @@ public final class HealthWait {
             connector.name(),
             (name, rollout) -> rollout.update(status, connector) ? null : rollout);
       }
+      if (status.otherRelease) {
+        inspection.noteOtherRelease();
+      }
     } while (!waiting.values().stream().allMatch(rollout -> rollout.done)
         && System.nanoTime() - deadline < 0);
     rollouts.forEach(
@@ -103,7 +106,7 @@ public final class HealthWait {
       String state = healthy && flow.isUnknown() ? "running" : flow.kind().label();
       terminal.say(
           healthy ? Style.GREEN : Style.RED, "", name + ": " + rollout.change + ", " + state);
-      if (!flow.detail().isEmpty()) {
+      if (!flow.detail().isEmpty() && !flow.equals(Flow.OTHER_RELEASE)) {
         terminal.indented("  ", flow.remark());
       }
     }

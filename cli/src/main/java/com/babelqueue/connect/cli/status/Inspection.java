@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.connector.ValidationFindings;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.worker.Worker;
@@ -17,6 +18,7 @@ public final class Inspection implements AutoCloseable {
   private final @Nullable KafkaSession kafka;
   private final Validations validations;
   private final Duration timeout;
+  private boolean notedOtherRelease;
 
   /**
    * Creates an inspection that owns the connections.
@@ -51,6 +53,14 @@ public final class Inspection implements AutoCloseable {
     return kafka;
   }
 
+  /** Says that a plugin is of another release, unless that was said before. */
+  public void noteOtherRelease() {
+    if (!notedOtherRelease) {
+      notedOtherRelease = true;
+      context.terminal().note(ValidationFindings.OTHER_RELEASE);
+    }
+  }
+
   /** Adds Kafka's offsets, the validations and the tasks' reports to a status, and returns it. */
   BridgeStatus complete(BridgeStatus status) throws InterruptedException {
     List<ConnectorState> connectors = status.connectors();
@@ -62,10 +72,7 @@ public final class Inspection implements AutoCloseable {
     // Paused and failed tasks are queried too, since they may have counted lost messages.
     List<ConnectorState> reporting =
         connectors.stream()
-            .filter(
-                connector ->
-                    needsValidation(connector)
-                        || (connector.isOurs() && !connector.tasks().isEmpty()))
+            .filter(connector -> connector.isBridge() && !connector.tasks().isEmpty())
             .toList();
     try (TaskReports reports = new TaskReports(worker, reporting, timeout)) {
       if (kafka != null) {

@@ -85,7 +85,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   /**
    * Returns a sink's flow.
    *
-   * @param reportsStalls whether the sink's release writes a {@link StallReport}
+   * @param reportsStalls whether the sink writes a {@link StallReport}
    */
   Flow ofSink(ConnectorState sink, Set<String> topics, boolean reportsStalls) {
     String group = sink.group();

@@ -1,13 +1,7 @@
 package com.babelqueue.connect.cli.status;
 
-import com.babelqueue.connect.broker.metrics.TaskProgress;
-import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
-import com.babelqueue.connect.broker.metrics.TaskReport.Code;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Secrets;
-import java.util.List;
-import java.util.Set;
 
 /**
  * Tracks one connector's health after {@code apply} or {@code restart}, poll by poll. A RUNNING
@@ -44,7 +38,7 @@ final class Rollout {
   /** Whether the latest poll found nothing more to wait for. */
   boolean done;
 
-  /** Why a healthy connector's delivery could not be verified; empty if it could. */
+  /** Why the connector's delivery could not be verified; empty if it could. */
   String unverified = "";
 
   /** What a connector that has failed goes on doing; empty otherwise. */
@@ -70,97 +64,31 @@ final class Rollout {
    * connector is polled while the command waits, since another may yet give it its first message.
    */
   boolean update(BridgeStatus status, ConnectorState connector) {
-    boolean unchanged = change.equals("unchanged");
-    boolean deployed = change.matches("created|updated");
-    TaskReports.Responses tasks = status.responses(connector);
-    boolean allReported = tasks.progress().size() >= connector.tasks().size();
-    TaskProgress progress = status.progress(connector);
-    Stage stage = progress.stage();
-    boolean pending = stage == Stage.PENDING && !unchanged && !connector.commitsByInterval();
-    pendingPolls = pending ? pendingPolls + 1 : 0;
-    Flow seen = status.flow(connector);
-    boolean onlyDeadLetters =
-        deployed
-            && !seen.isStalled()
-            && hasOnlyDeadLetters(
-                stage,
-                tasks.progress(),
-                allReported
-                    && (tasks.progress().stream().noneMatch(TaskProgress::mayHideDrops)
-                        || connector.setting("transforms").isEmpty()));
-    boolean fails = stage == Stage.REFUSED || onlyDeadLetters || pendingPolls >= PENDING_POLLS;
-    if (!seen.isStalled() && (fails || progress.undelivered() > 0)) {
-      String cause = Remedy.after("task " + progress.text());
-      // Strays, and a failure that predates this command, are only a warning.
-      if (fails && !unchanged) {
-        seen = Flow.stalled("its " + cause);
-      } else if (!seen.detail().contains(cause)) {
-        seen = seen.adding(cause);
-      }
-    }
-    flow =
-        new Flow(
-            seen.kind(),
-            connector
-                .trace()
-                .map(trace -> ConnectorState.cause(trace, secrets))
-                .orElse(secrets.mask(seen.detail())));
+    RolloutPoll poll = new RolloutPoll(status, connector, change, passed);
+    pendingPolls = poll.isPending() ? pendingPolls + 1 : 0;
+    flow = RolloutText.flow(poll, poll.fails() || pendingPolls >= PENDING_POLLS, secrets);
     // Once the tasks run, an unknown flow is printed but counts as healthy.
     healthy = flow.kind() == Flow.Kind.PAUSED || (connector.isRunning() && !flow.isStalled());
-    boolean backlog = !unchanged && stage == Stage.NO_MESSAGE && status.mayHaveBacklog(connector);
+    done = count(poll);
+    passed |= done;
+    aftermath = RolloutText.aftermath(poll, healthy);
+    unverified = RolloutText.unverified(poll);
+    return poll.isUnchanged() && done;
+  }
+
+  /** Counts a poll as healthy or failed, and returns whether there is nothing more to wait for. */
+  private boolean count(RolloutPoll poll) {
+    boolean backlog = poll.hasBacklog();
     // Dead letters do not restart the count, since they may be those of an update's old task.
-    boolean counts = (healthy || onlyDeadLetters) && !(backlog && status.isUnassigned(connector));
+    boolean counts =
+        (healthy || poll.hasOnlyDeadLetters())
+            && !(backlog && poll.status().isUnassigned(poll.connector()));
     healthyPolls = counts ? healthyPolls + 1 : 0;
-    failedPolls = connector.hasFailed() ? failedPolls + 1 : 0;
-    int needed = unchanged ? 1 : backlog ? BACKLOG_POLLS : HEALTHY_POLLS;
+    failedPolls = poll.connector().hasFailed() ? failedPolls + 1 : 0;
+    int needed = poll.isUnchanged() ? 1 : backlog ? BACKLOG_POLLS : HEALTHY_POLLS;
     // A backlog that appears after the connector has passed gets one poll to reach a task.
     boolean waited = passed ? hadBacklog || !backlog : healthyPolls >= needed;
     hadBacklog = backlog;
-    done = failedPolls >= FAILED_POLLS || (healthy && waited && !pending);
-    passed |= done;
-
-    unverified = "";
-    aftermath = "";
-    if (onlyDeadLetters
-        || (!healthy
-            && tasks.reports().stream().anyMatch(task -> task.code() == Code.DELIVERS_NOTHING))) {
-      aftermath = ofDeadLetters(connector);
-    } else if (deployed && !healthy) {
-      aftermath = "stays deployed with these settings.";
-    } else if (deployed && !allReported && connector.isBridge()) {
-      unverified =
-          tasks.silent().isEmpty()
-              ? "a task did not report within --timeout, or its plugin is older than 1.7.0"
-              : "no report came from a worker that may be unreachable from here, "
-                  + String.join(", ", tasks.silent());
-    }
-    return unchanged && done;
-  }
-
-  /**
-   * Whether the dead letters point to wrong settings. One is enough for a new connector that has no
-   * other outcome; otherwise they must be more than strays. They must also outnumber the filtered
-   * messages. Both are summed, so that it does not matter which task got which message.
-   *
-   * @param countIsExact false if a task is unaccounted for, or a transform may have dropped
-   *     messages that its plugin does not report
-   */
-  boolean hasOnlyDeadLetters(Stage stage, List<TaskProgress> tasks, boolean countIsExact) {
-    long deadLetters = tasks.stream().mapToLong(TaskProgress::undelivered).sum();
-    return deadLetters > tasks.stream().mapToLong(TaskProgress::dropped).sum()
-        && ((change.equals("created") && !passed && stage == Stage.DEAD_LETTERED)
-            || (stage != Stage.DELIVERED && countIsExact && deadLetters > TaskProgress.MAX_STRAYS));
-  }
-
-  private static String ofDeadLetters(ConnectorState connector) {
-    String topics =
-        connector.view().is(Keys.POISON_POLICY, "reject")
-            ? "the broker's dead-letter queue"
-            : String.join(
-                " or ", connector.namedDeadLetterTopics(Set.copyOf(connector.list(Keys.TOPICS))));
-    return "is still %s into dead letters. Look for them in %s, and redrive them after the fix."
-        .formatted(
-            connector.isSource() ? "emptying its queue" : "turning its records",
-            topics.isEmpty() ? "the topic or queue that the worker's log names" : topics);
+    return failedPolls >= FAILED_POLLS || (healthy && waited && !poll.isPending());
   }
 }

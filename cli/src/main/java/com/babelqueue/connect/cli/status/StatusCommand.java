@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.rules.SettingRules;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.FindingJson;
 import com.babelqueue.connect.cli.connector.ProducerTip;
+import com.babelqueue.connect.cli.connector.ValidationFindings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Secrets;
@@ -113,6 +114,9 @@ public final class StatusCommand implements Callable<Integer> {
         terminal.note("Add --bootstrap-server to see flow, lag and dead letters.");
       }
     }
+    if (status.otherRelease) {
+      terminal.note(ValidationFindings.OTHER_RELEASE);
+    }
     status.errors().forEach(terminal::error);
     return status.isHealthy();
   }
@@ -154,6 +158,7 @@ public final class StatusCommand implements Callable<Integer> {
       // Both are printed later.
       if (!flow.detail().isEmpty()
           && !connector.hasFailed()
+          && !flow.equals(Flow.OTHER_RELEASE)
           && !flow.equals(status.withoutKafka())) {
         table.remark(flow.remark());
       }

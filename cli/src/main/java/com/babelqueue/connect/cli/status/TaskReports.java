@@ -28,6 +28,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.config.ConfigValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Requests each task's {@link TaskReport} from the worker that runs it. An instance serves one
@@ -40,19 +42,24 @@ final class TaskReports implements AutoCloseable {
   /**
    * The responses of a connector's tasks.
    *
+   * @param reports those of the tasks that have not failed
    * @param details summed over all tasks, including failed tasks
    * @param silent the workers that gave no report for a running or paused task
    * @param late whether time ran out before all workers were asked
-   * @param progress one for each running task; empty with a plugin before 1.7.0
+   * @param otherRelease whether a worker has a plugin of another release, which gives no reports
    */
   record Responses(
       List<TaskReport> reports,
       TaskDetails details,
       Set<String> silent,
       boolean late,
-      List<TaskProgress> progress) {
+      boolean otherRelease) {
     static final Responses NOTHING =
-        new Responses(List.of(), TaskDetails.NONE, Set.of(), false, List.of());
+        new Responses(List.of(), TaskDetails.NONE, Set.of(), false, false);
+
+    List<TaskProgress> progress() {
+      return reports.stream().map(TaskReport::progress).toList();
+    }
 
     Optional<TaskReport> worst() {
       return reports.stream()
@@ -88,33 +95,30 @@ final class TaskReports implements AutoCloseable {
           ? Responses.NOTHING
           : responses.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      return new Responses(List.of(), TaskDetails.NONE, Set.of(), true, List.of());
+      return new Responses(List.of(), TaskDetails.NONE, Set.of(), true, false);
     }
   }
 
   private Responses ask(ConnectorState connector) throws InterruptedException {
     Map<Integer, TaskReport> reports = new TreeMap<>();
-    Map<Integer, TaskDetails> details = new TreeMap<>();
-    Map<Integer, TaskProgress> progress = new TreeMap<>();
     // Asks the --worker address first, since that worker's advertised address may be unreachable
     // from here.
-    if (!ask(given, connector, reports, details, progress)) {
-      return Responses.NOTHING;
-    }
+    boolean otherRelease = !ask(given, connector, reports);
     Set<String> silent = new TreeSet<>();
     Set<String> askedForFailed = new HashSet<>();
     for (JsonNode task : connector.tasks()) {
       String id = task.path("worker_id").asText();
       int number = task.path("id").asInt();
       boolean alive = ConnectorState.stateOf(task).matches("RUNNING|PAUSED");
-      // A failed task has no report, but its worker still has its lost-message counts.
-      if (alive
-          ? !reports.containsKey(number)
-          : ConnectorState.stateOf(task).equals("FAILED") && askedForFailed.add(id)) {
+      // A failed task's worker still has its lost-message counts.
+      if (!otherRelease
+          && (alive
+              ? !runs(reports.get(number))
+              : ConnectorState.stateOf(task).equals("FAILED") && askedForFailed.add(id))) {
         boolean unresponsive;
         try {
-          unresponsive =
-              ask(peer(id), connector, reports, details, progress) && !reports.containsKey(number);
+          otherRelease = !ask(peer(id), connector, reports);
+          unresponsive = !otherRelease && !runs(reports.get(number));
         } catch (ExecutionException | TimeoutException | CommandFailure e) {
           unresponsive = true;
         }
@@ -123,18 +127,23 @@ final class TaskReports implements AutoCloseable {
         }
       }
     }
-    TaskDetails sum = details.values().stream().reduce(TaskDetails.NONE, TaskDetails::plus);
     return new Responses(
-        List.copyOf(reports.values()), sum, silent, false, List.copyOf(progress.values()));
+        reports.values().stream().filter(TaskReports::runs).toList(),
+        reports.values().stream()
+            .map(TaskReport::details)
+            .reduce(TaskDetails.NONE, TaskDetails::plus),
+        silent,
+        false,
+        otherRelease);
   }
 
-  /** Adds one worker's reports, and returns false if its plugin is too old to give any. */
+  private static boolean runs(@Nullable TaskReport report) {
+    return report != null && !report.failed();
+  }
+
+  /** Adds one worker's reports, and returns false if its plugin is of another release. */
   private static boolean ask(
-      Worker worker,
-      ConnectorState connector,
-      Map<Integer, TaskReport> reports,
-      Map<Integer, TaskDetails> details,
-      Map<Integer, TaskProgress> progress)
+      Worker worker, ConnectorState connector, Map<Integer, TaskReport> reports)
       throws InterruptedException {
     String type = connector.setting(Keys.CLASS);
     Map<String, String> request =
@@ -155,30 +164,14 @@ final class TaskReports implements AutoCloseable {
     if (!connector.setting(PLUGIN_VERSION).isEmpty()) {
       request.put(PLUGIN_VERSION, connector.setting(PLUGIN_VERSION));
     }
-    List<String> lines =
-        CheckKey.REPORTS.answerIn(worker.validate(type, request).values()).orElse(null);
-    if (lines == null) {
-      return false;
+    Worker.Response response = worker.validate(type, request);
+    List<ConfigValue> result = response.values();
+    for (TaskReport report :
+        CheckKey.REPORTS.answerIn(result, TaskReport[].class).orElse(new TaskReport[0])) {
+      // A worker keeps the report of a failed task that may now run on another worker.
+      reports.merge(report.task(), report, (known, next) -> next.failed() ? known : next);
     }
-    Map<Integer, TaskDetails> own = TaskDetails.parse(lines);
-    // A worker may still hold the details of a failed task that now runs on another worker; the
-    // running task's details then replace the failed task's.
-    own.forEach(details::putIfAbsent);
-    int task = 0;
-    for (String line : lines) {
-      TaskReport report = TaskReport.parse(line).orElse(null);
-      if (report != null) {
-        task = report.task();
-        reports.put(task, report);
-        details.put(task, own.getOrDefault(task, TaskDetails.NONE));
-      }
-      // A task's progress follows its report. A worker that is asked twice must not count twice.
-      TaskProgress parsed = TaskProgress.parse(line).orElse(null);
-      if (parsed != null) {
-        progress.put(task, parsed);
-      }
-    }
-    return true;
+    return !response.isOk() || !CheckKey.REPORTS.isIgnoredIn(result);
   }
 
   private Worker peer(String id) throws ExecutionException, InterruptedException, TimeoutException {

@@ -29,15 +29,12 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Has the worker validate the settings of running connectors. The worker connects to each broker as
- * the tasks do, with the same secrets and network, and consumes no message. If the plugin is too
- * old for {@link TaskReports}, the response also reports a stalled source task on that worker. For
- * one thread.
+ * the tasks do, with the same secrets and network, and consumes no message. For one thread.
  */
 final class Validations implements AutoCloseable {
   /** The limit on parallel validations, each of which has a client in the worker's heap. */
@@ -50,13 +47,6 @@ final class Validations implements AutoCloseable {
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
   private static final long MAX_TIMEOUT_MS = 60_000;
-
-  /**
-   * Matches a timeout's message in releases up to 1.2.0, which give no {@link
-   * ConnectionCheck.Code}.
-   */
-  private static final Pattern RELEASED_TIMEOUT =
-      Pattern.compile("(did not (answer|respond)|no (answer|response)) within");
 
   private final Worker worker;
   private final String cluster;
@@ -106,14 +96,6 @@ final class Validations implements AutoCloseable {
 
     static Result unknown(String reason) {
       return new Result(Flow.unknown(reason), "");
-    }
-
-    /**
-     * Whether a task reports waiting for Kafka's acknowledgements. Matches text, since release
-     * 1.1.0 reports no code.
-     */
-    boolean awaitsKafka() {
-      return setting.equals(CheckKey.TASKS.key()) && flow.detail().contains("waiting for Kafka");
     }
 
     /** Whether the fault may affect only some messages, as a missing dead-letter topic does. */
@@ -216,17 +198,16 @@ final class Validations implements AutoCloseable {
     long limit = Math.min(timeout.toMillis(), MAX_TIMEOUT_MS);
     String timedOutFor = broker.timedOutFor;
     Map<String, String> config =
-        connector.configAsking(CheckKey.TOPICS, CheckKey.DEPTH, CheckKey.CONNECTION);
-    config.put(CheckKey.TASKS.key(), connector.name());
+        connector.configAsking(
+            CheckKey.TASKS, CheckKey.TOPICS, CheckKey.DEPTH, CheckKey.CONNECTION);
     config.put(ConnectionKeys.VALIDATE_CONNECTION.key(), Boolean.toString(timedOutFor == null));
     config.put(ConnectionKeys.VALIDATE_TIMEOUT.key(), Long.toString(limit));
     config.put(CheckKey.CLUSTER.key(), cluster);
     List<ConfigValue> result = ask(connector, config);
-    Optional<String> stall = CheckKey.TASKS.firstLineIn(result);
-    if (stall.isPresent()) {
-      return ofTask(connector, stall.get());
-    }
     broker.tried = true;
+    if (CheckKey.TASKS.isIgnoredIn(result)) {
+      return new Result(Flow.OTHER_RELEASE, "");
+    }
     if (timedOutFor != null) {
       return Result.unknown(
           "the connection test timed out for connector "
@@ -235,43 +216,27 @@ final class Validations implements AutoCloseable {
     }
     Optional<ConfigValue> problem = firstProblem(result);
     if (problem.isEmpty()) {
-      long depth = CheckKey.DEPTH.firstLineIn(result).map(Long::valueOf).orElse(-1L);
+      long depth = CheckKey.DEPTH.answerIn(result, Long.class).orElse(-1L);
       return new Result(Flow.IDLE, "", depth, ValidationFindings.otherCluster(result, connector));
     }
     String message = problem.get().errorMessages().get(0);
-    String code = CheckKey.CONNECTION.firstLineIn(result).orElse("");
-    if (code.isEmpty()
-        ? RELEASED_TIMEOUT.matcher(message).find()
-        : code.equals(ConnectionCheck.Code.TIMEOUT.name())) {
+    ConnectionCheck.Answer failure =
+        CheckKey.CONNECTION.answerIn(result, ConnectionCheck.Answer.class).orElse(null);
+    if (failure == null) {
+      return Result.unknown(
+          "the broker connection was not tested, since the worker refuses the connector's settings: "
+              + message);
+    }
+    if (failure.code() == ConnectionCheck.Code.TIMEOUT) {
       broker.timedOutFor = connector.name();
       boolean busy = Duration.ofNanos(System.nanoTime() - lastBusyNanos).toMillis() < limit / 2;
       if (busy || limit < usualTimeoutMs(connector)) {
         return Result.unknown(
             message + ". Run status with the connector's name, or raise --timeout.");
       }
-    } else if (code.isEmpty()) {
-      // Validates again without connecting. The error may come from settings that an earlier
-      // release accepted, and not from the broker.
-      config.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
-      config.remove(CheckKey.TASKS.key());
-      if (firstProblem(ask(connector, config)).isPresent()) {
-        return Result.unknown(
-            "the broker connection was not tested, since the worker refuses the connector's settings: "
-                + message);
-      }
     }
     String setting = problem.get().name();
     return new Result(Flow.stalled(Remedy.after(message, setting)), setting);
-  }
-
-  private static Result ofTask(ConnectorState source, String stall) {
-    String detail = Remedy.after(stall);
-    Result stalled = new Result(Flow.stalled(detail), CheckKey.TASKS.key());
-    return stalled.awaitsKafka() && source.mayAwaitTransaction()
-        ? new Result(
-            Flow.unknown(detail + " It may only be waiting for the end of a transaction."),
-            CheckKey.TASKS.key())
-        : stalled;
   }
 
   /**
@@ -304,9 +269,7 @@ final class Validations implements AutoCloseable {
   }
 
   private static Optional<ConfigValue> firstProblem(List<ConfigValue> result) {
-    return result.stream()
-        .filter(entry -> !entry.errorMessages().isEmpty() && !CheckKey.isOne(entry.name()))
-        .findFirst();
+    return result.stream().filter(entry -> !entry.errorMessages().isEmpty()).findFirst();
   }
 
   @Override

@@ -42,12 +42,14 @@ final class Verdict {
       return Flow.stalled("a task is assigned to no worker." + REASSIGNMENT);
     }
     TaskReport report = tasks.worst().orElse(null);
-    boolean awaitsKafka =
-        report == null ? validation.awaitsKafka() : report.code() == TaskReport.Code.AWAITS_KAFKA;
+    boolean awaitsKafka = report != null && report.code() == TaskReport.Code.AWAITS_KAFKA;
     Flow seen = fromOutside(connector, validation, awaitsKafka, movement, topics);
     Flow reported = report == null ? seen : ofTask(connector, report, seen);
     if (reported.isStalled()) {
       return reported;
+    }
+    if (tasks.otherRelease() || validation.flow().equals(Flow.OTHER_RELEASE)) {
+      return Flow.OTHER_RELEASE;
     }
     if (!tasks.silent().isEmpty()) {
       String silent = "its task does not respond at worker " + String.join(", ", tasks.silent());
@@ -86,7 +88,7 @@ final class Verdict {
           stalled || (connector.sharesQueues() && seen.isFlowing()) ? seen : Flow.stalled(detail);
       case HELD ->
           stalled ? seen : new Flow(seen.isFlowing() ? seen.kind() : Flow.Kind.STALLED, detail);
-      case OTHER, OK -> stalled ? seen : Flow.unknown(detail);
+      case OK -> seen;
     };
   }
 

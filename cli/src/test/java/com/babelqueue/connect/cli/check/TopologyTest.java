@@ -2,8 +2,8 @@ package com.babelqueue.connect.cli.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -160,8 +160,9 @@ class TopologyTest {
     ConnectorState planned = connector("new", "RabbitMqSource", ".uri=amqp://h .queues=q");
     Topology topology = new Topology(List.of(connector(name, type, settings)), List.of(planned));
 
-    SurveyResult queues =
-        SurveyResult.in(List.of(CheckKey.CONSUMERS.answerOn("q", "2")), List.of("q"));
+    QueueFacts queue = new QueueFacts("q", null);
+    queue.consumers = 2;
+    SurveyResult queues = new SurveyResult(List.of(queue), 1, 0, List.of());
 
     assertThat(new QueueRules(planned, queues, topology).otherConsumers())
         .hasSize(warns ? 1 : 0)

@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.connector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ class ClusterMismatchTest {
   })
   void isAWarningUnlessTheTasksAreSureToFail(
       String type, String guarantee, String override, boolean warning, String remedy) {
-    List<ConfigValue> result = List.of(new ConfigValue("cli.check.cluster.mismatch"));
+    List<ConfigValue> result = List.of(CheckKey.CLUSTER.answer(true));
     ConnectorState connector =
         ConnectorState.ofFile(
             Map.of(

@@ -6,7 +6,6 @@ import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
 import com.babelqueue.connect.broker.metrics.TaskState;
 import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
-import com.babelqueue.connect.cli.console.Secrets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -31,7 +30,6 @@ class RolloutTest {
   @ParameterizedTest
   @CsvSource({"created", "updated"})
   void onlyTheSumsOverAllTasksDecide(String change) {
-    Rollout rollout = new Rollout(change, new Secrets());
     for (Outcomes first : allOutcomes()) {
       for (Outcomes second : allOutcomes()) {
         int routed = first.routed + second.routed;
@@ -40,7 +38,7 @@ class RolloutTest {
         List<TaskProgress> tasks = List.of(first.progress(), second.progress());
         Stage stage = Collections.min(tasks.stream().map(TaskProgress::stage).toList());
 
-        assertThat(rollout.hasOnlyDeadLetters(stage, tasks, true))
+        assertThat(RolloutPoll.hasOnlyDeadLetters(change.equals("created"), stage, tasks, true))
             .as("%s and %s", first, second)
             .isEqualTo(deadLetters > strays && deadLetters > first.filtered + second.filtered);
       }

@@ -81,8 +81,6 @@ final class TransformGuards {
     assertThat(letters).hasSize(4).contains("no JSON", uncastable);
     assertThat(String.join("", letters)).contains(large);
     assertThat(kafka.logged("has no JMX metrics")).isEmpty();
-    settings.putAll(Map.of("name", name, "cli.check.jmx", "true"));
-    assertThat(kafka.rest().validate(settings.get("connector.class"), settings)).isEmpty();
     end(name);
   }
 

@@ -177,8 +177,7 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   }
 
   TaskReport report(int task) {
-    Stall stall = stall();
-    return new TaskReport(task, stall.code(), -1, -1, reportText(stall));
+    return report(task, -1, -1, false);
   }
 
   @Override

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.CommittedReads;
+import com.babelqueue.connect.broker.metrics.Loss;
+import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.harness.ConnectErrorMetrics;
 import com.babelqueue.connect.harness.LogCapture;
@@ -108,16 +110,18 @@ class BridgeSinkTaskTest {
       task.put(List.of());
 
       assertThat(log.lines()).singleElement().asString().contains("WARN", "dropped 200;");
-      assertThat(report("filtering")).startsWith("2 OK").contains("dropped 200;");
-      assertThat(reports("filtering"))
-          .last()
-          .asString()
-          .startsWith("progress FILTERED ")
-          .contains("skipped 0; transforms have dropped 200;");
+      TaskReport report = report("filtering");
+      assertThat(report.task()).isEqualTo(2);
+      assertThat(report.isWarning()).isTrue();
+      assertThat(report.text()).contains("dropped 200;");
+      assertThat(report.progress().stage()).isEqualTo(Stage.FILTERED);
+      assertThat(report.progress().undelivered()).isZero();
+      assertThat(report.progress().dropped()).isEqualTo(200);
 
       task.put(Records.of(ORDERS_0, 200, "a"));
       task.put(List.of());
-      assertThat(reports("filtering")).containsExactly("2 OK -1 -1 ", "progress DELIVERED ");
+      assertThat(report("filtering").text()).isEmpty();
+      assertThat(report("filtering").progress().stage()).isEqualTo(Stage.DELIVERED);
       task.stop();
     }
   }
@@ -130,7 +134,7 @@ class BridgeSinkTaskTest {
       task.put(Records.of(ORDERS_0, 0, "a", "b"));
       task.put(List.of());
 
-      assertThat(reports("unrouted")).contains("lost 2 UNROUTED 2");
+      assertThat(report("unrouted").details().losses()).isEqualTo(Map.of(Loss.UNROUTED, 2L));
       task.stop();
       assertThat(log.lines()).last().asString().contains("WARN", "2 since the task started");
     }
@@ -145,23 +149,20 @@ class BridgeSinkTaskTest {
       errors.recordFailed();
       task.put(List.of());
 
-      assertThat(reports("tolerant").contains("lost 2 SKIPPED 1")).isEqualTo(lost);
+      assertThat(report("tolerant").details().losses())
+          .isEqualTo(lost ? Map.of(Loss.SKIPPED, 1L) : Map.of());
       task.stop();
     }
   }
 
-  private static String report(String connector) {
-    return reports(connector).get(0);
-  }
-
-  private static List<String> reports(String connector) {
+  private static TaskReport report(String connector) {
     Config answer =
         TaskReport.asValidation(
                 Map.of(CheckKey.REPORTS.key(), connector),
                 SinkMetrics.class,
                 (number, state) -> state.report(number))
             .orElseThrow();
-    return CheckKey.REPORTS.answerIn(answer.configValues()).orElseThrow();
+    return CheckKey.REPORTS.answerIn(answer.configValues(), TaskReport[].class).orElseThrow()[0];
   }
 
   @Test

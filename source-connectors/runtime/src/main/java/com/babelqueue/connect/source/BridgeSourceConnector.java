@@ -144,34 +144,16 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Asks the broker how many consumers would share each queue's messages with this source, for the
-   * default {@link #describeQueues}. Any thread.
-   *
-   * @return the consumer counts by queue, omitting unknown counts; empty by default
-   */
-  protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
-    return Map.of();
-  }
-
-  /**
    * Adds the broker's facts about each queue to the survey, keyed as in {@link
    * SourceConfig#queues}. Must not modify the broker. Only the CLI's {@code check} and {@code
-   * apply} trigger this method; a failure leaves the survey incomplete. By default it adds depths
-   * and consumer counts. Any thread.
+   * apply} trigger this method; a failure leaves the survey incomplete. It may also report {@link
+   * PluginFindings}. By default it adds the depths. Any thread.
    */
   protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
-    countConsumers(parsed)
-        .forEach((name, count) -> survey.update(name, queue -> queue.consumers = count));
     try (DepthCheck depths = depthCheck(parsed)) {
       depths.run().forEach((name, count) -> survey.update(name, queue -> queue.waiting = count));
     }
   }
-
-  /**
-   * Runs the queue checks that are too costly for validation, and reports {@link PluginFindings}.
-   * Called just before {@link #describeQueues}; does nothing by default.
-   */
-  protected void surveyQueues(SourceConfig parsed) throws BrokerException {}
 
   /**
    * Checks for a running task whether these queues can be read now. By default it calls {@link
@@ -263,21 +245,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   @Override
   public final Config validate(Map<String, String> props) {
     return TaskReport.asValidation(props, SourceMetrics.class, TaskStalls::report)
-        .or(() -> TaskStalls.asValidation(props))
-        .orElseGet(() -> withJmxWarning(validateSettings(props), props));
-  }
-
-  /**
-   * Adds the warning about a worker without JMX, if the CLI's {@code check} asks for it. Only the
-   * worker knows its metric reporters.
-   */
-  private static Config withJmxWarning(Config checked, Map<String, String> props) {
-    if (CheckKey.JMX.isAskedIn(props) && !ErrorCounter.workerHasJmx()) {
-      SourceSettingRules.withoutJmx(new ConnectorSettings(props))
-          .ifPresent(
-              warning -> checked.configValues().add(CheckKey.JMX.answer(List.of(warning.line()))));
-    }
-    return checked;
+        .orElseGet(() -> validateSettings(props));
   }
 
   private Config validateSettings(Map<String, String> props) {
@@ -305,7 +273,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
           () -> {
             long total = QueueDepths.total(this::depthCheck, parsed);
             if (total >= 0) {
-              values.add(CheckKey.DEPTH.answer(List.of(Long.toString(total))));
+              values.add(CheckKey.DEPTH.answer(total));
             }
           },
           addressSetting(),
@@ -363,6 +331,14 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     @Override
     public List<String> passThroughPrefixes() {
       return BridgeSourceConnector.this.passThroughPrefixes();
+    }
+
+    @Override
+    public List<Finding> ofWorker(Map<String, String> props) {
+      // Without a cluster id, this plugin runs in the command line and not on a worker.
+      return CheckKey.CLUSTER.isAskedIn(props) && !ErrorCounter.workerHasJmx()
+          ? SourceSettingRules.withoutJmx(asPosted(props)).stream().toList()
+          : List.of();
     }
 
     @Override
@@ -438,10 +414,11 @@ public abstract class BridgeSourceConnector extends SourceConnector {
             queues.isEmpty() ? parsed : configure(patterns.with(parsed.originalsStrings(), queues));
       }
       if (!queues.isEmpty()) {
-        SourceConfig described = real;
-        survey.attempt("the queues' settings", () -> surveyQueues(described));
-        PluginFindings.of(parsed).addAll(PluginFindings.of(real));
-        describeQueues(real, survey);
+        try {
+          describeQueues(real, survey);
+        } finally {
+          PluginFindings.of(parsed).addAll(PluginFindings.of(real));
+        }
       }
       if (patterns.any()) {
         Objects.requireNonNull(listing()).explain(parsed, patterns.patterns(), survey);

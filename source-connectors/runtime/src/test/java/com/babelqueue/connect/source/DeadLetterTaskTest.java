@@ -3,6 +3,8 @@ package com.babelqueue.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.harness.ConnectErrorMetrics;
 import com.babelqueue.connect.harness.LogWarnings;
@@ -212,13 +214,14 @@ class DeadLetterTaskTest {
     assertThat(task.connector.validate(settings).configValues())
         .allMatch(value -> value.errorMessages().isEmpty());
 
-    settings.put("cli.check.jmx", "true");
+    settings.put(CheckKey.WARNINGS.key(), "true");
+    assertThat(PluginFindings.in(task.connector.validate(settings).configValues()))
+        .as("without a worker")
+        .noneMatch(finding -> finding.line().contains("JmxReporter"));
 
-    assertThat(task.connector.validate(settings).configValues())
-        .flatMap(value -> value.errorMessages())
-        .singleElement()
-        .asString()
-        .contains("JmxReporter");
+    settings.put(CheckKey.CLUSTER.key(), "cluster");
+    assertThat(PluginFindings.in(task.connector.validate(settings).configValues()))
+        .anyMatch(finding -> finding.line().contains("JmxReporter"));
   }
 
   @Test

@@ -3,7 +3,7 @@ package com.babelqueue.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.CheckKey;
-import com.babelqueue.connect.broker.metrics.TaskProgress;
+import com.babelqueue.connect.broker.metrics.SkippedMatches;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogCapture;
@@ -103,14 +103,25 @@ class TaskReportsTest {
     task.start(TestSourceConfig.settings(pairs));
   }
 
-  /** The lines of losses and skipped matches. */
+  /** One line for each kind of loss and each skipped match. */
   private List<String> details() {
     Map<String, String> question = Map.of(CheckKey.REPORTS.key(), "bridge");
-    return CheckKey.REPORTS
-        .answerIn(task.connector.validate(question).configValues())
-        .orElseThrow()
-        .stream()
-        .filter(line -> TaskReport.parse(line).isEmpty() && TaskProgress.parse(line).isEmpty())
-        .toList();
+    List<String> lines = new ArrayList<>();
+    for (TaskReport report :
+        CheckKey.REPORTS
+            .answerIn(task.connector.validate(question).configValues(), TaskReport[].class)
+            .orElseThrow()) {
+      report
+          .details()
+          .losses()
+          .forEach(
+              (loss, count) -> lines.add("lost %d %s %d".formatted(report.task(), loss, count)));
+      for (SkippedMatches matches : report.details().skipped()) {
+        String start =
+            "skipped %d %s %d ".formatted(report.task(), matches.reason(), matches.count());
+        matches.names().forEach(name -> lines.add(start + name));
+      }
+    }
+    return lines;
   }
 }

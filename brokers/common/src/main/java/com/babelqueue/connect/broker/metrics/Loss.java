@@ -1,9 +1,6 @@
 package com.babelqueue.connect.broker.metrics;
 
-/**
- * The kinds of permanent message loss that a task can detect. Filtering is not a loss. The names
- * are sent to the command line, so they never change.
- */
+/** The kinds of permanent message loss that a task can detect. Filtering is not a loss. */
 public enum Loss {
   /** The metric {@code DeletedUnread}. */
   DELETED_UNREAD(
@@ -14,9 +11,7 @@ public enum Loss {
       "dropped because the exchange had no subscriber",
       "unless that is intended, bind a queue and remove rabbitmq.unroutable=drop"),
   /** Connect's {@code total-record-errors} of a sink without a dead-letter queue. */
-  SKIPPED("skipped after an error, without a dead letter", "set errors.deadletterqueue.topic.name"),
-  /** A kind of loss that a later release has added. */
-  OTHER("lost", "see the worker's log");
+  SKIPPED("skipped after an error, without a dead letter", "set errors.deadletterqueue.topic.name");
 
   private final String event;
   private final String remedy;

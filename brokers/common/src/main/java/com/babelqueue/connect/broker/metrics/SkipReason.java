@@ -4,8 +4,8 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /**
- * Why a source does not read a queue that its wildcard matches. The names are sent to the command
- * line, so they never change.
+ * Why a source does not read a queue that its wildcard matches. The names appear in the command
+ * line's JSON.
  */
 public enum SkipReason {
   DEAD_LETTERS(
@@ -28,10 +28,7 @@ public enum SkipReason {
   NOT_RECEIVABLE("disabled for receiving, or forwards its messages"),
   UNSUPPORTED_NAME("its name has a * or surrounding spaces; rename it"),
   OTHER_TYPE(
-      "not of the type that this source reads (a source reads either streams or other queues); check redis.queue.type or rabbitmq.stream.offset"),
-
-  /** A reason that a later release has added. */
-  OTHER("see the worker's log");
+      "not of the type that this source reads (a source reads either streams or other queues); check redis.queue.type or rabbitmq.stream.offset");
 
   private final String explanation;
 

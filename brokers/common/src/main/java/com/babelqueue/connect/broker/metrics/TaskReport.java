@@ -6,9 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
 
 /**
@@ -18,17 +15,20 @@ import org.apache.kafka.common.config.Config;
  * @param depth the messages that wait in a source task's queues; -1 if unknown
  * @param age the age of a source's latest message when it was received, in seconds; -1 if unknown
  * @param text the explanation for users, which is printed after the task's name
+ * @param limited whether Connect's producer limits the rate of a source
+ * @param failed whether the task has failed here. Only its details count then, since it may now run
+ *     on another worker
  */
-public record TaskReport(int task, Code code, long depth, long age, String text) {
-
-  /**
-   * The text for a source that Connect's producer slows down. It is sent with {@link Code#OK},
-   * since older command lines show a new code as "unknown".
-   */
-  public static final String LIMITED = "is limited by Connect's producer";
-
-  private static final Pattern LINE =
-      Pattern.compile("(?s)(\\d{1,9}) (\\w+) (-?\\d{1,18}) (-?\\d{1,18}) (.*)");
+public record TaskReport(
+    int task,
+    Code code,
+    String text,
+    long depth,
+    long age,
+    boolean limited,
+    boolean failed,
+    TaskProgress progress,
+    TaskDetails details) {
 
   /** The kinds of stall, most urgent first. */
   public enum Code {
@@ -40,14 +40,12 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
     DELIVERS_NOTHING,
     HELD,
     NOT_RECEIVING,
-    /** A code that a later release has added. */
-    OTHER,
     OK
   }
 
   /**
-   * Returns the reports and {@link TaskDetails} of this worker's tasks as a validation result;
-   * empty unless the settings ask for them.
+   * Returns the reports of this worker's tasks as a validation result; empty unless the settings
+   * ask for them.
    */
   public static <T extends TaskState> Optional<Config> asValidation(
       Map<String, String> settings, Class<T> type, BiFunction<Integer, T, TaskReport> reporter) {
@@ -55,47 +53,14 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
     if (connector == null) {
       return Optional.empty();
     }
-    List<String> reports = new ArrayList<>();
+    List<TaskReport> reports = new ArrayList<>();
     MetricsRegistration.shown(connector, type)
-        .forEach(
-            (task, state) -> {
-              // Skip a failed task's report: its metrics stay here even if it now runs on another
-              // worker.
-              if (!state.hasFailed()) {
-                reports.add(reporter.apply(task, state).line());
-                reports.add(state.progress().line());
-              }
-              reports.addAll(state.details().lines(task));
-            });
+        .forEach((task, state) -> reports.add(reporter.apply(task, state)));
     return Optional.of(new Config(List.of(CheckKey.REPORTS.answer(reports))));
   }
 
-  /** Whether this report is a warning and not a stall. Older command lines ignore such warnings. */
+  /** Whether this report is a warning and not a stall. */
   public boolean isWarning() {
-    return code == Code.OK && !text.isEmpty() && !text.equals(LIMITED);
-  }
-
-  private String line() {
-    return task + " " + code + " " + depth + " " + age + " " + text;
-  }
-
-  /** Parses a line; empty if it is not a report. */
-  public static Optional<TaskReport> parse(String line) {
-    Matcher parts = LINE.matcher(line);
-    if (!parts.matches()) {
-      return Optional.empty();
-    }
-    Code code =
-        Stream.of(Code.values())
-            .filter(known -> known.name().equals(parts.group(2)))
-            .findFirst()
-            .orElse(Code.OTHER);
-    return Optional.of(
-        new TaskReport(
-            Integer.parseInt(parts.group(1)),
-            code,
-            Long.parseLong(parts.group(3)),
-            Long.parseLong(parts.group(4)),
-            parts.group(5)));
+    return code == Code.OK && !text.isEmpty();
   }
 }

@@ -210,11 +210,20 @@ public class TaskState implements TaskStateMXBean {
     filter.update(dropped, passedAny, now(), oldestAt);
   }
 
-  /**
-   * The text of the task's report to {@code status}: the stall's text, or else a warning, if any.
-   */
-  public final String reportText(Stall stall) {
-    return stall.code() == Code.OK ? filter.warning : stall.text();
+  /** Returns the task's report to {@code status}, with what only a source knows. Thread-safe. */
+  public final TaskReport report(int task, long depth, long age, boolean limited) {
+    Stall stall = stall();
+    String text = stall.code() == Code.OK ? filter.warning : stall.text();
+    return new TaskReport(
+        task,
+        stall.code(),
+        text,
+        depth,
+        age,
+        limited && text.isEmpty(),
+        hasFailed(),
+        progress(),
+        details());
   }
 
   /**
@@ -245,9 +254,11 @@ public class TaskState implements TaskStateMXBean {
     Stage stage = dropped >= undelivered ? Stage.FILTERED : Stage.DEAD_LETTERED;
     return new TaskProgress(
         routed.sum() > 0 ? Stage.ROUTED : stage,
-        TaskProgress.UNDELIVERED
+        undelivered,
+        dropped,
+        "has delivered no message, and has dead-lettered or skipped "
             + undelivered
-            + (dropped < 0 ? "" : TaskProgress.DROPPED + dropped)
+            + (dropped < 0 ? "" : "; transforms have dropped " + dropped)
             + "; "
             + causeOfUndelivered());
   }

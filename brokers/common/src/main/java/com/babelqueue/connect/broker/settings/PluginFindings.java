@@ -7,8 +7,6 @@ import com.babelqueue.connect.logging.PrintableText;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigValue;
 
@@ -47,37 +45,21 @@ public final class PluginFindings {
     return parsed instanceof BridgeConfig bridge ? bridge.warnings : Set.of();
   }
 
-  /** Encodes findings for a validation result, one per line with tab-separated, escaped fields. */
+  /** Returns the answer to {@link CheckKey#WARNINGS}, with the findings' texts escaped. */
   public static ConfigValue answer(Collection<Finding> findings) {
     return CheckKey.WARNINGS.answer(
         findings.stream()
             .map(
                 finding ->
-                    Stream.of(
-                        finding.severity().name(),
-                        finding.setting(),
-                        finding.cause(),
-                        finding.remedy()))
-            .map(fields -> fields.map(PrintableText::of).collect(Collectors.joining("\t")))
+                    new Finding(
+                        PrintableText.of(finding.setting()),
+                        PrintableText.of(finding.cause()),
+                        PrintableText.of(finding.remedy()),
+                        finding.severity()))
             .toList());
   }
 
-  /**
-   * Decodes the findings in a validation result. An unknown severity from a later release counts as
-   * a warning.
-   */
   public static List<Finding> in(List<ConfigValue> result) {
-    return CheckKey.WARNINGS.answerIn(result).orElse(List.of()).stream()
-        .map(line -> line.split("\t", -1))
-        .filter(fields -> fields.length >= 4)
-        .map(fields -> new Finding(fields[1], fields[2], fields[3], severity(fields[0])))
-        .toList();
-  }
-
-  private static Finding.Severity severity(String name) {
-    return Stream.of(Finding.Severity.values())
-        .filter(severity -> severity.name().equals(name))
-        .findFirst()
-        .orElse(Finding.Severity.WARNING);
+    return CheckKey.WARNINGS.answerIn(result, Finding[].class).map(List::of).orElse(List.of());
   }
 }

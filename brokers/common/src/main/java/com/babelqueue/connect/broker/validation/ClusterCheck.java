@@ -7,7 +7,6 @@ import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.rules.Keys;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,7 +25,7 @@ public final class ClusterCheck {
   private ClusterCheck() {}
 
   /**
-   * Adds a {@code CLUSTER_MISMATCH} entry if the command line asks for it and the two cluster ids
+   * Answers {@link CheckKey#CLUSTER} if the command line asks for it and the two cluster ids
    * differ. Adds nothing if an id cannot be read in time.
    */
   static void addTo(Config result, AbstractConfig parsed) {
@@ -46,7 +45,7 @@ public final class ClusterCheck {
         KafkaSettings.BOOTSTRAP_SERVERS,
         limit);
     if (differ.get()) {
-      result.configValues().add(CheckKey.CLUSTER_MISMATCH.answer(List.of()));
+      result.configValues().add(CheckKey.CLUSTER.answer(true));
     }
   }
 

@@ -26,7 +26,7 @@ import org.apache.kafka.common.config.Config;
  */
 public final class ConnectionCheck {
 
-  /** How an attempt failed. The command line reads these names; do not rename them. */
+  /** How an attempt failed. */
   public enum Code {
     /** The time ran out; the server may only be slow. */
     TIMEOUT,
@@ -280,6 +280,12 @@ public final class ConnectionCheck {
   public record OtherServer(String setting, Attempt attempt) {}
 
   /**
+   * A {@link Failure} as the command line gets it. The message travels as the setting's error,
+   * which a worker may hide if the value comes from a config provider.
+   */
+  public record Answer(String setting, Code code, boolean refused) {}
+
+  /**
    * Why the attempt failed.
    *
    * @param setting the key at fault
@@ -291,10 +297,10 @@ public final class ConnectionCheck {
       this(setting, message, Code.FAILED, false);
     }
 
-    /** Adds this failure's code to the result, if the request has {@link CheckKey#CONNECTION}. */
+    /** Adds this failure to the result, if the request has {@link CheckKey#CONNECTION}. */
     void addCode(Map<String, String> settings, Config result) {
       if (CheckKey.CONNECTION.isAskedIn(settings)) {
-        result.configValues().add(CheckKey.CONNECTION.answer(List.of(code.name())));
+        result.configValues().add(CheckKey.CONNECTION.answer(new Answer(setting, code, refused)));
       }
     }
   }

@@ -70,8 +70,12 @@ public final class SettingsValidation {
     }
     MisreadValues.explain(MisreadValues.in(posted, def, prefixes(rules)), checked.configValues());
     RestErrors.complete(checked, props, def);
-    checked.configValues().addAll(UnknownSettings.requested(props, def, prefixes(rules)));
+    if (CheckKey.TASKS.isAskedIn(props)) {
+      checked.configValues().add(CheckKey.TASKS.answer(true));
+    }
     if (CheckKey.WARNINGS.isAskedIn(props)) {
+      findings.addAll(0, UnknownSettings.warnings(props, def, prefixes(rules)));
+      findings.addAll(rules.ofWorker(props));
       findings.addAll(ignored(def, props));
       findings.removeIf(finding -> finding.severity() == Finding.Severity.REFUSAL);
       checked.configValues().add(PluginFindings.answer(findings));
@@ -167,7 +171,7 @@ public final class SettingsValidation {
       ClusterCheck.addTo(result, parsed);
       if (PluginFindings.areWanted(parsed)) {
         Duration left = MAX_DURATION.minusNanos(System.nanoTime() - began);
-        result.configValues().addAll(survey(rules, parsed, left).answers(settings));
+        result.configValues().add(CheckKey.QUEUES.answer(survey(rules, parsed, left)));
       }
     }
   }
@@ -284,6 +288,11 @@ public final class SettingsValidation {
      */
     default ConnectorSettings asPosted(Map<String, String> validated) {
       return new ConnectorSettings(validated);
+    }
+
+    /** Returns the warnings for {@code check} that depend on how the worker is set up. */
+    default List<Finding> ofWorker(Map<String, String> props) {
+      return List.of();
     }
 
     /** Returns the validation errors that can be found without parsing the settings. */

@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.validation;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.NearestName;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * Finds unknown keys. Connect ignores them, so the default would silently apply.
@@ -142,18 +142,15 @@ public final class UnknownSettings {
   }
 
   /**
-   * Returns the response to {@link CheckKey#UNKNOWN}. Settings of transforms that are missing from
-   * {@code transforms} are left out, since the command line finds them itself.
+   * Returns a warning for each unknown setting that is no error. Settings of transforms that are
+   * missing from {@code transforms} are left out, since the command line finds them itself.
    */
-  static List<ConfigValue> requested(
+  static List<Finding> warnings(
       Map<String, String> props, ConfigDef def, Collection<String> allowed) {
-    if (!CheckKey.UNKNOWN.isAskedIn(props)) {
-      return List.of();
-    }
     return in(props, def, allowed).stream()
         .filter(unknown -> !unknown.isMistake() && !CheckKey.isOne(unknown.key()))
         .filter(unknown -> unlisted(unknown.key(), props).isEmpty())
-        .map(unknown -> CheckKey.UNKNOWN.answerOn(unknown.key(), unknown.message()))
+        .map(unknown -> Finding.warning(unknown.key(), unknown.message(), ""))
         .toList();
   }
 

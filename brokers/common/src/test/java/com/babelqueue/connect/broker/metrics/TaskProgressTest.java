@@ -2,39 +2,38 @@ package com.babelqueue.connect.broker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.config.ConfigValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The progress that a task reports, and how other releases of the command line read it. */
+/** The progress that a task reports. */
 class TaskProgressTest {
-  /** The stages that 1.7.0's command line knows. It takes a task without one as delivering. */
-  private static final String RELEASED =
-      "(?s)progress (DELIVERED|REFUSED|DEAD_LETTERED|FILTERED|PENDING|NO_MESSAGE) .*";
-
   @ParameterizedTest
   @CsvSource({
-    // delivered, dead letters, those of a transform, filtered, in flight, stage, count, 1.7.0 reads
+    // delivered, dead letters, those of a transform, filtered, in flight, stage, count
     "0, 0, 0,   0, 0, NO_MESSAGE,    0, true",
     "0, 0, 0,   0, 1, PENDING,       0, true",
     "1, 9, 0,   0, 0, DELIVERED,     0, true",
-    "0, 1, 0,   0, 0, DEAD_LETTERED, 1, true",
+    "0, 1, 0,   0, 0, DEAD_LETTERED, 1",
     "0, 1, 0,   0, 7, PENDING,       0, true",
-    "0, 3, 0,   0, 7, DEAD_LETTERED, 3, true",
+    "0, 3, 0,   0, 7, DEAD_LETTERED, 3",
     "0, 2, 2,   0, 0, ROUTED,        2, false",
     "0, 2, 1,   0, 0, ROUTED,        2, false",
-    "0, 2, 0,   0, 0, DEAD_LETTERED, 2, true",
+    "0, 2, 0,   0, 0, DEAD_LETTERED, 2",
     "0, 3, 3,   0, 0, ROUTED,        3, false",
     "0, 0, 0, 400, 1, FILTERED,      0, true",
     "0, 1, 0, 400, 0, FILTERED,      1, true",
     "0, 1, 1, 400, 0, ROUTED,        1, false",
     "0, 3, 3, 400, 0, ROUTED,        3, false",
-    "0, 8, 0,   1, 0, DEAD_LETTERED, 8, true"
+    "0, 8, 0,   1, 0, DEAD_LETTERED, 8"
   })
   void reportsTheFirstOutcomes(
       long delivered,
@@ -43,8 +42,7 @@ class TaskProgressTest {
       long filtered,
       long inFlight,
       TaskProgress.Stage stage,
-      long count,
-      boolean isReadByRelease) {
+      long count) {
     TaskState task = new TaskState(() -> 0);
     task.connected(true);
     task.routed.add(routed);
@@ -54,14 +52,13 @@ class TaskProgressTest {
     task.filtered(filtered, delivered > 0);
     task.inFlightMessages.set(inFlight);
 
-    String line = task.progress().line();
+    List<ConfigValue> answer = List.of(CheckKey.REPORTS.answer(task.report(0, -1, -1, false)));
 
-    TaskProgress read = TaskProgress.parse(line).orElseThrow();
+    TaskProgress read =
+        CheckKey.REPORTS.answerIn(answer, TaskReport.class).orElseThrow().progress();
     assertThat(read.stage()).isEqualTo(stage);
     assertThat(read.undelivered()).isEqualTo(count);
     assertThat(read.dropped()).isEqualTo(filtered);
-    assertThat(line.matches(RELEASED)).isEqualTo(isReadByRelease);
-    assertThat(TaskReport.parse(line)).isEmpty();
   }
 
   /**
@@ -122,26 +119,6 @@ class TaskProgressTest {
     task.filtered(-1, true);
 
     assertThat(task.progress().undelivered()).isEqualTo(3);
-    assertThat(task.progress().dropped()).isZero();
-    assertThat(task.progress().mayHideDrops()).isTrue();
-  }
-
-  @Test
-  void readsTheCountFromALineOfTheReleasedPlugins() {
-    String line =
-        "progress DEAD_LETTERED has delivered no message, and has dead-lettered or skipped 6; check"
-            + " the converters and transforms, and see dlq list or the log";
-
-    TaskProgress released = TaskProgress.parse(line).orElseThrow();
-
-    assertThat(released.undelivered()).isEqualTo(6);
-    assertThat(released.dropped()).isZero();
-    assertThat(released.mayHideDrops()).isTrue();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"FILTERED, true", "PENDING, false", "NO_MESSAGE, false"})
-  void onlyATaskWithAnOutcomeMayHideDrops(TaskProgress.Stage stage, boolean expected) {
-    assertThat(new TaskProgress(stage, "").mayHideDrops()).isEqualTo(expected);
+    assertThat(task.progress().dropped()).isNegative();
   }
 }

@@ -2,7 +2,6 @@ package com.babelqueue.connect.broker.survey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueFacts.Subscription;
@@ -63,27 +62,5 @@ class QueueSurveyTest {
     survey.suggest("a listing", () -> List.of("orders", "queue:default", "shard-1", "hours"));
 
     assertThat(survey.result().queues().get(0).similar).isEqualTo(similar);
-  }
-
-  @Test
-  void readsTheResultOfALaterPlugin() {
-    String json =
-        """
-        {"queues":[{"name":"q","state":"frozen","waiting":1,"age":2}],"queue_count":1,"unseen":[],"more":1}""";
-
-    assertThat(
-            SurveyResult.in(List.of(CheckKey.QUEUES.answer(List.of(json))), List.of())
-                .json()
-                .path("queues"))
-        .hasToString("[{\"name\":\"q\",\"waiting\":1}]");
-  }
-
-  @Test
-  void keepsTheSessionsThatAnOlderPluginHasSeen() {
-    SurveyResult result =
-        SurveyResult.in(List.of(CheckKey.SESSIONS.answer(List.of("true"))), List.of("q"));
-
-    assertThat(result.json().path("queues")).hasToString("[{\"name\":\"q\",\"sessions\":true}]");
-    assertThat(result.unseen()).singleElement().asString().contains("1.6.0");
   }
 }

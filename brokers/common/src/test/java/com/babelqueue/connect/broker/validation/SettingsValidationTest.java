@@ -131,22 +131,6 @@ class SettingsValidationTest {
     assertThat(asked).isFalse();
   }
 
-  @Test
-  void anOlderCommandLineGetsTheConsumersInItsOwnForm() {
-    List<ConfigValue> result =
-        validate(
-            survey -> {
-              survey.update("used", queue -> queue.consumers = 2);
-              survey.update("free", queue -> queue.consumers = 0);
-            },
-            CheckKey.WARNINGS);
-
-    assertThat(result)
-        .filteredOn(value -> value.name().matches("cli\\.check\\.(consumers|queues).*"))
-        .extracting(value -> value.name() + "=" + value.value())
-        .containsExactly("cli.check.consumers.used=2");
-  }
-
   private interface Broker {
     void describe(QueueSurvey survey) throws InterruptedException;
   }

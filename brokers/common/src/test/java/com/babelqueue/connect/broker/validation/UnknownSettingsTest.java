@@ -80,11 +80,11 @@ class UnknownSettingsTest {
   }
 
   @Test
-  void onlyCheckGetsTheWarningsAndNoneIsAnError() {
+  void warnsOnlyOfUnknownSettingsThatAreNoError() {
     ConfigDef def = new ConfigDef();
     Map<String, String> asked =
         Map.of(
-            CheckKey.UNKNOWN.key(),
+            CheckKey.WARNINGS.key(),
             "true",
             "filter.condition",
             "x",
@@ -93,16 +93,14 @@ class UnknownSettingsTest {
             "transforms.x.type",
             "a.B");
 
-    assertThat(UnknownSettings.requested(asked, def, List.of()))
+    assertThat(UnknownSettings.warnings(asked, def, List.of()))
         .singleElement()
         .satisfies(
             warning -> {
-              assertThat(warning.name()).isEqualTo("cli.check.unknown.filter.condition");
-              assertThat(warning.value()).asString().startsWith("Unknown setting filter.condition");
-              assertThat(warning.errorMessages()).isEmpty();
+              assertThat(warning.setting()).isEqualTo("filter.condition");
+              assertThat(warning.cause()).startsWith("Unknown setting filter.condition");
+              assertThat(warning.isProblem()).isFalse();
             });
-    assertThat(UnknownSettings.requested(Map.of("filter.condition", "x"), def, List.of()))
-        .isEmpty();
   }
 
   @Test

@@ -1,18 +1,13 @@
 package com.babelqueue.connect.source.engine;
 
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.metrics.Intake;
-import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.SkippedMatches;
 import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import com.babelqueue.connect.logging.PrintableText;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.apache.kafka.common.config.Config;
 
 /**
  * Finds out why a source's tasks on this worker stall, for the command line's {@code status}.
@@ -36,44 +31,9 @@ public final class TaskStalls {
 
   private TaskStalls() {}
 
-  /**
-   * Returns the first stalled task as a validation result; empty unless the settings have {@link
-   * CheckKey#TASKS} and a task stalls.
-   */
-  public static Optional<Config> asValidation(Map<String, String> settings) {
-    String connector = settings.get(CheckKey.TASKS.key());
-    // If the command line also requests DEPTH, it reads the stalls and their codes from the task
-    // reports instead.
-    if (connector == null || CheckKey.DEPTH.isAskedIn(settings)) {
-      return Optional.empty();
-    }
-    for (var task : MetricsRegistration.shown(connector, SourceMetrics.class).entrySet()) {
-      Optional<String> stall = of(task.getValue());
-      if (stall.isPresent()) {
-        String line = "task " + task.getKey() + " " + stall.get();
-        return Optional.of(new Config(List.of(CheckKey.TASKS.answer(List.of(line)))));
-      }
-    }
-    return Optional.empty();
-  }
-
-  /**
-   * Returns the stall as text to follow the task's name, for release 1.1.0 of the command line;
-   * empty unless the task is stalled.
-   */
-  static Optional<String> of(SourceMetrics task) {
-    TaskReport report = report(0, task);
-    return report.code().compareTo(Code.UNREADABLE_QUEUE) <= 0 && !task.hasFailed()
-        ? Optional.of(report.text())
-        : Optional.empty();
-  }
-
   public static TaskReport report(int number, SourceMetrics task) {
-    Stall found = task.stall();
-    String own = task.reportText(found);
-    String text = own.isEmpty() && task.limitedByProducer ? TaskReport.LIMITED : own;
-    return new TaskReport(
-        number, found.code(), task.depth(), (long) task.getLatestMessageAgeSeconds(), text);
+    return task.report(
+        number, task.depth(), (long) task.getLatestMessageAgeSeconds(), task.limitedByProducer);
   }
 
   /** Finds the stalls that only a source can have. */

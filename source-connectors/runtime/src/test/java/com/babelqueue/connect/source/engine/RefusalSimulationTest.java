@@ -293,7 +293,7 @@ class RefusalSimulationTest {
     task.run(ofMinutes(2));
 
     assertThat(task.letters).isEqualTo(task.sent);
-    assertThat(TaskStalls.of(task.metrics)).isEmpty();
+    assertThat(task.metrics.stall().text()).isEmpty();
   }
 
   @Test

@@ -500,7 +500,7 @@ class SettlementGuardsTest {
     TaskProgress progress = walk.metrics.progress();
     assertThat(progress.stage()).isEqualTo(TaskProgress.Stage.DEAD_LETTERED);
     assertThat(progress.undelivered()).isOne();
-    assertThat(progress.mayHideDrops()).isTrue();
+    assertThat(progress.dropped()).isNegative();
   }
 
   @Test

@@ -204,9 +204,9 @@ class SourceEngineSignalsTest {
 
       TaskReport report = TaskStalls.report(0, walk.metrics);
       assertThat(report.code()).isEqualTo(TaskReport.Code.OK);
-      assertThat(report.text()).as(why).isEqualTo(limited ? TaskReport.LIMITED : "");
+      assertThat(report.limited()).as(why).isEqualTo(limited);
       walk.pass(Duration.ofSeconds(11), Duration.ofSeconds(1));
-      assertThat(TaskStalls.report(0, walk.metrics).text()).isEmpty();
+      assertThat(TaskStalls.report(0, walk.metrics).limited()).isFalse();
     }
   }
 

@@ -93,16 +93,16 @@ class SourceEngineStateTest {
     walk.broker.sendMany(1);
     List<SourceRecord> records = walk.poll();
     walk.pass(Duration.ofSeconds(10), SECOND);
-    assertThat(TaskStalls.of(walk.metrics)).isEmpty();
+    assertThat(walk.metrics.stall().text()).isEmpty();
     walk.pass(Duration.ofSeconds(15), SECOND);
-    assertThat(TaskStalls.of(walk.metrics).orElseThrow()).contains(records.get(0).topic() + ";");
+    assertThat(walk.metrics.stall().text()).contains(records.get(0).topic() + ";");
     walk.pass(Duration.ofMinutes(2), SECOND);
     assertThat(walk.metrics.getSilentTopic()).isEqualTo(records.get(0).topic());
 
     walk.acknowledge(records);
     walk.settleDue();
     assertThat(walk.metrics.getSilentTopic()).isEmpty();
-    assertThat(TaskStalls.of(walk.metrics)).isEmpty();
+    assertThat(walk.metrics.stall().text()).isEmpty();
   }
 
   @Test
@@ -111,20 +111,20 @@ class SourceEngineStateTest {
     walk.broker.sendMany(1);
     walk.drop(walk.poll());
     walk.settleDue();
-    assertThat(TaskStalls.of(walk.metrics)).as("one drop").isEmpty();
+    assertThat(walk.metrics.stall().text()).as("one drop").isEmpty();
 
     for (int second = 0; second < 60; second++) {
       walk.ticker.advance(SECOND);
       walk.drop(walk.poll());
       walk.settleDue();
     }
-    assertThat(TaskStalls.of(walk.metrics).orElseThrow()).contains("schema registry");
+    assertThat(walk.metrics.stall().text()).contains("schema registry");
     assertThat(walk.metrics.getStall()).isEqualTo("dropping");
 
     walk.broker.sendMany(1);
     walk.acknowledge(walk.poll());
     walk.settleDue();
-    assertThat(TaskStalls.of(walk.metrics)).isEmpty();
+    assertThat(walk.metrics.stall().text()).isEmpty();
   }
 
   @Test
@@ -136,9 +136,9 @@ class SourceEngineStateTest {
     task.droppedForNow(SECOND);
 
     nanos.addAndGet(Duration.ofMinutes(4).toNanos());
-    assertThat(TaskStalls.of(task)).isPresent();
+    assertThat(task.stall().text()).isNotEmpty();
     nanos.addAndGet(Duration.ofMinutes(2).toNanos());
-    assertThat(TaskStalls.of(task)).isEmpty();
+    assertThat(task.stall().text()).isEmpty();
   }
 
   @Test
@@ -147,18 +147,18 @@ class SourceEngineStateTest {
     SourceMetrics task = new SourceMetrics(nanos::get);
     BrokerException denied = BrokerException.outage("may not receive", null);
     task.lost(denied, true);
-    assertThat(TaskStalls.of(task)).as("one lost connection").isEmpty();
+    assertThat(task.stall().text()).as("one lost connection").isEmpty();
 
     nanos.addAndGet(SECOND.toNanos() * 7);
     task.opened();
-    assertThat(TaskStalls.of(task).orElseThrow()).endsWith("for 7 s: may not receive");
+    assertThat(task.stall().text()).endsWith("for 7 s: may not receive");
     nanos.addAndGet(SECOND.toNanos());
-    assertThat(TaskStalls.of(task)).as("a connection that lasts").isEmpty();
+    assertThat(task.stall().text()).as("a connection that lasts").isEmpty();
 
     task.lost(denied, true);
-    assertThat(TaskStalls.of(task)).as("lost before it had worked").isPresent();
+    assertThat(task.stall().text()).as("lost before it had worked").isNotEmpty();
     task.failed(denied);
-    assertThat(TaskStalls.of(task)).as("Connect shows a failure").isEmpty();
+    assertThat(task.stall().text()).as("Connect shows a failure").isEmpty();
   }
 
   @Test

@@ -130,14 +130,13 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
+    survey.attempt("the queues' settings", () -> warnOfDeadLetterQueues((SqsSourceConfig) parsed));
     try (SqsClients clients = ((SqsSourceConfig) parsed).open()) {
       clients.describe(parsed.queues(), parsed.queuesSetting(), survey);
     }
   }
 
-  @Override
-  protected void surveyQueues(SourceConfig parsed) throws BrokerException {
-    SqsSourceConfig config = (SqsSourceConfig) parsed;
+  private static void warnOfDeadLetterQueues(SqsSourceConfig config) throws BrokerException {
     int limit = SourceConfig.MAX_DELIVERIES.of(config);
     if (limit == 0) {
       return;
