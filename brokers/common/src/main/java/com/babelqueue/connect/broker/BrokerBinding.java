@@ -27,10 +27,4 @@ public record BrokerBinding(
     Objects.requireNonNull(attemptsRule, "attemptsRule");
     contractNames = Set.copyOf(contractNames);
   }
-
-  /** Creates a binding for a broker that has no native message properties and only text headers. */
-  public BrokerBinding(
-      String broker, Set<String> contractNames, AttemptsRule attemptsRule, boolean gated) {
-    this(broker, contractNames, attemptsRule, gated, NativeFields.UNDECLARED);
-  }
 }

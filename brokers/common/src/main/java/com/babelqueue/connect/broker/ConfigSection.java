@@ -2,8 +2,8 @@ package com.babelqueue.connect.broker;
 
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.Setting;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -122,25 +122,20 @@ public final class ConfigSection {
   }
 
   /**
-   * Returns a warning for each setting that differs from its default but is disabled by another
-   * setting.
+   * Returns each setting that differs from its default but is disabled, with the settings that
+   * disable it.
    */
-  public static List<String> ignored(ConfigDef def, Map<String, String> props) {
+  public static Map<String, List<String>> ignored(ConfigDef def, Map<String, String> props) {
     Map<String, Object> values = new HashMap<>();
     def.validate(props).forEach(value -> values.put(value.name(), value.value()));
-    List<String> ignored = new ArrayList<>();
+    Map<String, List<String>> ignored = new LinkedHashMap<>();
     for (ConfigKey key : def.configKeys().values()) {
       if (key.recommender instanceof Relevance relevance
           && !text(values.get(key.name)).isEmpty()
           && !Objects.equals(values.get(key.name), key.defaultValue)) {
         List<String> switches = relevance.switchedOffBy(values);
         if (!switches.isEmpty()) {
-          ignored.add(
-              key.name
-                  + " has no effect with the current "
-                  + String.join(" and ", switches)
-                  + "; change that setting, or remove "
-                  + key.name);
+          ignored.put(key.name, switches);
         }
       }
     }

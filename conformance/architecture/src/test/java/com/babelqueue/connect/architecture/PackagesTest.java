@@ -94,23 +94,18 @@ class PackagesTest {
         .check(Modules.all().shippedClasses());
   }
 
-  /** The exceptions are return types of released methods. */
   @ParameterizedTest
-  @CsvSource({"source.SourceConfig,mapping.KeySource mapping.HeaderFormat", "sink.SinkConfig,''"})
-  void aConfigurationUsesNoPackageThatUsesIt(String name, String released) {
+  @ValueSource(strings = {"source.SourceConfig", "sink.SinkConfig"})
+  void aConfigurationUsesNoPackageThatUsesIt(String name) {
     JavaClass config = Modules.all().shippedClasses().get(ROOT + name);
     String runtime = config.getPackageName() + ".";
-    List<String> exceptions = List.of(released.split(" ", -1));
     List<JavaClass> below =
         config.getDirectDependenciesFromSelf().stream()
             .map(Dependency::getTargetClass)
             .filter(type -> type.getPackageName().startsWith(runtime))
             .toList();
 
-    assertThat(below)
-        .extracting(type -> type.getName().substring(runtime.length()).split("\\$", -1)[0])
-        .filteredOn(type -> !type.startsWith("settings."))
-        .isSubsetOf(exceptions);
+    assertThat(below).allMatch(type -> type.getPackageName().equals(runtime + "settings"));
     assertThat(below)
         .as("classes that %s uses and that lead back to it", name)
         .noneMatch(

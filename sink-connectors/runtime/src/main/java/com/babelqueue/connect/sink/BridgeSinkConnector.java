@@ -115,8 +115,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   @Override
   public final void start(Map<String, String> props) {
     SettingsValidation.atStart(props, config(), new Rules());
-    // Check the destination again: the settings may have been stored by an older release that
-    // lacked this check.
+    // Check the destination again: a worker starts stored settings without validating them.
     SinkConfig config = configure(props);
     config.checkDestination(SettingsValidation.failing());
     SinkKafkaRules.warnOfTopics(config);

@@ -310,9 +310,7 @@ public abstract class SinkConfig extends BridgeConfig {
    * Returns the message fields and header types that the broker supports; by default text headers
    * and no fields.
    */
-  public NativeFields nativeFields() {
-    return NativeFields.UNDECLARED;
-  }
+  public abstract NativeFields nativeFields();
 
   /** The names that a record may choose as its destination. */
   public final AllowedNames allowedDestinations() {

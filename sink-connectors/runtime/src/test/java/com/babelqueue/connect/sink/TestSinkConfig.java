@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink;
 
+import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.config.NameTemplate;
 import java.util.HashMap;
 import java.util.List;
@@ -67,6 +68,11 @@ final class TestSinkConfig extends SinkConfig {
   public NameTemplate route() {
     String route = getString(ROUTE);
     return route.isEmpty() ? null : NameTemplate.parse(ROUTE, route, VARIABLES);
+  }
+
+  @Override
+  public NativeFields nativeFields() {
+    return NativeFields.builder().build();
   }
 
   @Override

@@ -18,9 +18,9 @@ import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.envelope.RecentTime;
-import com.babelqueue.connect.source.mapping.HeaderFormat;
-import com.babelqueue.connect.source.mapping.KeySource;
 import com.babelqueue.connect.source.settings.ExactlyOnceSettings;
+import com.babelqueue.connect.source.settings.HeaderFormat;
+import com.babelqueue.connect.source.settings.KeySelector;
 import com.babelqueue.connect.source.settings.WildcardSettings;
 import java.time.Duration;
 import java.util.HashMap;
@@ -95,13 +95,13 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "always refused.");
 
   public static final Setting<String> KEY_FALLBACK =
-      Setting.text(Keys.KEY_FALLBACK, KeySource.NONE, KeySource.CHOICES)
+      Setting.text(Keys.KEY_FALLBACK, Keys.NO_KEY, KeySelector.CHOICES)
           .low(
               "Fallback key",
               "The record key if a message lacks the field that kafka.key selects. Takes the same values as kafka.key, and has no effect with kafka.key=none.");
 
   public static final Setting<String> KEY =
-      Setting.text(KeySource.SETTING_KEY, KeySource.NONE, KeySource.CHOICES)
+      Setting.text(Keys.KAFKA_KEY, Keys.NO_KEY, KeySelector.CHOICES)
           .high(
               "Record key",
               "The record key: none, id (the message id, or an envelope's meta.id), "
@@ -532,11 +532,12 @@ public abstract class SourceConfig extends BridgeConfig {
         DEAD_LETTER_TOPIC.key(), DEAD_LETTER_TOPIC.of(this), DEAD_LETTER_VARIABLES);
   }
 
-  public final KeySource key() {
-    KeySource key = KeySource.parse(KEY.of(this));
-    return KEY.of(this).equals(KeySource.NONE)
-        ? key
-        : key.orElse(KeySource.parse(KEY_FALLBACK.of(this)));
+  public final KeySelector key() {
+    return KeySelector.parse(KEY.key(), KEY.of(this));
+  }
+
+  public final KeySelector keyFallback() {
+    return KeySelector.parse(KEY_FALLBACK.key(), KEY_FALLBACK.of(this));
   }
 
   public final TimestampSource timestamp() {

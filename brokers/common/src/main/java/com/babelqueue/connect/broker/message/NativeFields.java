@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NativeFields {
 
-  /** The default for a binding that declares nothing: no fields, and only text headers. */
-  public static final NativeFields UNDECLARED = builder().build();
-
   private final Map<MessageProperty, Function<Object, @Nullable Object>> fields;
   private final Predicate<@Nullable Object> holds;
   private final Function<Object, @Nullable Object> nearest;
@@ -178,7 +175,7 @@ public final class NativeFields {
     if (exact instanceof byte[] bytes
         && HeaderText.of(bytes) == null
         && NativeText.of(bytes).equals(fields.get(property))) {
-      // An earlier release put the bytes' Base64 text into the field.
+      // An old record has the bytes' Base64 text in the field.
       return exact;
     }
     Object fitted = fit(property, exact);

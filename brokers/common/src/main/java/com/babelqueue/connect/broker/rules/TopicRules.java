@@ -143,8 +143,8 @@ public final class TopicRules {
   }
 
   private Optional<Finding> unwritable(WrittenTopic target, TopicState state) {
-    // Earlier releases accepted a sink that lacks permission for its dead-letter topic, so workers
-    // must still accept it.
+    // A sink that lacks permission for its dead-letter topic works until its first dead letter, so
+    // workers accept it.
     Severity severity =
         source == null && state != TopicState.MISSING ? Severity.PROBLEM : target.severity();
     BiFunction<String, String, Optional<Finding>> finding =

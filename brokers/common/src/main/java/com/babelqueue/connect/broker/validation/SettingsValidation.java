@@ -236,18 +236,25 @@ public final class SettingsValidation {
     UnknownSettings.in(props, def, prefixes).forEach(unknown -> warnings.add(unknown.message()));
     IntendedValues.check(def, props, (key, message) -> warnings.add(message));
     warnings.addAll(MisreadValues.in(props, def, prefixes).values());
-    warnings.addAll(ConfigSection.ignored(def, props));
+    ignored(def, props).forEach(finding -> warnings.add(finding.line()));
     SettingRules.ofConnector(settings, isOldWorker()).stream()
         .filter(finding -> finding.severity() != Finding.Severity.NOTE)
         .forEach(finding -> warnings.add(finding.line()));
     return warnings;
   }
 
-  /** Returns the warnings for settings without effect. Each text begins with its setting's key. */
+  /** Returns the warnings for settings without effect. */
   private static List<Finding> ignored(ConfigDef def, Map<String, String> props) {
-    return ConfigSection.ignored(def, props).stream()
-        .map(text -> Finding.warning(text.substring(0, text.indexOf(' ')), text, ""))
+    return ConfigSection.ignored(def, props).entrySet().stream()
+        .map(off -> noEffect(off.getKey(), off.getValue()))
         .toList();
+  }
+
+  private static Finding noEffect(String key, List<String> switches) {
+    return Finding.warning(
+        key,
+        key + " has no effect with the current " + String.join(" and ", switches),
+        "change that setting, or remove " + key);
   }
 
   private static List<String> prefixes(Rules<?> rules) {

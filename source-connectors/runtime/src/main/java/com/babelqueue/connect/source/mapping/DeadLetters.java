@@ -9,6 +9,7 @@ import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.PoisonRecord;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.settings.HeaderFormat;
 import com.babelqueue.connect.source.watch.PartRecord;
 import java.nio.ByteBuffer;
 import java.time.Clock;
@@ -67,7 +68,7 @@ final class DeadLetters {
     this.headers = headers;
     this.topics = topics;
     this.values = values;
-    this.key = config.key();
+    this.key = new KeySource(config);
     this.keyFormat = config.keyFormat();
     this.maxRecordBytes = SourceConfig.MAX_RECORD_BYTES.of(config);
     this.creation = new SourceTopics(ConnectorSettings.of(config));

@@ -13,7 +13,6 @@ import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.MetadataHeaders;
-import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
@@ -24,6 +23,7 @@ import com.babelqueue.connect.envelope.RecordStamps;
 import com.babelqueue.connect.logging.PrintableText;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.settings.HeaderFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,12 +49,6 @@ final class RecordHeaders {
 
   /** Whether ordinary records carry message properties and header types. */
   private final boolean typed;
-
-  /**
-   * Whether dead letters carry properties and header types. False only with {@code
-   * message.format=babelqueue} and a binding that declares no properties, as in release 1.0.0.
-   */
-  private final boolean typedDeadLetters;
 
   private final HeaderFilter filter;
   private final HeaderRenames renames;
@@ -84,7 +78,6 @@ final class RecordHeaders {
     this.format = config.headerFormat();
     this.bytes = format == HeaderFormat.TEXT ? Bytes.TEXT : Bytes.UNCHANGED;
     this.typed = config.messageFormat() != MessageFormat.BABELQUEUE;
-    this.typedDeadLetters = typed || !binding.fields().equals(NativeFields.UNDECLARED);
     this.filter =
         new HeaderFilter(
             SourceConfig.HEADERS_INCLUDE.of(config), SourceConfig.HEADERS_EXCLUDE.of(config));
@@ -96,8 +89,8 @@ final class RecordHeaders {
         Stream.of("content.type", "content.encoding", "correlation.id", "type", "user.id")
             .map(name -> broker + "." + name)
             .collect(Collectors.toUnmodifiableSet());
-    routingNames.addAll(KeySource.headersOf(SourceConfig.KEY.of(config)));
-    routingNames.addAll(KeySource.headersOf(SourceConfig.KEY_FALLBACK.of(config)));
+    routingNames.addAll(config.key().headers());
+    routingNames.addAll(config.keyFallback().headers());
     config
         .topic()
         .render(
@@ -147,11 +140,7 @@ final class RecordHeaders {
   private List<NativeHeader> all(InboundMessage message, Bytes written) {
     try {
       List<NativeHeader> all =
-          new ArrayList<>(
-              renames.apply(
-                  typedDeadLetters
-                      ? KafkaHeaders.write(message.head(), written, typed)
-                      : message.delivery().headers()));
+          new ArrayList<>(renames.apply(KafkaHeaders.write(message.head(), written, typed)));
       for (NativeHeader header : message.delivery().metadata()) {
         // Skip metadata if the message has a header of the same name, since templates use that
         // header.
@@ -192,7 +181,7 @@ final class RecordHeaders {
         add(headers, name, header.value());
       }
     }
-    // For compatibility with release 1.0.0, add the body type header, which the typed headers omit.
+    // Readers of dead letters expect the body type header, which the typed headers omit.
     for (NativeHeader header : delivery.headers()) {
       if (header.name().equals(broker + ".body.type")
           && headers.lastWithName(header.name()) == null) {

@@ -18,6 +18,7 @@ import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.AttemptsWrite;
 import com.babelqueue.connect.source.SourceConfig.OversizePolicy;
 import com.babelqueue.connect.source.SourceConfig.PoisonPolicy;
+import com.babelqueue.connect.source.settings.HeaderFormat;
 import com.babelqueue.connect.source.watch.MessageRecord;
 import com.babelqueue.connect.source.watch.RecordOrigin;
 import java.time.Clock;
@@ -92,7 +93,7 @@ public final class RecordMapper implements RecordOrigin {
     this.clock = clock;
     this.headers = new RecordHeaders(config, binding);
     this.topics = new TopicChoice(config, states);
-    this.key = config.key();
+    this.key = new KeySource(config);
     this.keyFormat = config.keyFormat();
     this.times = new RecordTimes(config, clock, timestampClock);
     this.maxRecordBytes = SourceConfig.MAX_RECORD_BYTES.of(config);

@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.kafka.TopicStates;
 import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.TransformChain;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.TopicTemplate;
@@ -47,7 +48,7 @@ final class TopicChoice {
     this.keyedLater =
         chain.setsKey()
             || (chain.maySetKey()
-                && SourceConfig.KEY.of(config).equalsIgnoreCase(KeySource.NONE)
+                && SourceConfig.KEY.of(config).equalsIgnoreCase(Keys.NO_KEY)
                 && !config.messagesChooseTopics());
   }
 

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.BrokerBinding;
 import com.babelqueue.connect.broker.idempotency.Deduplicator;
+import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import com.babelqueue.connect.source.ScriptedBroker;
@@ -36,7 +37,11 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 public final class EngineWalk {
   public static final BrokerBinding BINDING =
       new BrokerBinding(
-          "scripted", Set.of("bq-schema-version", "x-attempts"), AttemptsRule.SQS, true);
+          "scripted",
+          Set.of("bq-schema-version", "x-attempts"),
+          AttemptsRule.SQS,
+          true,
+          NativeFields.builder().build());
 
   /** Steps that make sure nothing more happens by itself. */
   private static final int SETTLE_DOWN = 25;

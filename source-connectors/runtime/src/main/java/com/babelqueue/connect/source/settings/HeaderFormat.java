@@ -1,4 +1,4 @@
-package com.babelqueue.connect.source.mapping;
+package com.babelqueue.connect.source.settings;
 
 import com.babelqueue.connect.broker.ExactText;
 import com.babelqueue.connect.broker.NativeText;
@@ -74,7 +74,7 @@ public enum HeaderFormat {
   }
 
   /** The value and schema to hand to Connect; {@code SchemaAndValue.NULL} for null. */
-  SchemaAndValue encode(@Nullable Object value) {
+  public SchemaAndValue encode(@Nullable Object value) {
     if (value instanceof LabeledValue labeled) {
       return encode(labeled.value());
     }
