@@ -156,13 +156,13 @@ public final class DemandRules {
 
   /** Names the transforms, predicates and settings that presume envelopes. */
   private static Stream<String> envelopeFeatures(ConnectorSettings settings) {
+    EnvelopeParts parts = new EnvelopeParts(settings.transforms());
     Stream<String> steps =
         settings.transforms().steps().stream()
             .flatMap(step -> Stream.of(step, step.predicate()))
             // A source's transforms would pass or drop another message that lacks those parts.
             .filter(
-                step ->
-                    step.isForEnvelopes() || (settings.isSource() && step.namesPartOfEnvelope()))
+                step -> step.isForEnvelopes() || (settings.isSource() && parts.areNamedBy(step)))
             .map(Step::name);
     Stream<String> flags =
         Stream.of(

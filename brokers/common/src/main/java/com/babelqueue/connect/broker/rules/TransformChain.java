@@ -3,7 +3,6 @@ package com.babelqueue.connect.broker.rules;
 import java.text.SimpleDateFormat;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TimeZone;
 import java.util.function.BiFunction;
@@ -29,9 +28,6 @@ public final class TransformChain {
 
   private static final String OUR_PACKAGE = "com.babelqueue.connect.transforms.";
   private static final String KAFKA_PACKAGE = "org.apache.kafka.connect.transforms.";
-
-  private static final Pattern PART_OF_ENVELOPE =
-      Pattern.compile("(?<![\\w-])(?:(?:data|meta|job|trace_id)(?![\\w-])|bq-(?!error))");
 
   private final List<Step> steps;
 
@@ -283,21 +279,6 @@ public final class TransformChain {
           .matches(
               "AnnotateDeadLetter|(Extract|Validate|Wrap)Payload|MeshEvent|(Normalize|Validate)Envelope|ProjectHeaders"
                   + "|ReconcileAttempts|RouteByUrn|SchemaVersionGate|IsAcceptable|IsDeadLettered|UrnMatches");
-    }
-
-    /** Whether a setting of this transform or predicate names an envelope's member or header. */
-    boolean namesPartOfEnvelope() {
-      return settings.withPrefix(prefix).entrySet().stream()
-          .filter(
-              entry ->
-                  entry
-                      .getKey()
-                      .matches(
-                          "fields?|field\\..*|(in|ex)clude|(white|black)list|renames|spec|name|content|schema\\.json"))
-          .map(Map.Entry::getValue)
-          // A mask that misses its field leaks it, so flattened names such as data_card count too.
-          .map(value -> masks() ? value.replace("data_", "data.") : value)
-          .anyMatch(value -> PART_OF_ENVELOPE.matcher(value).find());
     }
 
     /** Whether this transform masks or removes data. Third-party ones are recognized by name. */

@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,7 +60,6 @@ class DemandRulesTest {
           RedisSource poison.policy=reject t=MaskField$Value t.fields=id,data.card | message.format | babelqueue
           RedisSource t=ParseJson t.schema.json={"properties":{"job":{}}} t.unknown.members=drop | message.format | raw
           SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${header.bq-job} | message.format | auto
-          RedisSource poison.policy=reject t=MaskField$Value t.fields=data_card | message.format | babelqueue
           RedisSource t=ReplaceField$Value t.include=id | poison.policy | reject
           RedisSource envelope.accept.empty.list=true | message.format | babelqueue
           SqsSink envelope.accept.nonconforming=true | message.format | babelqueue
@@ -106,6 +110,7 @@ class DemandRulesTest {
         "RedisSource t=ParseJson",
         "RedisSource message.format=auto t=ReconcileAttempts t.write=body t.header.type=bytes",
         "RedisSource t=ExtractField$Value t.field=metadata",
+        "RedisSource poison.policy=reject t=MaskField$Value t.fields=data_source",
         "RedisSource t=RegexRouter t.regex=data t.replacement=job",
         "RedisSource t=InsertHeader t.predicate=p predicates.p.type=HasHeaderKey predicates.p.name=bq-error-reason",
         "RedisSink t=ExtractField$Value t.field=data",
@@ -128,6 +133,35 @@ class DemandRulesTest {
     assertThatThrownBy(() -> DemandRules.enforce(connector(bytes))).hasMessage(error(bytes));
     assertThat(refusals(bytes + " header.converter=ByteArrayConverter")).isEmpty();
     assertThat(refusals(text)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"_,fields=meta_user", "-,fields=data-card", "__,renames=data__card:card"})
+  void demandsTheFormatForFlattenedMembersOfAnEnvelope(String delimiter, String naming) {
+    Map<String, String> source =
+        connector("RedisSource poison.policy=reject t=MaskField$Value t." + naming);
+    source.put("transforms", "flat,t");
+    source.put("transforms.flat.type", "org.apache.kafka.connect.transforms.Flatten$Value");
+    source.put("transforms.flat.delimiter", delimiter);
+
+    assertThat(DemandRules.missing(new ConnectorSettings(source)))
+        .containsExactly("message.format");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16"})
+  void demandsTheFormatForASchemaFileOfEnvelopes(String encoding, @TempDir Path folder)
+      throws IOException {
+    Path file = folder.resolve("schema.json");
+    Map<String, String> source = connector("RedisSource t=ParseJson t.unknown.members=drop");
+    source.put("transforms.t.schema.file", file.toString());
+    Charset charset = Charset.forName(encoding);
+
+    Files.writeString(file, "{\"properties\": {\"job\": {}, \"data\": {}}}", charset);
+    assertThatThrownBy(() -> DemandRules.enforce(source)).hasMessageStartingWith("message.format");
+
+    Files.writeString(file, "{\"title\": \"A job's data\", \"properties\": {\"id\": {}}}", charset);
+    assertThatCode(() -> DemandRules.enforce(source)).doesNotThrowAnyException();
   }
 
   @Test
