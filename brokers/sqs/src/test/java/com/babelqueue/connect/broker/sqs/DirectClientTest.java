@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.assertj.core.util.Throwables;
@@ -89,11 +90,13 @@ class DirectClientTest {
 
   @Test
   void sendsTheRequestsThatTheSdkSends() throws Exception {
+    String ascii = new String(IntStream.range(0, 128).toArray(), 0, 128);
     List<SendMessageBatchRequestEntry> sends =
         List.of(
             SendMessageBatchRequestEntry.builder().id("0").messageBody("x").build(),
             SendMessageBatchRequestEntry.builder().id("2").messageBody(TEXT.repeat(3_000)).build(),
             SendMessageBatchRequestEntry.builder().id("3").messageBody("\"".repeat(50_000)).build(),
+            SendMessageBatchRequestEntry.builder().id("4").messageBody(ascii.repeat(9)).build(),
             SendMessageBatchRequestEntry.builder()
                 .id("1")
                 .messageBody(TEXT)

@@ -2,7 +2,6 @@ package com.babelqueue.connect.broker.sqs.internal;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -33,13 +32,13 @@ public final class DirectClient {
   /** The expected JSON size of one entry, without a message body. */
   private static final int ENTRY_BYTES = 768;
 
-  /** The largest buffer that a thread keeps for its next batch. */
+  /** The largest buffer that a thread keeps for its next send. */
   private static final int MAX_KEPT_BYTES = 384 * 1024;
 
   private final SignedCalls calls;
 
   /**
-   * The buffer of each calling thread's last batch, which ends with that thread or this client. New
+   * The buffer of each calling thread's last send, which ends with that thread or this client. New
    * buffers would be two fifths of all that a sink allocates for large bodies.
    */
   @SuppressWarnings("ThreadLocalUsage")
@@ -69,8 +68,20 @@ public final class DirectClient {
   public BatchResult send(String url, List<SendEntry> entries, Duration limit) {
     int bodyBytes = entries.stream().mapToInt(entry -> entry.body().length).sum();
     // The extra quarter is for escapes, such as those of a JSON body's quotation marks.
-    int escapedBytes = bodyBytes + bodyBytes / 4;
-    return batch("SendMessageBatch", url, entries, escapedBytes, limit, DirectClient::write);
+    RequestBuffer buffer = emptyBuffer(bodyBytes + bodyBytes / 4 + entries.size() * ENTRY_BYTES);
+    try {
+      return batch(
+          "SendMessageBatch",
+          url,
+          entries,
+          buffer,
+          limit,
+          (json, entry) -> write(json, entry, buffer));
+    } finally {
+      if (buffer.written().capacity() <= MAX_KEPT_BYTES) {
+        kept.set(buffer);
+      }
+    }
   }
 
   /** Deletes up to ten messages. */
@@ -80,7 +91,7 @@ public final class DirectClient {
         "DeleteMessageBatch",
         url,
         entries,
-        0,
+        new RequestBuffer(entries.size() * ENTRY_BYTES),
         limit,
         (json, entry) -> {
           text(json, "Id", entry.id());
@@ -95,7 +106,7 @@ public final class DirectClient {
         "ChangeMessageVisibilityBatch",
         url,
         entries,
-        0,
+        new RequestBuffer(entries.size() * ENTRY_BYTES),
         limit,
         (json, entry) -> {
           text(json, "Id", entry.id());
@@ -108,10 +119,9 @@ public final class DirectClient {
       String action,
       String url,
       List<E> entries,
-      int bodyBytes,
+      RequestBuffer buffer,
       Duration limit,
       Members<E> members) {
-    RequestBuffer buffer = emptyBuffer(bodyBytes + entries.size() * ENTRY_BYTES);
     ByteBuffer body =
         body(
             url,
@@ -126,9 +136,6 @@ public final class DirectClient {
               }
               json.writeEndArray();
             });
-    if (body.capacity() <= MAX_KEPT_BYTES) {
-      kept.set(buffer);
-    }
     return calls.call(action, body, limit, null, ResponseJson::batchResult);
   }
 
@@ -163,11 +170,15 @@ public final class DirectClient {
     text(json, "ReceiveRequestAttemptId", request.receiveRequestAttemptId());
   }
 
-  private static void write(JsonGenerator json, SendEntry message) throws IOException {
+  private static void write(JsonGenerator json, SendEntry message, RequestBuffer buffer)
+      throws IOException {
     SendMessageBatchRequestEntry entry = message.fields();
     text(json, "Id", entry.id());
     json.writeFieldName("MessageBody");
-    json.writeUTF8String(message.body(), 0, message.body().length);
+    json.writeRawValue("\"");
+    json.flush();
+    buffer.writeEscaped(message.body());
+    json.writeRaw('"');
     number(json, "DelaySeconds", entry.delaySeconds());
     text(json, "MessageDeduplicationId", entry.messageDeduplicationId());
     text(json, "MessageGroupId", entry.messageGroupId());
@@ -220,17 +231,6 @@ public final class DirectClient {
       json.writeString(value);
     }
     json.writeEndArray();
-  }
-
-  /** A buffer whose content can be read without a copy. */
-  private static final class RequestBuffer extends ByteArrayOutputStream {
-    RequestBuffer(int capacity) {
-      super(capacity);
-    }
-
-    ByteBuffer written() {
-      return ByteBuffer.wrap(buf, 0, count);
-    }
   }
 
   /** Writes the members of a JSON object. */
