@@ -89,19 +89,7 @@ public final class BridgeBenchmark {
    * @param args the folder to write to, then {@link BenchmarkOptions}
    */
   public static void main(String[] args) {
-    int status = 0;
-    try {
-      BenchmarkOptions options = new BenchmarkOptions(List.of(args).subList(1, args.length));
-      if (!options.folder().isEmpty()) {
-        System.setProperty("java.io.tmpdir", options.folder());
-      }
-      measure(Path.of(args[0]), options);
-    } catch (Exception e) {
-      e.printStackTrace();
-      status = 1;
-    }
-    // Kafka and brokers leave threads behind that would keep this JVM alive.
-    System.exit(status);
+    BenchmarkProcess.run(args, (folder, options) -> measure(Path.of(folder), options));
   }
 
   private static void measure(Path folder, BenchmarkOptions asked) throws Exception {
