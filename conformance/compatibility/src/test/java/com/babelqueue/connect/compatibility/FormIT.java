@@ -180,13 +180,15 @@ class FormIT {
   }
 
   /** Returns the warnings that the command line gets. */
-  private static List<String> answers(Connector connector, Map<String, String> posted) {
+  private static String answers(Connector connector, Map<String, String> posted) {
     Map<String, String> asked = new HashMap<>(posted);
-    asked.put("cli.check.warnings", "true");
+    String key = "cli.check." + connector.version() + ".warnings";
+    asked.put(key, "true");
     return connector.validate(asked).configValues().stream()
-        .filter(value -> value.name().equals("cli.check.warnings"))
+        .filter(value -> value.name().equals(key))
         .map(ConfigValue::toString)
-        .toList();
+        .findFirst()
+        .orElseThrow();
   }
 
   private static Map<String, String> settings(String example) throws IOException {

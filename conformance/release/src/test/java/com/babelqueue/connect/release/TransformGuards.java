@@ -81,6 +81,11 @@ final class TransformGuards {
     assertThat(letters).hasSize(4).contains("no JSON", uncastable);
     assertThat(String.join("", letters)).contains(large);
     assertThat(kafka.logged("has no JMX metrics")).isEmpty();
+    String asks = "cli.check." + ReleaseFolder.VERSION;
+    settings.putAll(Map.of("name", name, asks + ".warnings", "true", asks + ".cluster", ""));
+    assertThat(kafka.rest().validation(settings.get("connector.class"), settings).toString())
+        .contains(asks + ".warnings")
+        .doesNotContain("has no JMX metrics");
     end(name);
   }
 
