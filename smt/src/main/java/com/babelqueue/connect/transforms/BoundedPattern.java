@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class BoundedPattern implements RegularExpression {
-  /** What Java's matcher may read before the automaton takes over. */
+  /** The characters that Java's matcher may read before the automaton takes over. */
   private static final long FIRST_READS = 1_000;
 
   private static final long FIRST_READS_PER_CHARACTER = 20;
 
-  /** What Java's matcher may read if the pattern has no automaton. */
+  /** The characters that Java's matcher may read if the pattern has no automaton. */
   private static final long MAX_READS = 1_000_000;
 
   private static final long MAX_READS_PER_CHARACTER = 100;

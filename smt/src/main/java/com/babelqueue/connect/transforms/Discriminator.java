@@ -32,7 +32,7 @@ final class Discriminator {
   private final BitSet all = new BitSet();
   private final Index index;
 
-  /** For each alternative, the required member that the fewest others require, if it has one. */
+  /** Each alternative's required member that the fewest others require, if it has one. */
   private final List<@Nullable String> required = new ArrayList<>();
 
   /**

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * separate class loaders and may come from different releases, so they exchange only JDK and
  * Connect types. An outcome, the result for one message, is a map with the fields listed in
  * docs/preview.md. Its values are text, numbers, booleans, bytes, maps and lists; headers are lists
- * of {@link Map.Entry}. A later release may add fields. Stateless.
+ * of {@link Map.Entry}. Stateless.
  */
 public final class Preview {
   /** A fixed value that replaces the current time, so that repeated previews can be compared. */

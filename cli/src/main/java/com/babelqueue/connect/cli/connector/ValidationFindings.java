@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns the result of a worker's or an offline validation into findings. Stateless. */
 public final class ValidationFindings {
-  /** What a command says once if a plugin gives no answer to a {@link CheckKey}. */
+  /** The note that a command prints once if a plugin gives no answer to a {@link CheckKey}. */
   public static final String OTHER_RELEASE =
       "A plugin is not of this command line's release, %s, so its warnings, queues and tasks were not checked. Use the command line of the plugin's release, or upgrade the plugin."
           .formatted(PluginVersion.get());

@@ -41,7 +41,7 @@ final class StandIns {
 
   private final Map<String, String> posted;
 
-  /** For each setting with a placeholder, the index of the made-up value being tried. */
+  /** The index of the made-up value being tried, by setting with a placeholder. */
   private final Map<String, Integer> tried = new TreeMap<>();
 
   private final Map<String, Finding> firstRefusals = new TreeMap<>();

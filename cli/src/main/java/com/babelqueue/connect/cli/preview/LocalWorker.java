@@ -118,7 +118,7 @@ final class LocalWorker {
             .orElseThrow(
                 () ->
                     new CommandFailure(
-                        "The plugin %s %s is too old for preview. Put release 1.5.0 or later on --plugin-path."
+                        "The plugin %s %s is too old for preview. Put the plugin of this command line's release on --plugin-path."
                             .formatted(type.getSimpleName(), PluginPath.versionOf(type))));
     Object preview =
         load(loader, type.getName().replaceFirst("(Connector)?$", "Preview"))

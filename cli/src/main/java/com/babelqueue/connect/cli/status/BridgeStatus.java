@@ -72,7 +72,7 @@ public final class BridgeStatus {
 
   private final Map<String, List<Finding>> topicProblems = new HashMap<>();
 
-  /** For each sink whose retry topics hold records that no group reads, the cause and remedy. */
+  /** The cause and remedy, by sink whose retry topics hold records that no group reads. */
   private final Map<String, String> unreadRetries = new HashMap<>();
 
   private final Map<String, Flow> flows = new HashMap<>();

@@ -77,7 +77,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
         : sink.view().is(Keys.ISOLATION, "read_committed");
   }
 
-  /** Also true for another project's sink without a level, since the worker may set one. */
+  /** Returns true even for another project's sink without a level, since the worker may set one. */
   private static boolean mayReadCommitted(ConnectorState sink) {
     return !sink.view().is(Keys.ISOLATION, "read_uncommitted");
   }

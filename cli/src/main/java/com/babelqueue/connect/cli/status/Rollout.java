@@ -29,7 +29,7 @@ final class Rollout {
   /** The number of consecutive polls with a failed task that end the wait. */
   private static final int FAILED_POLLS = 4;
 
-  /** What the command did, such as "created". */
+  /** The command's change, such as "created". */
   final String change;
 
   Flow flow = Flow.unknown("no worker has started the connector. See the worker's log.");
@@ -41,7 +41,7 @@ final class Rollout {
   /** Why the connector's delivery could not be verified; empty if it could. */
   String unverified = "";
 
-  /** What a connector that has failed goes on doing; empty otherwise. */
+  /** The note on what a failed connector goes on doing; empty otherwise. */
   String aftermath = "";
 
   private final Secrets secrets;

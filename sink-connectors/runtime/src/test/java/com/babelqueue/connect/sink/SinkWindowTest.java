@@ -40,7 +40,7 @@ class SinkWindowTest {
     walk.whileWaiting = () -> pass(responses.isEmpty() ? 0 : responses.element().due() - now());
   }
 
-  /** The last two columns are what release 1.1.0 takes in this simulation. */
+  /** The last two columns are the time and the copies that the sink must stay below. */
   @ParameterizedTest
   @CsvSource({
     "500, 500, 20, 3000, 57071, 2003",

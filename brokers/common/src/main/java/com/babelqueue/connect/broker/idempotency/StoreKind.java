@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.idempotency;
 
-/** Where the ids of delivered messages are stored. */
+/** The store for the ids of delivered messages. */
 enum StoreKind {
   NONE,
   /** Each task keeps the ids in memory while it runs. */

@@ -23,7 +23,7 @@ public final class CommittedReads {
     NEVER,
     /** If the consumer is known to read uncommitted records. */
     IF_UNCOMMITTED,
-    /** Also if the consumer's level is unknown. */
+    /** Applies even if the consumer's level is unknown. */
     UNLESS_VERIFIED
   }
 

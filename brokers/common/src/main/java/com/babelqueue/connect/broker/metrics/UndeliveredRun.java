@@ -14,7 +14,7 @@ public final class UndeliveredRun {
   /** The most outcomes that wait for an older message, which may never get one. */
   private static final int MAX_WAITING = 10_000;
 
-  /** What became of a message that was not delivered. */
+  /** The outcome of a message that was not delivered. */
   public enum Outcome {
     /** It was dead-lettered, rejected or skipped after an error. */
     FAILED,

@@ -29,7 +29,7 @@ public final class DeliveryLimits {
   private final ServiceBusSettings settings;
   private final Map<EntityPath, Limits> limits = new ConcurrentHashMap<>();
 
-  /** For each entity, completes normally once its lookup has ended or is overdue. */
+  /** Each entity's future completes normally once its lookup has ended or is overdue. */
   private final Map<EntityPath, CompletableFuture<?>> waits = new ConcurrentHashMap<>();
 
   /**

@@ -13,7 +13,7 @@ enum AttributeRank {
   /** W3C trace context, which most tracers read. */
   TRACE_CONTEXT,
   OTHER_TRACING,
-  /** What Debezium and Kafka Connect note about a record's origin. */
+  /** The notes of Debezium and Kafka Connect on a record's origin. */
   PIPELINE,
   /** The {@code mq_} headers. */
   CARRIER;

@@ -87,7 +87,7 @@ final class ExampleBenchmark {
    * Both get a new worker and the same runs, so that neither is compiled further than the other.
    */
   void otherBuild(String direction) throws Exception {
-    // Release 1.0.0 has no other format.
+    // Every release has this format.
     Map<String, String> format = Map.of("message.format", "babelqueue");
     try (BenchedWorker own = stage.newWorker(UnaryOperator.identity());
         BenchedWorker other = stage.newWorker(options.other(), UnaryOperator.identity())) {

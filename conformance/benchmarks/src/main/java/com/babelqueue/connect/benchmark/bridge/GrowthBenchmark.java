@@ -6,7 +6,6 @@ import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import java.time.Duration;
-import java.util.List;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
@@ -32,19 +31,7 @@ public final class GrowthBenchmark {
    * @param args the part's name, then {@link BenchmarkOptions}
    */
   public static void main(String[] args) {
-    int status = 0;
-    try {
-      BenchmarkOptions options = new BenchmarkOptions(List.of(args).subList(1, args.length));
-      if (!options.folder().isEmpty()) {
-        System.setProperty("java.io.tmpdir", options.folder());
-      }
-      measure(args[0], options);
-    } catch (Exception e) {
-      e.printStackTrace();
-      status = 1;
-    }
-    // Kafka and brokers leave threads behind that would keep this JVM alive.
-    System.exit(status);
+    BenchmarkProcess.run(args, GrowthBenchmark::measure);
   }
 
   private static void measure(String part, BenchmarkOptions options) throws Exception {

@@ -297,7 +297,6 @@ class RabbitMqDelayTest extends SenderFixture {
     assertThat(bodies(queue + ".delay.0600000", 6)).isEqualTo(Envelopes.range(0, 6));
   }
 
-  /** Release 1.4.0 renewed the quorum queue before it declared the substitute. */
   @Test
   void aReleasedSubstituteStaysInUseAndItsQuorumQueueIsNotFetchedFrom() throws Exception {
     broker.createQueue(queue);

@@ -62,7 +62,9 @@ final class ThrottledLead {
     confirmedThisSecond++;
   }
 
-  /** What the broker confirms in half a second, so that a higher quota is not slowed down. */
+  /**
+   * Returns what the broker confirms in half a second, so that a higher quota is not slowed down.
+   */
   private long lead(long now) {
     advance(now);
     return Math.max(leastLead, Math.max(confirmedLastSecond, confirmedThisSecond) / 2);

@@ -31,7 +31,7 @@ final class BatchProgress {
 
   private final Map<Position, Batch> batches = BoundedMap.byInsertion(MAX_ENTRIES);
 
-  /** For each topic, a message from the most recently acknowledged entry. */
+  /** A message from each topic's most recently acknowledged entry. */
   private final Map<String, AckHandle> lastAcknowledged = BoundedMap.byInsertion(MAX_ENTRIES);
 
   /** Partly settled batches, keyed by the acknowledged entry that precedes each. */

@@ -32,7 +32,7 @@ final class Repeats {
 
   private final boolean mayDuplicate;
 
-  /** For each identity, the latest message that has a record and is not forgotten. */
+  /** Each identity's latest message that has a record and is not forgotten. */
   private final Map<String, RecordedMessage> recent = new HashMap<>();
 
   private boolean contentRepeats;
