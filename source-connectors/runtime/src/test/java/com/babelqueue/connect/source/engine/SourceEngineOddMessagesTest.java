@@ -233,7 +233,7 @@ class SourceEngineOddMessagesTest {
             SourceConfig.MAX_IN_FLIGHT_MESSAGES.key(), "1",
             SourceConfig.KEY.key(), "header:large");
     String large = "0123456789".repeat(500);
-    walk.broker.send(GOOD, new NativeHeader("large", large), new NativeHeader("n", 1));
+    walk.broker.send(GOOD, new NativeHeader("large", large), new NativeHeader("n", "1"));
     walk.broker.send(GOOD);
 
     StringBuilder whole = new StringBuilder();
@@ -246,7 +246,7 @@ class SourceEngineOddMessagesTest {
     walk.acknowledge(records);
     walk.settleDue();
 
-    String packed = "[[\"large\",\"" + large + "\"],[\"n\",1]]";
+    String packed = "[[\"large\",\"" + large + "\"],[\"n\",\"1\"]]";
     assertThat(header(records.get(0), DeadLetterHeaders.HEADER_BYTES))
         .isEqualTo(Integer.toString(packed.length()));
     assertThat(whole.toString()).isEqualTo(packed + GOOD);

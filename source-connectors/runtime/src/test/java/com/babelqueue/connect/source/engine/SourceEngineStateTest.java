@@ -124,7 +124,7 @@ class SourceEngineStateTest {
     walk.broker.sendMany(1);
     walk.acknowledge(walk.poll());
     walk.settleDue();
-    assertThat(walk.metrics.stall().text()).isEmpty();
+    assertThat(walk.metrics.getStall()).as("only the first message still waits").isEqualTo("held");
   }
 
   @Test

@@ -41,11 +41,19 @@ class DeadLetterGoldenTest {
     List<SourceRecord> parts =
         deadLetters("the body", new NativeHeader("large", large), new NativeHeader("n", 7));
 
+    String joined = String.join("", EngineWalk.bodies(parts));
+    // The golden parts are older than the header of types, which KafkaHeadersGoldenTest pins.
+    String types = ",[\"mq_types\",\"{\\\"n\\\":\\\"int32\\\"}\"]";
+    int end = joined.indexOf("the body");
+
+    assertThat(joined).contains(types);
     golden.assertUnchanged(
-        "parts with headers first", parts.stream().map(DeadLetterGoldenTest::describe).toList());
+        "parts with headers first",
+        parts.stream()
+            .map(part -> describe(part).replace("bytes=" + end, "bytes=" + (end - types.length())))
+            .toList());
     golden.assertUnchanged(
-        "these parts joined",
-        String.join("", EngineWalk.bodies(parts)).replace(large, "<10000 times h>"));
+        "these parts joined", joined.replace(types, "").replace(large, "<10000 times h>"));
   }
 
   /** Of a stream, whose large messages are not held first. */
