@@ -40,7 +40,7 @@ class ArtemisSourceContractIT extends SourceContract {
   @Override
   protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
     ((ArtemisTestBroker) at).createTopic(name);
-    return new UnfitQueue("artemis.subscription", Map.of("artemis.subscription", ""));
+    return new UnfitQueue("artemis.queues", Map.of("artemis.subscription", ""));
   }
 
   @Override
