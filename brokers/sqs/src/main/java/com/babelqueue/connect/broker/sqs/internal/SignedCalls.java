@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -110,7 +111,10 @@ final class SignedCalls {
           if (System.nanoTime() - deadline >= 0) {
             throw ApiCallTimeoutException.create(limit.toMillis());
           }
-          String problem = "Unable to execute HTTP request: " + e.getMessage();
+          // Apache's exception for a response that is not HTTP has no message.
+          String problem =
+              "Unable to execute HTTP request: "
+                  + Objects.toString(e.getMessage(), e.getClass().getSimpleName());
           token = pause(token, SdkClientException.create(problem, e), deadline);
         }
       }
