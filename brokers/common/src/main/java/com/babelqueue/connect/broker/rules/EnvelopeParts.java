@@ -1,11 +1,13 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.rules.TransformChain.Step;
-import com.babelqueue.connect.config.AsciiText;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.File;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -13,22 +15,34 @@ import java.util.stream.Collectors;
 final class EnvelopeParts {
   private static final Pattern NAMING_KEY =
       Pattern.compile(
-          "fields?|field\\..*|(in|ex)clude|(white|black)list|renames|spec|name|content");
-  private static final Pattern IN_SCHEMA = Pattern.compile("\"(data|meta|job|trace_id)\"");
-  private static final int MAX_SCHEMA_BYTES = 4 * 1024 * 1024;
+          "fields?|field[._].*|(in|ex)clude|(white|black)list|renames|spec|name|content|.*condition");
+  private static final Set<String> MEMBERS = Set.of("data", "meta", "job", "trace_id");
+
+  /** The keywords whose schemas describe a member, and not the body. */
+  private static final Set<String> NESTED = Set.of("properties", "fields");
+
+  private static final JsonMapper SCHEMAS =
+      JsonMapper.builder()
+          .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
+          .build();
 
   private final Pattern inSetting;
 
   EnvelopeParts(TransformChain chain) {
+    boolean hoisted = chain.steps().stream().anyMatch(step -> step.name().contains("HoistField"));
+    String start = "(?<![\\w-])";
     // Flatten gives the members names such as data_card, which a later mask would miss elsewhere.
     String flattened =
         chain.steps().stream()
             .filter(step -> step.name().contains("Flatten"))
-            .map(step -> "|(data|meta)" + Pattern.quote(step.get("delimiter", ".")))
+            .map(step -> Pattern.quote(step.get("delimiter", ".")))
+            .map(delimiter -> "|" + (hoisted ? "" : start) + "(data|meta)" + delimiter)
             .collect(Collectors.joining());
     inSetting =
         Pattern.compile(
-            "(?<![\\w-])((data|meta|job|trace_id)(?![\\w-])|bq-(?!error)" + flattened + ")");
+            start
+                + "((data|meta|job|trace_id|urn|attempts|dead_letter)(?![\\w-])|bq-(?!error))"
+                + flattened);
   }
 
   /** Whether a setting or the schema of this transform or predicate names such a part. */
@@ -36,19 +50,35 @@ final class EnvelopeParts {
     return step.settings().withPrefix(step.prefix()).entrySet().stream()
             .filter(setting -> NAMING_KEY.matcher(setting.getKey()).matches())
             .anyMatch(setting -> inSetting.matcher(setting.getValue()).find())
-        || IN_SCHEMA.matcher(step.get("schema.json", "") + schemaFile(step)).find();
+        || areInSchemaOf(step);
   }
 
-  /** Returns an empty text for a file that cannot be read, which the transform reports itself. */
-  private static String schemaFile(Step step) {
+  private static boolean areInSchemaOf(Step step) {
     File file = new File(step.get("schema.file", ""));
-    if (!file.isFile()) {
-      return "";
-    }
-    try (InputStream schema = new FileInputStream(file)) {
-      return AsciiText.of(schema.readNBytes(MAX_SCHEMA_BYTES));
+    try {
+      return listsMember(
+          file.isFile() ? SCHEMAS.readTree(file) : SCHEMAS.readTree(step.get("schema.json", "")));
     } catch (IOException e) {
-      return "";
+      // The transform reports a schema that cannot be read.
+      return false;
     }
+  }
+
+  /** Each definition counts as the body's, since a reference may lead to it. */
+  private static boolean listsMember(JsonNode schema) {
+    if (MEMBERS.stream().anyMatch(schema.path("properties")::has)
+        || schema.path("fields").valueStream().anyMatch(EnvelopeParts::isAvroMember)) {
+      return true;
+    }
+    for (Map.Entry<String, JsonNode> keyword : schema.properties()) {
+      if (!NESTED.contains(keyword.getKey()) && listsMember(keyword.getValue())) {
+        return true;
+      }
+    }
+    return schema.isArray() && schema.valueStream().anyMatch(EnvelopeParts::listsMember);
+  }
+
+  private static boolean isAvroMember(JsonNode field) {
+    return MEMBERS.contains(field.path("name").asText());
   }
 }

@@ -60,6 +60,12 @@ class DemandRulesTest {
           RedisSource poison.policy=reject t=MaskField$Value t.fields=id,data.card | message.format | babelqueue
           RedisSource t=ParseJson t.schema.json={"properties":{"job":{}}} t.unknown.members=drop | message.format | raw
           SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${header.bq-job} | message.format | auto
+          RedisSource t=ParseJson t.schema.json={"$ref":"#/$defs/e","$defs":{"e":{"allOf":[{"properties":{"meta":{}}}]}}} t.unknown.members=drop | message.format | auto
+          RedisSource t=ParseJson t.schema.json={"type":"record","fields":[{"name":"data"}]} t.unknown.members=drop | message.format | auto
+          SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${body.urn} | message.format | auto
+          SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${body.attempts} | message.format | auto
+          SqsSource t=org.example.Filter t.filter.condition=$[?(@.job)] | message.format | auto
+          SqsSource poison.policy=reject t=org.example.CipherField t.field_config=[{"name":"data.card"}] | message.format | auto
           RedisSource t=ReplaceField$Value t.include=id | poison.policy | reject
           RedisSource envelope.accept.empty.list=true | message.format | babelqueue
           SqsSink envelope.accept.nonconforming=true | message.format | babelqueue
@@ -149,6 +155,34 @@ class DemandRulesTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"'hoist,flat,t',message.format", "'flat,t',''"})
+  void takesAPrefixForAnEnvelopesOnlyAfterHoistField(String chain, String missing) {
+    Map<String, String> source =
+        connector("RedisSource poison.policy=reject t=MaskField$Value t.fields=msg_data_card");
+    source.put("transforms", chain);
+    source.put("transforms.hoist.type", "org.apache.kafka.connect.transforms.HoistField$Value");
+    source.put("transforms.flat.type", "org.apache.kafka.connect.transforms.Flatten$Value");
+    source.put("transforms.flat.delimiter", "_");
+
+    assertThat(String.join(",", DemandRules.missing(new ConnectorSettings(source))))
+        .isEqualTo(missing);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'properties':{'plan':{'enum':['voice','data']}}}",
+        "{'properties':{'employee':{'properties':{'job':{}}}}}",
+        "{'type':'record','namespace':'data','fields':[{'name':'id'}]}",
+        "{'fields':[{'name':'employee','type':{'fields':[{'name':'job'}]}}]}"
+      })
+  void demandsNoFormatForASchemaWithAnEnvelopesWordElsewhere(String schema) {
+    String source = "RedisSource t=ParseJson t.unknown.members=drop t.schema.json=";
+
+    assertThat(refusals(source + schema.replace('\'', '"'))).isEmpty();
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16"})
   void demandsTheFormatForASchemaFileOfEnvelopes(String encoding, @TempDir Path folder)
       throws IOException {
@@ -157,7 +191,7 @@ class DemandRulesTest {
     source.put("transforms.t.schema.file", file.toString());
     Charset charset = Charset.forName(encoding);
 
-    Files.writeString(file, "{\"properties\": {\"job\": {}, \"data\": {}}}", charset);
+    Files.writeString(file, "// Jobs\n{\"properties\": {\"job\": {},}}", charset);
     assertThatThrownBy(() -> DemandRules.enforce(source)).hasMessageStartingWith("message.format");
 
     Files.writeString(file, "{\"title\": \"A job's data\", \"properties\": {\"id\": {}}}", charset);
