@@ -16,6 +16,7 @@ public final class Utf8 {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long HIGH_BITS = 0x8080808080808080L;
+  private static final long SPACES = 0x2020202020202020L;
 
   private Utf8() {}
 
@@ -40,6 +41,22 @@ public final class Utf8 {
       }
     }
     return i == to;
+  }
+
+  /** Returns how many bytes at the start are ASCII characters from the space on. */
+  public static int lengthOfPrintableAscii(byte[] bytes) {
+    int i = 0;
+    for (int last = bytes.length - Long.BYTES; i <= last; i += Long.BYTES) {
+      long eight = eightBytes(bytes, i);
+      // The subtraction sets the high bit of the first byte that is below a space.
+      if (((eight | (eight - SPACES)) & HIGH_BITS) != 0) {
+        break;
+      }
+    }
+    while (i < bytes.length && bytes[i] >= ' ') {
+      i++;
+    }
+    return i;
   }
 
   /** The text, or null when the bytes are not valid UTF-8. Does not move the buffer's position. */

@@ -36,11 +36,12 @@ public final class SqsText {
 
   /** Whether a body is UTF-8 and SQS accepts all its characters, so that it arrives unchanged. */
   public static boolean isLegal(byte[] body) {
-    if (!Utf8.isValid(body)) {
+    int from = Utf8.lengthOfPrintableAscii(body);
+    if (!Utf8.isValid(body, from, body.length)) {
       return false;
     }
     // In valid UTF-8, only a control character or one from U+F000 to U+FFFF can be illegal.
-    for (int i = 0; i < body.length; i++) {
+    for (int i = from; i < body.length; i++) {
       if (body[i] >= ' ') {
         continue;
       }

@@ -43,6 +43,18 @@ class SqsTextTest {
   }
 
   @Test
+  void judgesAByteAlikeAtEveryPlaceInAsciiText() {
+    for (int value = 0; value < 256; value++) {
+      boolean legal = value < 0x80 && SqsText.isLegal(Character.toString(value));
+      for (int place = 0; place < 20; place++) {
+        byte[] body = "twenty plain letters".getBytes(UTF_8);
+        body[place] = (byte) value;
+        assertThat(SqsText.isLegal(body)).as("%d at %d", value, place).isEqualTo(legal);
+      }
+    }
+  }
+
+  @Test
   void refusesMalformedText() {
     assertThat(SqsText.isLegal(new byte[] {'a', (byte) 0xff})).isFalse();
     assertThat(SqsText.isLegal(new byte[] {(byte) 0xed, (byte) 0xa0, (byte) 0x80})).isFalse();
