@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class ValidationFindings {
   /** The note that a command prints once if a plugin gives no answer to a {@link CheckKey}. */
   public static final String OTHER_RELEASE =
-      "A plugin is not of this command line's release, %s, so its warnings, queues and tasks were not checked. Use the command line of the plugin's release, or upgrade the plugin."
+      "A plugin is not of this command line's release, %s, so it validated by its own release's rules, and its warnings, queues and tasks were not checked. Use plugins and a command line of one release."
           .formatted(PluginVersion.get());
 
   private static final String REQUIRED = "Missing required configuration";

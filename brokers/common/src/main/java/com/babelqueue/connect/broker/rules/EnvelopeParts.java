@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.File;
 import java.io.IOException;
-import java.util.Map;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -16,7 +19,7 @@ final class EnvelopeParts {
   private static final Pattern NAMING_KEY =
       Pattern.compile(
           "fields?|field[._].*|(in|ex)clude|(white|black)list|renames|spec|name|content|.*condition");
-  private static final Set<String> MEMBERS = Set.of("data", "meta", "job", "trace_id");
+  private static final Set<String> MEMBERS = Set.of("data", "meta", "job", "urn", "trace_id");
 
   /** The keywords whose schemas describe a member, and not the body. */
   private static final Set<String> NESTED = Set.of("properties", "fields");
@@ -36,12 +39,14 @@ final class EnvelopeParts {
         chain.steps().stream()
             .filter(step -> step.name().contains("Flatten"))
             .map(step -> Pattern.quote(step.get("delimiter", ".")))
-            .map(delimiter -> "|" + (hoisted ? "" : start) + "(data|meta)" + delimiter)
+            .map(
+                delimiter ->
+                    "|" + (hoisted ? "(?<![a-zA-Z0-9])" : start) + "(data|meta)" + delimiter)
             .collect(Collectors.joining());
     inSetting =
         Pattern.compile(
             start
-                + "((data|meta|job|trace_id|urn|attempts|dead_letter)(?![\\w-])|bq-(?!error))"
+                + "((data|meta|job|trace_id|urn(?!:)|attempts|dead_letter)(?![\\w-])|bq-(?!error))"
                 + flattened);
   }
 
@@ -65,20 +70,33 @@ final class EnvelopeParts {
   }
 
   /** Each definition counts as the body's, since a reference may lead to it. */
-  private static boolean listsMember(JsonNode schema) {
-    if (MEMBERS.stream().anyMatch(schema.path("properties")::has)
-        || schema.path("fields").valueStream().anyMatch(EnvelopeParts::isAvroMember)) {
-      return true;
-    }
-    for (Map.Entry<String, JsonNode> keyword : schema.properties()) {
-      if (!NESTED.contains(keyword.getKey()) && listsMember(keyword.getValue())) {
+  private static boolean listsMember(JsonNode root) {
+    Deque<JsonNode> open = new ArrayDeque<>(List.of(root));
+    while (!open.isEmpty()) {
+      JsonNode schema = open.remove();
+      if (membersOf(schema).stream().anyMatch(MEMBERS::contains)) {
         return true;
       }
+      if (schema.isArray()) {
+        schema.forEach(open::add);
+      }
+      schema
+          .propertyStream()
+          .filter(keyword -> !NESTED.contains(keyword.getKey()))
+          .forEach(keyword -> open.add(keyword.getValue()));
     }
-    return schema.isArray() && schema.valueStream().anyMatch(EnvelopeParts::listsMember);
+    return false;
   }
 
-  private static boolean isAvroMember(JsonNode field) {
-    return MEMBERS.contains(field.path("name").asText());
+  /** Returns the names that a JSON Schema or an Avro record gives to members of its object. */
+  private static List<String> membersOf(JsonNode schema) {
+    List<String> names = new ArrayList<>();
+    schema.path("properties").fieldNames().forEachRemaining(names::add);
+    schema.path("required").forEach(name -> names.add(name.asText()));
+    for (JsonNode field : schema.path("fields")) {
+      names.add(field.path("name").asText());
+      field.path("aliases").forEach(alias -> names.add(alias.asText()));
+    }
+    return names;
   }
 }

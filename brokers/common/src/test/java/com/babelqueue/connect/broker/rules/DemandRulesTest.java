@@ -66,6 +66,8 @@ class DemandRulesTest {
           SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${body.attempts} | message.format | auto
           SqsSource t=org.example.Filter t.filter.condition=$[?(@.job)] | message.format | auto
           SqsSource poison.policy=reject t=org.example.CipherField t.field_config=[{"name":"data.card"}] | message.format | auto
+          RedisSource t=ParseJson t.schema.json={"fields":[{"name":"payload","aliases":["data"]}]} t.unknown.members=drop | message.format | auto
+          RedisSource t=ParseJson t.schema.json={"required":["urn"]} t.unknown.members=drop | message.format | auto
           RedisSource t=ReplaceField$Value t.include=id | poison.policy | reject
           RedisSource envelope.accept.empty.list=true | message.format | babelqueue
           SqsSink envelope.accept.nonconforming=true | message.format | babelqueue
@@ -117,6 +119,7 @@ class DemandRulesTest {
         "RedisSource message.format=auto t=ReconcileAttempts t.write=body t.header.type=bytes",
         "RedisSource t=ExtractField$Value t.field=metadata",
         "RedisSource poison.policy=reject t=MaskField$Value t.fields=data_source",
+        "RedisSource t=org.example.Filter t.filter.condition=$[?(@.id=='urn:isbn:1')]",
         "RedisSource t=RegexRouter t.regex=data t.replacement=job",
         "RedisSource t=InsertHeader t.predicate=p predicates.p.type=HasHeaderKey predicates.p.name=bq-error-reason",
         "RedisSink t=ExtractField$Value t.field=data",
@@ -155,10 +158,14 @@ class DemandRulesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'hoist,flat,t',message.format", "'flat,t',''"})
-  void takesAPrefixForAnEnvelopesOnlyAfterHoistField(String chain, String missing) {
+  @CsvSource({
+    "'hoist,flat,t',msg_data_card,message.format",
+    "'hoist,flat,t',msg_metadata_size,''",
+    "'flat,t',user_data_card,''"
+  })
+  void allowsAPrefixBeforeAMemberOnlyWithHoistField(String chain, String field, String missing) {
     Map<String, String> source =
-        connector("RedisSource poison.policy=reject t=MaskField$Value t.fields=msg_data_card");
+        connector("RedisSource poison.policy=reject t=MaskField$Value t.fields=" + field);
     source.put("transforms", chain);
     source.put("transforms.hoist.type", "org.apache.kafka.connect.transforms.HoistField$Value");
     source.put("transforms.flat.type", "org.apache.kafka.connect.transforms.Flatten$Value");
@@ -180,6 +187,13 @@ class DemandRulesTest {
     String source = "RedisSource t=ParseJson t.unknown.members=drop t.schema.json=";
 
     assertThat(refusals(source + schema.replace('\'', '"'))).isEmpty();
+  }
+
+  @Test
+  void readsASchemaThatIsNestedAsDeeplyAsTheParserAllows() {
+    String source = "RedisSource t=ParseJson t.unknown.members=drop t.schema.json=";
+
+    assertThat(refusals(source + "[".repeat(995) + "]".repeat(995))).isEmpty();
   }
 
   @ParameterizedTest
