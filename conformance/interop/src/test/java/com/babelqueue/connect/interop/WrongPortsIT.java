@@ -234,7 +234,7 @@ class WrongPortsIT {
     // Its producer holds the dead letter for two minutes, and logs what it tries.
     runWithKafka("down-sink", false, stopped, "", writer);
     try (var letters = down.reader("down-sink.dlq")) {
-      letters.read(1, InteropCluster.LIMIT);
+      assertThat(letters.read(1, InteropCluster.LIMIT)).hasSize(1);
     }
     down.stop();
     writer.write("down-sink", null, "poison".getBytes(UTF_8), List.of());
@@ -257,6 +257,7 @@ class WrongPortsIT {
       kafka.createTopic(name, 1, Map.of());
       writer.write(name, null, Envelopes.of(1).getBytes(UTF_8), List.of());
       if (settings.containsKey("kafka.bootstrap.servers")) {
+        settings.put("message.format", "babelqueue");
         writer.write(name, null, "poison".getBytes(UTF_8), List.of());
       }
     } else {
