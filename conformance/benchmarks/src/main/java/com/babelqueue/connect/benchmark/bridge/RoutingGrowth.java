@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 /** Times a message as a connector's destinations, groups and partitions grow. One thread. */
 final class RoutingGrowth {
   private static final int USUAL = 3;
-  private static final int MESSAGES = 6_000;
+  private static final int MESSAGES = 60_000;
   private static final Duration TO_BROKER = Duration.ofMillis(5);
   private static final String ROUTED = "to-${header.to}";
 
