@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -71,18 +72,35 @@ final class MarkdownTables {
     return page.toString();
   }
 
+  /** Names the machines, and if there are several, the brokers that each has measured. */
   private String machines() {
-    return questions.findValues("machine").stream()
+    Map<String, Set<String>> brokers = new LinkedHashMap<>();
+    for (Question question : Question.values()) {
+      for (Map.Entry<String, JsonNode> run : questions.path(question.id()).properties()) {
+        if (question.isOnThePage()) {
+          brokers
+              .computeIfAbsent(machine(run.getValue().path("machine")), text -> new TreeSet<>())
+              .add(withBrokersName(run.getKey().split("[ -]", 2)[0]));
+        }
+      }
+    }
+    return brokers.entrySet().stream()
         .map(
             machine ->
-                "%d cores%s with Java %s, %s"
-                    .formatted(
-                        machine.path("cores").asInt(),
-                        ifKnown(" of ", machine.path("processor").asText()),
-                        machine.path("java").asText().split("[+-]", 2)[0],
-                        machine.path("os").asText()))
-        .distinct()
+                machine.getKey()
+                    + (brokers.size() > 1
+                        ? " (" + String.join(", ", machine.getValue()) + ")"
+                        : ""))
         .collect(Collectors.joining(" and on "));
+  }
+
+  private static String machine(JsonNode machine) {
+    return "%d cores%s with Java %s, %s"
+        .formatted(
+            machine.path("cores").asInt(),
+            ifKnown(" of ", machine.path("processor").asText()),
+            machine.path("java").asText().split("[+-]", 2)[0],
+            machine.path("os").asText());
   }
 
   /** Names the releases and commits that a table's rows are from. */

@@ -71,18 +71,20 @@ class ResultsFolderTest {
   }
 
   @Test
-  void thePageNamesTheProcessorAndEachTablesRelease() throws IOException {
+  void thePageNamesEachBrokersProcessorAndEachTablesRelease() throws IOException {
     Files.writeString(
         folder.resolve("benchmarks.json"),
         """
         {"%s": {"sqs": {"results": [{"subject": "sqs source", "value": 1}], "machine": {"release": "1.2.3", "commit": "0123abcd", "processor": "Z80", "cores": 2, "java": "17", "os": "Linux"}}}}
         """
             .formatted(Question.PLAN.id()));
-    new ResultsFolder(folder).write(Question.SINKS, "sqs", List.of(), List.of(result(1, null)));
+    new ResultsFolder(folder).write(Question.PLAN, "redis", List.of(), List.of(result(1, null)));
 
     assertThat(page())
         .contains(
-            "2 cores of Z80 with Java 17, Linux", "Measured with 1.2.3, at commit 0123abcd.\n");
+            "2 cores of Z80 with Java 17, Linux (SQS) and on ",
+            " (Redis).\n",
+            "Measured with 1.2.3, at commit 0123abcd and ");
   }
 
   private String page() throws IOException {
