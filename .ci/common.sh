@@ -1,12 +1,12 @@
 # shellcheck shell=bash
 # What .ci/run and .ci/suite share.
 
-# A JDK for the newest Kafka; where none from 21 on is here, the one that builds runs it.
-java=$( (grep -lsE '^JAVA_VERSION="(2[1-9]|[3-9][0-9])' /usr/lib/jvm/*/release || true) | tail -1)
+# Java 17, the oldest that the plugins run on, for the workers of Kafka 3. Without it, the JDK that builds runs them.
+java=$( (grep -lsE '^JAVA_VERSION="17\.' /usr/lib/jvm/*/release || true) | tail -1)
 java=${java%/release}
 
 # These tests keep every core busy; more modules at a time would only slow each other down.
-options=(-B -ntp -fae -T2C -Psystem -Dbabelqueue.java="$java")
+options=(-B -ntp -fae -T2C -Psystem -Dbabelqueue.oldest.java="$java")
 
 # Optional copies of BabelQueue's conformance suite; see docs/development/testing.md. The project's own cases always run.
 public=${BABELQUEUE_PUBLIC_SUITE:-../shared/conformance}
@@ -30,13 +30,13 @@ printed() {
 closing_lines() {
   echo "---- closing lines of the test runners"
   grep -aE 'Tests run: [1-9].*(Failures|Errors)' "$1" | grep -v ' -- in ' || true
-  grep -aE '^\[INFO\] (BUILD|Total time)' "$1" || true
+  grep -aE '^\[(INFO|ERROR)\] (BUILD|Total time)' "$1" || true
 }
 
 # failures LOG [SUFFIX]
 failures() {
   echo "---- what failed; see $1, and each module's target/*-reports and target/process-logs"
-  grep -aE '^\[INFO\] BabelQueue.* FAILURE|COMPILATION ERROR|Failed to execute goal' "$1" | cut -c1-400 | head -20 || true
+  grep -aE '^\[ERROR\] BabelQueue.* FAILURE|COMPILATION ERROR|Failed to execute goal' "$1" | cut -c1-400 | head -20 || true
   grep -aA12 -E '<<< (FAILURE|ERROR)!' "$1" | cut -c1-300 | head -120 || true
   printed roundtrip "${2:-}"
 }

@@ -28,26 +28,6 @@
   </properties>
 
   <profiles>
-    <!-- The formatter and the linter use the compiler's internals, and their versions that still run on JDK 17 end at
-         JDK 24 and 25. A newer JDK builds without them. .ci/run insists on both. -->
-    <profile>
-      <id>no-formatter</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <formatter.phase>none</formatter.phase>
-      </properties>
-    </profile>
-    <profile>
-      <id>no-linter</id>
-      <activation>
-        <jdk>[26,)</jdk>
-      </activation>
-      <properties>
-        <errorprone>-g</errorprone>
-      </properties>
-    </profile>
     <profile>
       <id>release</id>
       <properties>
@@ -140,7 +120,7 @@
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
-            <version>1.22.1</version>
+            <version>1.30.2</version>
             <dependencies>
               <dependency>
                 <groupId>org.pitest</groupId>

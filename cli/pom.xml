@@ -67,7 +67,7 @@
     <dependency>
       <groupId>org.apache.maven</groupId>
       <artifactId>maven-artifact</artifactId>
-      <version>3.9.15</version>
+      <version>3.10.3</version>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -104,8 +104,6 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-transforms</artifactId>
-      <!-- The newest, for ValueToKey's nested fields. Only their version(), which no command calls, needs a newer client. -->
-      <version>4.4.0</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -308,7 +306,7 @@
           <type>pom</type>
           <scope>test</scope>
         </dependency>
-        <!-- kafka-acls and kafka-topics. The testkit brings what they need. -->
+        <!-- kafka-acls, kafka-configs and kafka-topics. The testkit brings what they need. -->
         <dependency>
           <groupId>org.apache.kafka</groupId>
           <artifactId>kafka-tools</artifactId>

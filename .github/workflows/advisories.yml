@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/cache
       - name: Package the plugin jars, each with its bill of materials
-        run: JAVA_HOME="$JAVA_HOME_17_X64" mvn -B -ntp -T 2 -DskipTests package
+        run: JAVA_HOME="$JAVA_HOME_25_X64" mvn -B -ntp -T 2 -DskipTests package
       - name: Check what they hold against the published advisories
         run: |
           go install github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.4.0

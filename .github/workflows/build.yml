@@ -27,7 +27,7 @@ jobs:
       - name: Run the gate
         # Below the job's limit, so that the logs of a run that hangs are kept too.
         timeout-minutes: 80
-        run: PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_17_X64" .ci/run
+        run: PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_25_X64" .ci/run
       - uses: ./.github/actions/logs
         if: always()
         with:
@@ -45,8 +45,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {os: windows-2025, jdk: JAVA_HOME_17_X64, launcher: babelqueue-connect.cmd}
-          - {os: macos-15, jdk: JAVA_HOME_17_arm64, launcher: babelqueue-connect}
+          - {os: windows-2025, jdk: JAVA_HOME_25_X64, launcher: babelqueue-connect.cmd}
+          - {os: macos-15, jdk: JAVA_HOME_25_arm64, launcher: babelqueue-connect}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     defaults:
@@ -56,7 +56,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - name: Choose JDK 17
+      - name: Choose JDK 25
         run: Add-Content $env:GITHUB_ENV "JAVA_HOME=$env:${{ matrix.jdk }}"
       - name: Run the quickstart
         run: mvn -q -Pquickstart verify
@@ -95,7 +95,7 @@ jobs:
       - uses: ./.github/actions/cache
       - name: Run the suite
         timeout-minutes: 40
-        run: PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_17_X64" .ci/suite "$SUITE"
+        run: PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_25_X64" .ci/suite "$SUITE"
       - uses: ./.github/actions/logs
         if: always()
         with:
@@ -121,17 +121,17 @@ jobs:
           for folder in "$RUNNER_TEMP"/logs/*; do cp -r "$folder/." .; done
       - name: Check that the tests of each guarantee have run
         run: >-
-          JAVA_HOME="$JAVA_HOME_17_X64" mvn -B -ntp -pl conformance/report -am test -Dconformance.partial
+          JAVA_HOME="$JAVA_HOME_25_X64" mvn -B -ntp -pl conformance/report -am test -Dconformance.partial
           -Dtest=GuaranteeTableTest -Dsurefire.failIfNoSpecifiedTests=false
 
-  # Built by each Java that is supported, and tried with it in stock workers of Kafka 3.7, 3.9 and 4.x.
+  # Stock workers of Kafka 3.7 and 3.9 on each older Java that is supported, and of 4.x on Java 25.
   stock-workers:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        java: [17, 21, 25]
+        java: [17, 21]
     env:
       JDK: JAVA_HOME_${{ matrix.java }}_X64
     steps:
@@ -142,9 +142,9 @@ jobs:
       - name: Install what the tests need
         run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends rabbitmq-server redis-server prometheus
       - name: Build
-        run: JAVA_HOME="${!JDK}" mvn -B -ntp -T 2 -DskipTests install
+        run: JAVA_HOME="$JAVA_HOME_25_X64" mvn -B -ntp -T 2 -DskipTests install
       - name: Make a release and try it
-        run: JAVA_HOME="${!JDK}" mvn -B -ntp -Prelease -pl conformance/release verify
+        run: JAVA_HOME="$JAVA_HOME_25_X64" mvn -B -ntp -Prelease -pl conformance/release verify -Dbabelqueue.oldest.java="${!JDK}"
       - uses: ./.github/actions/logs
         if: always()
         with:
@@ -161,7 +161,7 @@ jobs:
       - uses: ./.github/actions/cache
       - name: Check that the release has the libraries that the tests run
         run: |
-          export JAVA_HOME="$JAVA_HOME_17_X64"
+          export JAVA_HOME="$JAVA_HOME_25_X64"
           libraries() { grep -o 'pkg:maven[^"]*' smt/target/*-plugin.cdx.json ./*-connectors/*/target/*-plugin.cdx.json | sort -u; }
           mvn -B -ntp -DskipTests package
           libraries > "$RUNNER_TEMP/tested"

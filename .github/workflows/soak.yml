@@ -21,7 +21,7 @@ jobs:
       - name: Run all tests in their long form, with a new seed
         timeout-minutes: 330
         run: |
-          export PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_17_X64"
+          export PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_25_X64"
           mapfile -t suites < <(.ci/suite)
           .ci/run -Psoak -Dchaos.seed="$GITHUB_RUN_ID" || status=$?
           .ci/suite "${suites[@]}" -Psoak -Dchaos.seed="$GITHUB_RUN_ID"

@@ -1,6 +1,6 @@
 module interop/peer
 
-go 1.23
+go 1.27.0
 
 require (
 	github.com/babelqueue/babelqueue-go v1.9.0

@@ -38,6 +38,7 @@ public final class UnicodeText {
   }
 
   /** Whether a body is text that {@link #toUtf8} changes, and not binary data with zero bytes. */
+  @SuppressWarnings("ReferenceEquality")
   public static boolean needsRecoding(byte[] body) {
     byte[] utf8 = toUtf8(body);
     return utf8 != body && utf8.length > 0 && utf8[0] >= ' ';

@@ -38,6 +38,7 @@ final class JsonOutline {
     return outline;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void readMembers(JsonReader reader, List<Member> members) throws BrokenJson {
     while (reader.nextMember()) {
       String name = reader.name();

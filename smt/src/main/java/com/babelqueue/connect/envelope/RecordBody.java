@@ -135,6 +135,7 @@ public final class RecordBody {
    * @return the value itself when {@code changed} is the array of {@link #bytes()}
    * @throws DataException when the value is a Map or Struct, which cannot take bytes
    */
+  @SuppressWarnings("ReferenceEquality")
   public Object withBytes(byte[] changed) {
     if (changed == bytes) {
       return value;

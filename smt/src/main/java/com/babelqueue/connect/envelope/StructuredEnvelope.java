@@ -54,6 +54,7 @@ public final class StructuredEnvelope {
    * @param value a Map or Struct that was found acceptable
    * @return the value itself if it is already normalized
    */
+  @SuppressWarnings("ReferenceEquality")
   public Object normalized(Object value) {
     ObjectEdit root = ObjectEdit.of(value);
     Object meta = Objects.requireNonNull(root.get("meta"), "meta");

@@ -44,6 +44,7 @@ public final class NormalizeEnvelope<R extends ConnectRecord<R>> extends Envelop
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   R apply(R record, RecordBody body, Envelope envelope) {
     warnings.report(envelope, record);
     Object value = record.value();

@@ -93,6 +93,7 @@ public final class ReconcileAttempts<R extends ConnectRecord<R>> extends Envelop
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   R apply(R record, RecordBody body, Envelope envelope) {
     int attempts =
         rule.reconcile(envelope.attempts(), HeaderText.last(record.headers(), countHeader));

@@ -54,6 +54,7 @@ public enum WireProtocol {
   }
 
   /** Whether more bytes could turn {@code head} into the response of a known protocol. */
+  @SuppressWarnings("JdkObsolete") // hitEnd is meant for input that arrives in parts.
   static boolean isIncomplete(CharSequence head) {
     return Stream.of(values())
         .map(protocol -> protocol.response.matcher(head))

@@ -114,7 +114,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
             .sorted(
                 Comparator.<QueueFacts, Boolean>comparing(
                         queue -> queue.state == null || queue.state == State.EXISTS)
-                    .thenComparing(queue -> -Objects.requireNonNullElse(waiting(queue), 0L)))
+                    .thenComparingLong(queue -> -Objects.requireNonNullElse(waiting(queue), 0L)))
             .toList();
     List<QueueFacts> shown = used.stream().limit(MAX_NAMED).toList();
     shown.forEach(queue -> addRows(queue, rows));

@@ -62,6 +62,7 @@ public final class TextFile {
   }
 
   /** Whether curl and a standalone worker can read the file: plain UTF-8 or ISO 8859-1. */
+  @SuppressWarnings("ReferenceEquality")
   public boolean portable() {
     return UnicodeText.toUtf8(bytes) == bytes;
   }

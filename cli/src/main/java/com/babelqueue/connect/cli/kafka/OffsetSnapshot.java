@@ -248,7 +248,7 @@ public final class OffsetSnapshot {
     List<Span> latest =
         partitions(topics)
             .filter(candidate -> start(candidate) < end(candidate))
-            .sorted(Comparator.comparing(TopicPartition::partition))
+            .sorted(Comparator.comparingInt(TopicPartition::partition))
             .limit(SAMPLED_PARTITIONS)
             .map(partition -> all(partition).last(SAMPLED_RECORDS))
             .toList();

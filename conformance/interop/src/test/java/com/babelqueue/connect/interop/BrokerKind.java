@@ -76,7 +76,7 @@ enum BrokerKind {
   private BrokerAccess rabbitMq(RabbitMqTestBroker broker) {
     String url = broker.connection(broker.address()).get("rabbitmq.uri");
     return new TestBrokerAccess(this, broker, Address.of(url)) {
-      /** The SDK declares its queues without arguments, which fails on a quorum queue. */
+      // The SDK declares its queues without arguments, which fails on a quorum queue.
       @Override
       void createQueue(String queue) {
         try {

@@ -145,7 +145,7 @@ final class InteropCluster implements AutoCloseable {
       return context
           .getRoot()
           .getStore(ExtensionContext.Namespace.create(InteropCluster.class))
-          .getOrComputeIfAbsent(
+          .computeIfAbsent(
               InteropCluster.class,
               key -> {
                 if (Installation.has("python")) {

@@ -100,6 +100,7 @@ class OrdinaryIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"sqs", "rabbitmq", "servicebus"})
+  @SuppressWarnings("ReferenceEquality")
   void groupsKeepTheirOrderFromQueueToQueueWithoutAWarning(String name) throws Exception {
     TestBroker broker = broker(name);
     String topic = "through-" + name;
@@ -206,6 +207,7 @@ class OrdinaryIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"sqs", "rabbitmq", "servicebus"})
+  @SuppressWarnings("ReferenceEquality")
   void keysOfEveryTypeKeepTheirOrderOutOfAnOldTopic(String name) throws Exception {
     TestBroker broker = broker(name);
     String topic = "keyed-" + name;
@@ -519,6 +521,7 @@ class OrdinaryIT {
   }
 
   /** Returns the name of a new FIFO queue, quorum queue or queue with sessions. */
+  @SuppressWarnings("ReferenceEquality")
   private static String createQueue(TestBroker broker, String name) throws Exception {
     String queue = broker == sqs ? name + ".fifo" : name;
     if (broker == rabbit) {

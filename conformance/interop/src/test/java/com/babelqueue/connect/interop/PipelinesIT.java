@@ -161,7 +161,7 @@ class PipelinesIT {
               .formatted(id, i % 3, i, payload));
       expected.add("%s %s Step%s %s".formatted(i % 3, id, i, payload));
     }
-    expected.sort(Comparator.comparing(event -> event.charAt(0)));
+    expected.sort(Comparator.comparingInt(event -> event.charAt(0)));
     postgres.sql("shop", inserts + "DELETE FROM outbox");
 
     for (TestBroker broker : queues.brokers()) {

@@ -21,6 +21,7 @@ class RabbitMqPreviewIT extends PreviewContract {
 
   @Test
   @Override
+  @SuppressWarnings("JUnitMethodInvoked") // The inherited test, behind an assumption.
   void aMessageWithoutARecordMeetsTheFateThatThePreviewShows() throws Exception {
     assumeTrue(broker.isRabbitMq(), "the stand-in has no quorum queues");
     super.aMessageWithoutARecordMeetsTheFateThatThePreviewShows();

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -130,7 +129,7 @@ class WrongPortsIT {
   void validationNamesTheSettingAndTheCause() throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(16);
     try {
-      Map<Future<String>, List<String>> expected = new LinkedHashMap<>();
+      List<Map.Entry<Future<String>, List<String>>> expected = new ArrayList<>();
       for (AddressSetting address : AddressSetting.ALL) {
         for (boolean source : directions(address)) {
           for (String server : validatedAgainst(address, source)) {
@@ -141,14 +140,15 @@ class WrongPortsIT {
                 "validate.connection.timeout.ms",
                 server.equals(WrongServer.SILENT) ? "10000" : "30000");
             String type = settings.get("connector.class");
-            expected.put(
-                threads.submit(() -> worker.rest().validate(type, settings).toString()),
-                List.of(type + " at " + server, address.named(server), address.cause(server)));
+            expected.add(
+                Map.entry(
+                    threads.submit(() -> worker.rest().validate(type, settings).toString()),
+                    List.of(type + " at " + server, address.named(server), address.cause(server))));
           }
         }
       }
       SoftAssertions softly = new SoftAssertions();
-      for (var one : expected.entrySet()) {
+      for (var one : expected) {
         String errors = one.getKey().get();
         List<String> wanted = one.getValue();
         System.out.println(wanted.get(0) + ": " + errors);

@@ -87,6 +87,7 @@ final class CrashCount {
     return good;
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
   private static String text(String form, Object... values) {
     return String.format(Locale.ROOT, form, values);
   }

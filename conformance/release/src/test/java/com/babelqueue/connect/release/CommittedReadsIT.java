@@ -120,8 +120,7 @@ class CommittedReadsIT {
     List<Case> cases = new ArrayList<>();
     for (Path jars : versions) {
       String name = "v" + jars.getFileName().toString().replace('.', '-');
-      StockKafka worker =
-          new StockKafka(StockKafka.thisJava(), jars, Files.createDirectory(folder.resolve(name)));
+      StockKafka worker = new StockKafka(jars, Files.createDirectory(folder.resolve(name)));
       WORKERS.add(worker);
       worker.startWorker(
           plugins,

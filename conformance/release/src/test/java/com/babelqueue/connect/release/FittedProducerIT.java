@@ -38,7 +38,7 @@ class FittedProducerIT {
     Path plugins = folder.resolve("plugins");
     ReleaseFolder.unpack(ReleaseFolder.files("*redis-source*.zip").get(0), plugins);
     try (RedisTestBroker redis = RedisTestBroker.start();
-        StockKafka kafka = StockKafka.start(StockKafka.thisJava(), jars, folder, plugins)) {
+        StockKafka kafka = StockKafka.start(jars, folder, plugins)) {
       assertArrives(kafka, redis, "usual", "943700");
       assertArrives(
           kafka, redis, "small", "117900", "topic.creation.default.max.message.bytes=131072");
@@ -99,7 +99,7 @@ class FittedProducerIT {
     List<String> command =
         new ArrayList<>(
             List.of(
-                StockKafka.thisJava().resolve("bin/java").toString(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-jar",
                 ReleaseFolder.file("babelqueue-connect.jar").toString()));
     command.addAll(List.of("init", "source", "redis", "--timeout=2m", "--queue=" + name));

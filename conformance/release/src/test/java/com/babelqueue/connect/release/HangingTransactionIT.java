@@ -45,7 +45,7 @@ class HangingTransactionIT {
 
   @Test
   void theDocumentedRecoveryLosesNothing() throws Exception {
-    try (StockKafka started = new StockKafka(StockKafka.thisJava(), StockKafka.newest(), folder);
+    try (StockKafka started = new StockKafka(StockKafka.newest(), folder);
         Admin admin = Admin.create(Map.of("bootstrap.servers", started.bootstrapServers()))) {
       kafka = started;
       commitWithoutALeader(admin);

@@ -67,7 +67,7 @@ class KafkaRestartIT {
   void nothingIsLostOrCommittedTwiceWhenKafkaRestartsUnderOpenTransactions(
       Path version, @TempDir Path folder) throws Exception {
     try (RabbitMqTestBroker started = RabbitMqTestBroker.start();
-        StockKafka kafka = new StockKafka(StockKafka.thisJava(), version, folder);
+        StockKafka kafka = new StockKafka(version, folder);
         Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
       rabbit = started;
       rest = kafka.rest();

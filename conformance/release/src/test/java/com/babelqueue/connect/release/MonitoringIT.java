@@ -73,7 +73,7 @@ class MonitoringIT {
                 FILES.resolve("jmx-exporter.yml"));
     try (ReadmeBridge bridge = new ReadmeBridge();
         TcpProxy proxy = TcpProxy.to(bridge.source());
-        StockKafka kafka = new StockKafka(StockKafka.thisJava(), StockKafka.newest(), folder);
+        StockKafka kafka = new StockKafka(StockKafka.newest(), folder);
         Prometheus prometheus = Prometheus.start(folder, impatient(folder), port)) {
       kafka.addBroker();
       Path compose = FILES.resolveSibling("compose");

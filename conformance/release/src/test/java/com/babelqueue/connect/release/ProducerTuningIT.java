@@ -56,7 +56,7 @@ class ProducerTuningIT {
     Path plugins = Files.createDirectory(folder.resolve("plugins"));
     Files.copy(PluginJar.of("source-connectors/rabbitmq"), plugins.resolve("source.jar"));
     try (RabbitMqTestBroker broker = RabbitMqTestBroker.start();
-        StockKafka stock = new StockKafka(StockKafka.thisJava(), StockKafka.advised(), folder);
+        StockKafka stock = new StockKafka(StockKafka.advised(), folder);
         Admin admin = Admin.create(Map.of("bootstrap.servers", stock.bootstrapServers()))) {
       rabbit = broker;
       kafka = stock;

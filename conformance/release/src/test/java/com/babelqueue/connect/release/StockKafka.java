@@ -52,15 +52,17 @@ final class StockKafka implements AutoCloseable {
   private ChildProcess worker;
 
   /** Starts nothing yet; the parameters are those of {@link #start}. */
-  StockKafka(Path java, Path jars, Path folder) {
-    this.java = java;
+  StockKafka(Path jars, Path folder) {
+    this.java = javaFor(jars);
     this.jars = jars;
     this.folder = folder;
   }
 
-  /** The home of the Java that runs the tests. */
-  static Path thisJava() {
-    return Path.of(System.getProperty("java.home"));
+  /** The home of the Java that runs this Kafka: the oldest supported one for Kafka 3, if named. */
+  static Path javaFor(Path jars) {
+    String oldest = System.getProperty("babelqueue.oldest.java", "");
+    boolean isOld = jars.getFileName().toString().startsWith("3.") && !oldest.isBlank();
+    return Path.of(isOld ? oldest : System.getProperty("java.home"));
   }
 
   /** The folders with the versions that the build has put together, oldest first. */
@@ -90,15 +92,14 @@ final class StockKafka implements AutoCloseable {
   /**
    * Starts both.
    *
-   * @param java the home of the Java that both run on
    * @param jars Kafka's own and those that they need
    * @param folder takes settings, data and output
    * @param plugins the worker's {@code plugin.path}
    * @param options further options for the worker's JVM
    */
-  static StockKafka start(Path java, Path jars, Path folder, Path plugins, String... options)
+  static StockKafka start(Path jars, Path folder, Path plugins, String... options)
       throws IOException {
-    StockKafka kafka = new StockKafka(java, jars, folder);
+    StockKafka kafka = new StockKafka(jars, folder);
     try {
       kafka.addBroker();
       kafka.startWorker(plugins, "", options);

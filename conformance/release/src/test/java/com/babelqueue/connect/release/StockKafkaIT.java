@@ -23,9 +23,6 @@ class StockKafkaIT {
   private static final Duration LIMIT = Duration.ofMinutes(4);
   private static final String ORDINARY = "{\"orderId\":1}";
 
-  /** The home of the Java that runs the newest Kafka; where there is none, this one does. */
-  private static final String NEWER_JAVA = System.getProperty("babelqueue.java", "");
-
   static List<Path> oldestAndNewest() {
     List<Path> versions = StockKafka.versions();
     assertThat(versions).hasSize(3);
@@ -42,9 +39,9 @@ class StockKafkaIT {
   @MethodSource("oldestAndNewest")
   void aMessageCrossesBothWays(Path kafka, @TempDir Path folder) throws Exception {
     boolean isNewest = kafka.equals(StockKafka.newest());
-    Path java = isNewest && !NEWER_JAVA.isBlank() ? Path.of(NEWER_JAVA) : StockKafka.thisJava();
+    Path java = StockKafka.javaFor(kafka);
     try (ReadmeBridge bridge = new ReadmeBridge();
-        StockKafka stock = StockKafka.start(java, kafka, folder, bridge.install(folder))) {
+        StockKafka stock = StockKafka.start(kafka, folder, bridge.install(folder))) {
       bridge.send(1);
       bridge.send(ORDINARY);
       bridge.post(stock, bridge.source());

@@ -51,7 +51,7 @@ class TutorialIT {
   @Test
   void everyCommandPrintsWhatThePageShows() throws Exception {
     assumeTrue(ChildProcess.program("redis-cli").isPresent(), "needs redis-cli on the PATH");
-    StockKafka stock = new StockKafka(StockKafka.thisJava(), KAFKA, folder);
+    StockKafka stock = new StockKafka(KAFKA, folder);
     unpack(stock);
     try (RedisTestBroker redis = RedisTestBroker.start()) {
       String host = redis.address().getHostString();
@@ -161,7 +161,7 @@ class TutorialIT {
         .putAll(
             Map.of(
                 "JAVA_HOME",
-                StockKafka.thisJava().toString(),
+                StockKafka.javaFor(KAFKA).toString(),
                 "BABELQUEUE_WORKER",
                 "http://localhost:" + workerPort,
                 "BABELQUEUE_BOOTSTRAP_SERVER",

@@ -17,6 +17,7 @@ final class TaskFailure {
     this.task = task;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   void add(RuntimeException more) {
     if (cause == null) {
       cause = more;

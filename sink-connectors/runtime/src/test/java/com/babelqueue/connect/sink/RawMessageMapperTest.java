@@ -13,6 +13,7 @@ import com.babelqueue.connect.sink.mapping.MessageMapper;
 import com.babelqueue.connect.sink.mapping.MessageMappingResult;
 import com.babelqueue.connect.sink.mapping.RecordError;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ class RawMessageMapperTest {
     "dead-letter,UTF-8,byte order mark (BOM)",
     "dead-letter-topic,UTF-16LE,the body is UTF-16"
   })
-  void aDeadLetterNamesTheEncoding(String policy, String charset, String detail) throws Exception {
+  void aDeadLetterNamesTheEncoding(String policy, Charset charset, String detail) throws Exception {
     byte[] body = ("\uFEFF" + Records.body("a")).getBytes(charset);
 
     assertThat(error(map(record(body), "poison.policy", policy)).detail()).contains(detail);

@@ -223,6 +223,7 @@ public final class ArtemisBody {
   }
 
   /** Whether {@link #bytes} is the message's array rather than a copy. */
+  @SuppressWarnings("ReferenceEquality")
   public boolean isShared() {
     return bytes == received;
   }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
@@ -83,7 +84,8 @@ final class ServiceUrl {
         }
         addresses.add(
             InetSocketAddress.createUnresolved(
-                uri.getHost(), uri.getPort() < 0 ? PORTS.get(scheme) : uri.getPort()));
+                uri.getHost(),
+                uri.getPort() < 0 ? Objects.requireNonNull(PORTS.get(scheme)) : uri.getPort()));
       } catch (URISyntaxException e) {
         return List.of();
       }

@@ -304,7 +304,7 @@ public final class RabbitMqSettings {
         : OAuth2Login.basic(factory.getUsername(), factory.getPassword());
   }
 
-  private enum Login {
+  enum Login {
     PASSWORD,
     CERTIFICATE,
     OAUTH2

@@ -62,6 +62,7 @@ public final class RedisElement {
     return texts;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static boolean looksLikeFrame(byte[] body) {
     return RedisFrame.of(body).body() != body;
   }

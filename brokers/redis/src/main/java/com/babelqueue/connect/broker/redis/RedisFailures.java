@@ -225,6 +225,7 @@ public final class RedisFailures {
   }
 
   /** Names the root cause, which says what happened on the network. */
+  @SuppressWarnings("ReferenceEquality")
   private static String rootName(Throwable failure) {
     List<Throwable> causes = Causes.of(failure);
     Throwable root = failure;

@@ -254,6 +254,8 @@ public final class RedisSettings {
 
   private DefaultJedisClientConfig.Builder common(int socketTimeout) {
     return DefaultJedisClientConfig.builder()
+        // Our commands read RESP2 replies. This also sends no HELLO, which a proxy may refuse.
+        .serverDefaultProtocol()
         .connectionTimeoutMillis(keys.connectTimeout.of(config))
         .socketTimeoutMillis(socketTimeout)
         .clientSetInfoConfig(ClientSetInfoConfig.DISABLED);

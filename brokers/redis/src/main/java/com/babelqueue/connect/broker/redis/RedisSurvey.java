@@ -103,7 +103,7 @@ public final class RedisSurvey {
                             consumer.getName(),
                             consumer.getIdle(),
                             consumer.getIdle() < ACTIVE.toMillis()))
-                .sorted(Comparator.comparing(Member::lastSeenMs))
+                .sorted(Comparator.comparingLong(Member::lastSeenMs))
                 .toList();
         groups.add(group);
       }
@@ -123,7 +123,7 @@ public final class RedisSurvey {
       group.consumers = (int) group.members.stream().filter(Member::running).count();
       group.members =
           group.members.stream()
-              .sorted(Comparator.comparing(Member::lastSeenMs))
+              .sorted(Comparator.comparingLong(Member::lastSeenMs))
               .limit(MAX_MEMBERS)
               .toList();
     }

@@ -17,7 +17,11 @@ class SlowNetworkTest {
   /** A sink's push carries its messages, and so does a list source's acknowledgement. */
   @Test
   void aLargeRequestMayTakeLongerThanTheSocketTimeout() {
-    JedisClientConfig login = DefaultJedisClientConfig.builder().socketTimeoutMillis(3_000).build();
+    JedisClientConfig login =
+        DefaultJedisClientConfig.builder()
+            .serverDefaultProtocol()
+            .socketTimeoutMillis(3_000)
+            .build();
     try (RedisTestBroker broker = RedisTestBroker.start();
         TcpProxy link = TcpProxy.to(broker.address());
         BoundedConnection connection =

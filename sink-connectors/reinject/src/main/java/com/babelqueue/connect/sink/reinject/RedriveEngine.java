@@ -310,6 +310,7 @@ final class RedriveEngine implements TaskEngine {
      * Returns the offset's metadata. Connect would not commit the initial offset without metadata
      * (CONNECT-24).
      */
+    @SuppressWarnings("ReferenceEquality")
     String metadata() {
       RedriveLedgers.Start from = Objects.requireNonNull(origin);
       return (from.ledger() == Ledger.NONE ? PluginVersion.get() : TopicLedger.OFFSET_METADATA)

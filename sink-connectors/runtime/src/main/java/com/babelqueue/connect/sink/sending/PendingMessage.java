@@ -45,6 +45,7 @@ public final class PendingMessage {
   /** Whether the message needs no further send: confirmed, a duplicate, errant or revoked. */
   boolean settled;
 
+  @SuppressWarnings("ReferenceEquality")
   PendingMessage(
       SinkRecord record,
       RecordOrigin origin,

@@ -103,6 +103,7 @@ final class SendAttempt implements Send {
 
   /** Hashes the sequence number, so that consecutive attempts are adjacent in hash sets. */
   @Override
+  @SuppressWarnings("EqualsHashCode") // An attempt equals only itself.
   public int hashCode() {
     return Long.hashCode(pending.sequence);
   }

@@ -195,6 +195,7 @@ public final class SenderConnection {
   }
 
   /** Throws a connection's failure, unless that connection is already closed. */
+  @SuppressWarnings("ReferenceEquality")
   private void failIfCurrent(Object broken, BrokerException cause) throws BrokerException {
     if (session == broken) {
       throw cause;

@@ -5,7 +5,7 @@ import static com.babelqueue.connect.harness.RecordText.header;
 import static com.babelqueue.connect.harness.RecordText.headers;
 import static com.babelqueue.connect.harness.RecordText.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingInt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
@@ -451,7 +451,7 @@ class RabbitMqSourceIT {
         assertThat(
                 reader.readToEnd(LIMIT).stream()
                     .map(Envelopes::number)
-                    .sorted(comparing(n -> n / 15)))
+                    .sorted(comparingInt(n -> n / 15)))
             .isEqualTo(IntStream.range(0, 3_000).boxed().toList());
       }
     } finally {

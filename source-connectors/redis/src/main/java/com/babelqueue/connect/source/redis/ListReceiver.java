@@ -148,6 +148,7 @@ final class ListReceiver extends RedisReceiver {
         queue, element, ONLY_EPOCH, reading -> read(config, element, reading.redelivered(again)));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   static void read(RedisSourceConfig config, byte[] element, DeliveryBuilder reading) {
     if (SkippedValue.is(element)) {
       reading.tooLarge(SkippedValue.size(element));

@@ -141,6 +141,7 @@ final class OpenConnections {
     return free == null ? add(queue, BLOCK) : free;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   void giveBack(String queue, BoundedConnection lent) {
     Queue<BoundedConnection> free = node(queue).free();
     if (free.size() < MAX_IDLE) {

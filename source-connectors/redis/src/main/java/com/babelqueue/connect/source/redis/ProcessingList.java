@@ -230,6 +230,7 @@ final class ProcessingList {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private long moveLast(int count) {
     if (fence.isActive()) {
       return (Long)
@@ -325,6 +326,7 @@ final class ProcessingList {
     return () -> found((List<?>) connection.getOne());
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private ListEnd headOf(byte[] list) {
     return list == queue ? lists.head() : ListEnd.LEFT;
   }

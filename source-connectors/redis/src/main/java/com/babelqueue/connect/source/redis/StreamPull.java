@@ -404,7 +404,7 @@ final class StreamPull {
     for (Object reply : (List<?>) claimed.get(1)) {
       StreamEntry entry = StreamEntry.of(reply);
       received.add(entry.id());
-      pulled.add(delivery(entry, deliveries.remove(entry.id())));
+      pulled.add(delivery(entry, Objects.requireNonNull(deliveries.remove(entry.id()))));
     }
     countDeleted(connection, deliveries.keySet());
   }

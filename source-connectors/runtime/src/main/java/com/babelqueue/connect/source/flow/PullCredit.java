@@ -164,6 +164,7 @@ public final class PullCredit {
    * @param batch the most messages that one pull asks for
    * @return how many messages to ask for, or {@link #CLOSED}
    */
+  @SuppressWarnings("ReferenceEquality")
   public int acquire(int batch) throws InterruptedException {
     lock.lock();
     Condition turn = lock.newCondition();

@@ -264,6 +264,7 @@ final class QueueOffset {
   /**
    * Called when the broker has confirmed the acknowledgement of one of the message's deliveries.
    */
+  @SuppressWarnings("ReferenceEquality")
   synchronized void settled(RecordedMessage message, TrackedDelivery by, boolean forGood) {
     if (message.latest != by) {
       // Ignore an older delivery's acknowledgement: SQS confirms a delete with an outdated receipt

@@ -26,7 +26,7 @@ class IdempotencySequencesTest {
   private final ScriptedStore store = new ScriptedStore();
   private EngineWalk walk;
 
-  private enum Failure {
+  enum Failure {
     DROPPED,
     DIED
   }

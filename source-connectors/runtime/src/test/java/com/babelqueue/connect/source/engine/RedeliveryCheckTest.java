@@ -24,7 +24,7 @@ class RedeliveryCheckTest {
       new DeliveryTracking() {
         @Override
         public boolean needsNextDelivery(TrackedDelivery message) {
-          return message == doubtful;
+          return doubtful.equals(message);
         }
 
         @Override

@@ -12,6 +12,7 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisSocketFactory;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.PushConsumerChain;
 import redis.clients.jedis.args.Rawable;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -138,12 +139,12 @@ public class BoundedConnection extends Connection {
   }
 
   @Override
-  protected @Nullable Object protocolRead(RedisInputStream in) {
+  protected @Nullable Object protocolRead(RedisInputStream in, PushConsumerChain pushes) {
     if (written > 0) {
       allowForTransit();
     }
     try {
-      return largest == null ? Protocol.read(in) : read(in, largest);
+      return largest == null ? Protocol.read(in, pushes) : read(in, pushes, largest);
     } catch (JedisDataException e) {
       // Redis quotes an unknown command's arguments in its error. Remove them, since they may hold
       // a payload or a password.
@@ -153,14 +154,14 @@ public class BoundedConnection extends Connection {
     }
   }
 
-  private static @Nullable Object read(RedisInputStream in, long limit) {
+  private static @Nullable Object read(RedisInputStream in, PushConsumerChain pushes, long limit) {
     if (in.peek(Protocol.DOLLAR_BYTE)) {
       in.readByte();
       long size = in.readLongCrLf();
       return size < 0 ? null : value(in, size, limit);
     }
     if (!in.peek(Protocol.ASTERISK_BYTE)) {
-      return Protocol.read(in);
+      return Protocol.read(in, pushes);
     }
     in.readByte();
     int count = in.readIntCrLf();
@@ -170,7 +171,7 @@ public class BoundedConnection extends Connection {
     List<@Nullable Object> parts = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       try {
-        parts.add(read(in, limit));
+        parts.add(read(in, pushes, limit));
       } catch (JedisDataException e) {
         parts.add(e);
       }

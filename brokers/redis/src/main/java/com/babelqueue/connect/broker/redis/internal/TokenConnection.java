@@ -6,6 +6,7 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisSocketFactory;
 import redis.clients.jedis.Protocol.Command;
+import redis.clients.jedis.PushConsumerChain;
 import redis.clients.jedis.util.RedisInputStream;
 
 /**
@@ -56,8 +57,8 @@ public final class TokenConnection extends BoundedConnection {
   }
 
   @Override
-  protected @Nullable Object protocolRead(RedisInputStream in) {
+  protected @Nullable Object protocolRead(RedisInputStream in, PushConsumerChain pushes) {
     outstanding--;
-    return super.protocolRead(in);
+    return super.protocolRead(in, pushes);
   }
 }

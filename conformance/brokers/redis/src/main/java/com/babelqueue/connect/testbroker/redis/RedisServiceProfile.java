@@ -26,6 +26,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.Protocol.Command;
+import redis.clients.jedis.PushConsumerChainImpl;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.util.JedisClusterCRC16;
 import redis.clients.jedis.util.RedisInputStream;
@@ -132,7 +133,8 @@ public final class RedisServiceProfile implements AutoCloseable {
       OutputStream out = new BufferedOutputStream(upstream.getOutputStream());
       while (!plain.isClosed()) {
         List<byte[]> request =
-            ((List<?>) Protocol.read(in)).stream().map(byte[].class::cast).toList();
+            ((List<?>) Protocol.read(in, PushConsumerChainImpl.of()))
+                .stream().map(byte[].class::cast).toList();
         clients.put(plain, requests.incrementAndGet());
         write(played(request), out);
       }

@@ -64,7 +64,11 @@ public final class RedisTestBroker implements TestBroker {
     this.client =
         RedisClient.builder()
             .hostAndPort(server.host(), server.port())
-            .clientConfig(DefaultJedisClientConfig.builder().timeoutMillis(TIMEOUT_MS).build())
+            .clientConfig(
+                DefaultJedisClientConfig.builder()
+                    .serverDefaultProtocol()
+                    .timeoutMillis(TIMEOUT_MS)
+                    .build())
             .build();
     BrokerChoice.announce(name(), describe());
   }

@@ -253,6 +253,7 @@ final class Entity {
   }
 
   /** The token under which a delivery is locked; null when its lock is gone. */
+  @SuppressWarnings("ReferenceEquality")
   UUID tokenOf(BrokeredMessage message, Delivery delivery) {
     Lock lock = message.lock();
     return lock != null && lock.delivery() == delivery ? lock.token() : null;

@@ -40,6 +40,7 @@ final class ReplyLinks {
     links.values().remove(link);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   void remove(Connection connection) {
     links.keySet().removeIf(key -> key.connection() == connection);
   }

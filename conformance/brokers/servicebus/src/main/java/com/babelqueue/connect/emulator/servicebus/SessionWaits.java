@@ -54,6 +54,7 @@ final class SessionWaits {
     tick();
   }
 
+  @SuppressWarnings("ReferenceEquality")
   void remove(Sender link) {
     waits.removeIf(wait -> wait.link() == link);
   }

@@ -62,6 +62,7 @@ public record StoredDeadLetter(
    * Whether the original body was unwrapped from a {@code PoisonRecord}, which holds an invalid
    * message. Such a body is redriven unchanged.
    */
+  @SuppressWarnings("ReferenceEquality")
   public boolean isRestored() {
     return envelope != null && envelope.body() != content.value();
   }

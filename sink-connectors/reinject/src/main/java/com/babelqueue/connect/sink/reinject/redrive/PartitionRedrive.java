@@ -201,6 +201,7 @@ public final class PartitionRedrive {
    * Whether skipped dead letters are copied to the topic's end. Without a ledger only the committed
    * offset marks progress, so a later redrive would never see the skipped originals (RDV-4).
    */
+  @SuppressWarnings("ReferenceEquality")
   private boolean putsBack() {
     return ledger == Ledger.NONE && !run.isDryRun();
   }
