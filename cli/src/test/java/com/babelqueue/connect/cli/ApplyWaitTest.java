@@ -41,7 +41,8 @@ class ApplyWaitTest {
   private static final String STATUS =
       """
       "%s": {"info": {"config": %s}, "status": {"type": "source",
-        "connector": {"state": "RUNNING"}, "tasks": [%s]}}""";
+        "connector": {"state": "RUNNING"}, "tasks": [%s]}}\
+      """;
 
   @TempDir Path folder;
   private HttpServer server;

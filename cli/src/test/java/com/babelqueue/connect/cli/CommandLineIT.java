@@ -265,12 +265,11 @@ class CommandLineIT {
     assertThat(summary.at("/left/incomplete/example").asText()).isEqualTo("0:3");
     assertThat(all("big"))
         .singleElement()
-        .satisfies(
-            record -> {
-              assertThat(record.value()).isEqualTo(first);
-              assertThat(RecordText.headers(record))
-                  .containsExactly("mq_priority=5", "n=7", "mq_types={\"n\":\"int\"}");
-            });
+        .satisfies(record -> {
+          assertThat(record.value()).isEqualTo(first);
+          assertThat(RecordText.headers(record))
+              .containsExactly("mq_priority=5", "n=7", "mq_types={\"n\":\"int\"}");
+        });
     assertThat(cli.run("dlq list big.dql").failure(1))
         .contains("no topic big.dql", "Did you mean big.dlq");
   }
@@ -315,13 +314,12 @@ class CommandLineIT {
     write(
         "lz4",
         IntStream.range(0, count)
-            .mapToObj(
-                i ->
-                    Installation.record(
-                        "jobs.dlq",
-                        String.valueOf(i).getBytes(UTF_8),
-                        "bq-error-reason=busy",
-                        "bq-error-origin=kafka:" + (i == middle ? "rare" : "jobs")))
+            .mapToObj(i ->
+                Installation.record(
+                    "jobs.dlq",
+                    String.valueOf(i).getBytes(UTF_8),
+                    "bq-error-reason=busy",
+                    "bq-error-origin=kafka:" + (i == middle ? "rare" : "jobs")))
             .toList());
     String redrive = "dlq redrive jobs.dlq --work-topic rare --yes";
 

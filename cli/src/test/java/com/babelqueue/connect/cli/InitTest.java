@@ -33,10 +33,10 @@ class InitTest {
       delimiter = '|',
       textBlock =
           """
-      source | Paid\\, Shop | rabbitmq.queues | Paid\\, Shop
-      sink   | Paid\\, Shop | rabbitmq.queue  | Paid, Shop
-      sink   | Paid, Shop   | rabbitmq.queue  | Paid, Shop
-      """)
+          source | Paid\\, Shop | rabbitmq.queues | Paid\\, Shop
+          sink   | Paid\\, Shop | rabbitmq.queue  | Paid, Shop
+          sink   | Paid, Shop   | rabbitmq.queue  | Paid, Shop
+          """)
   void writesANameWithACommaAsItsSettingTakesIt(
       String direction, String queue, String key, String written) {
     JsonNode file =
@@ -159,22 +159,22 @@ class InitTest {
       delimiter = '|',
       textBlock =
           """
-    source sqs | --queue orders --topic orders --region eu-west-1 | --queue orders --topic t --region us-east-1
-    sink redis | --queue shipping --topic orders --address localhost:6379 | --queue q --topic t --address r:1
-    source rabbitmq --queue jobs | defaults: --topic jobs | --set kafka.topic=t
-    source redis | removes what it reads from orders | --set redis.queue.type=stream
-    source pulsar | from the subscription orders-from-pulsar | --set pulsar.subscription.name=mine
-    sink artemis | starts at the beginning | --set consumer.override.auto.offset.reset=latest
-    sink sqs --queue q.fifo | sqs.message.group.id=${key} | --set message.group=${topic}
-    sink pulsar | pulsar.batching=key | --set pulsar.batching=topic
-    sink pulsar --set delivery.guarantee=exactly-once | pulsar.batching=none | --set pulsar.batching=none
-    source redis | redis.list.push=left | --set redis.list.push=right
-    source redis | redis.list.push=left | --set redis.laravel=true
-    sink redis | redis.list.push=left | --set redis.queue.type=stream
-    source redis --set redis.queue.type=stream | consumer group orders-from-redis | --set redis.stream.group=
-    source sqs --queue orders,payments | --topic '${queue}' | --topic all
-    source redis --queue orders-* | --topic '${queue}' | --topic ${queue}
-    """)
+          source sqs | --queue orders --topic orders --region eu-west-1 | --queue orders --topic t --region us-east-1
+          sink redis | --queue shipping --topic orders --address localhost:6379 | --queue q --topic t --address r:1
+          source rabbitmq --queue jobs | defaults: --topic jobs | --set kafka.topic=t
+          source redis | removes what it reads from orders | --set redis.queue.type=stream
+          source pulsar | from the subscription orders-from-pulsar | --set pulsar.subscription.name=mine
+          sink artemis | starts at the beginning | --set consumer.override.auto.offset.reset=latest
+          sink sqs --queue q.fifo | sqs.message.group.id=${key} | --set message.group=${topic}
+          sink pulsar | pulsar.batching=key | --set pulsar.batching=topic
+          sink pulsar --set delivery.guarantee=exactly-once | pulsar.batching=none | --set pulsar.batching=none
+          source redis | redis.list.push=left | --set redis.list.push=right
+          source redis | redis.list.push=left | --set redis.laravel=true
+          sink redis | redis.list.push=left | --set redis.queue.type=stream
+          source redis --set redis.queue.type=stream | consumer group orders-from-redis | --set redis.stream.group=
+          source sqs --queue orders,payments | --topic '${queue}' | --topic all
+          source redis --queue orders-* | --topic '${queue}' | --topic ${queue}
+          """)
   void saysWhatItsFileAssumesUntilTheUserDecides(String words, String said, String decision) {
     assertThat(InProcess.piped((Object[]) ("init " + words).split(" ", -1)).exits(0).err())
         .contains(said);
@@ -338,20 +338,20 @@ class InitTest {
       delimiter = '|',
       textBlock =
           """
-    io.confluent.connect.sqs.source.SqsSourceConnector | sqs.url=https://q/1/a transforms=mine transforms.mine.type=a.Mine | sqs.queues=https://q/1/a transforms=formerRecord,mine
-    com.nordstrom.kafka.connect.sqs.SqsSourceConnector | sqs.queue.url=u topics=t sqs.message.attributes.enabled=true sqs.message.attributes.partition.key=k | kafka.topic=t kafka.key=header:k
-    com.nordstrom.kafka.connect.sqs.SqsSinkConnector | sqs.queue.url=u topics=t | topics=t sqs.queue=u
-    io.confluent.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=a,b rabbitmq.host=h rabbitmq.security.protocol=SSL | rabbitmq.addresses=h:5672 rabbitmq.ssl.enabled=true
-    com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSinkConnector | rabbitmq.exchange= rabbitmq.routing.key=q | rabbitmq.queue=q
-    com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=q kafka.topic=${envelope["exchange"]} transforms=k transforms.k.type=a.rabbitmq.ExtractHeader$Key transforms.k.header.name=h \
-    | kafka.topic=${header.rabbitmq.exchange} kafka.key=header:h transforms=formerRecord
-    io.confluent.connect.azure.servicebus.ServiceBusSourceConnector | azure.servicebus.connection.string=Endpoint=sb://n/;EntityPath=q transforms=k transforms.k.type=a.ExtractField$Key transforms.k.field=MessageId \
-    | servicebus.queues=q kafka.key=id transforms=formerRecord
-    com.nordstrom.kafka.connect.sqs.SqsSinkConnector | sqs.queue.url=u value.converter=a.JsonConverter value.converter.schemas.enable=false | value.converter=org.apache.kafka.connect.converters.ByteArrayConverter
-    com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=q kafka.topic=mq.${envelope.routingKey} | kafka.topic=mq.${header.rabbitmq.routing.key} kafka.topic.allowed=mq.*
-    io.confluent.connect.azure.servicebus.ServiceBusSourceConnector | azure.servicebus.namespace=n azure.servicebus.sas.keyname=r azure.servicebus.sas.key=${file:/f:k} azure.servicebus.entity.name=t azure.servicebus.subscription=s \
-    | servicebus.queues=t/subscriptions/s servicebus.connection.string=Endpoint=sb://n.servicebus.windows.net/;SharedAccessKeyName=r;SharedAccessKey=${file:/f:k}
-    """)
+          io.confluent.connect.sqs.source.SqsSourceConnector | sqs.url=https://q/1/a transforms=mine transforms.mine.type=a.Mine | sqs.queues=https://q/1/a transforms=formerRecord,mine
+          com.nordstrom.kafka.connect.sqs.SqsSourceConnector | sqs.queue.url=u topics=t sqs.message.attributes.enabled=true sqs.message.attributes.partition.key=k | kafka.topic=t kafka.key=header:k
+          com.nordstrom.kafka.connect.sqs.SqsSinkConnector | sqs.queue.url=u topics=t | topics=t sqs.queue=u
+          io.confluent.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=a,b rabbitmq.host=h rabbitmq.security.protocol=SSL | rabbitmq.addresses=h:5672 rabbitmq.ssl.enabled=true
+          com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSinkConnector | rabbitmq.exchange= rabbitmq.routing.key=q | rabbitmq.queue=q
+          com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=q kafka.topic=${envelope["exchange"]} transforms=k transforms.k.type=a.rabbitmq.ExtractHeader$Key transforms.k.header.name=h \
+          | kafka.topic=${header.rabbitmq.exchange} kafka.key=header:h transforms=formerRecord
+          io.confluent.connect.azure.servicebus.ServiceBusSourceConnector | azure.servicebus.connection.string=Endpoint=sb://n/;EntityPath=q transforms=k transforms.k.type=a.ExtractField$Key transforms.k.field=MessageId \
+          | servicebus.queues=q kafka.key=id transforms=formerRecord
+          com.nordstrom.kafka.connect.sqs.SqsSinkConnector | sqs.queue.url=u value.converter=a.JsonConverter value.converter.schemas.enable=false | value.converter=org.apache.kafka.connect.converters.ByteArrayConverter
+          com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=q kafka.topic=mq.${envelope.routingKey} | kafka.topic=mq.${header.rabbitmq.routing.key} kafka.topic.allowed=mq.*
+          io.confluent.connect.azure.servicebus.ServiceBusSourceConnector | azure.servicebus.namespace=n azure.servicebus.sas.keyname=r azure.servicebus.sas.key=${file:/f:k} azure.servicebus.entity.name=t azure.servicebus.subscription=s \
+          | servicebus.queues=t/subscriptions/s servicebus.connection.string=Endpoint=sb://n.servicebus.windows.net/;SharedAccessKeyName=r;SharedAccessKey=${file:/f:k}
+          """)
   void convertsAnotherProjectsConnector(String type, String theirs, String ours)
       throws IOException {
     Run run =
@@ -385,11 +385,10 @@ class InitTest {
     for (ForeignSettings.Name name : ForeignSettings.NAMES) {
       if (!List.of(name.ofSource(), name.ofSink()).contains(name.theirs())) {
         assertThat(page.lines())
-            .anyMatch(
-                row ->
-                    row.contains("`" + name.theirs() + "`")
-                        && row.contains(name.ofSource().replace("-", ""))
-                        && row.contains(name.ofSink().replace("-", "")));
+            .anyMatch(row ->
+                row.contains("`" + name.theirs() + "`")
+                    && row.contains(name.ofSource().replace("-", ""))
+                    && row.contains(name.ofSink().replace("-", "")));
       }
     }
   }

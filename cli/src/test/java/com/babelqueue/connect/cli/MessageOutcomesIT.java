@@ -223,16 +223,15 @@ class MessageOutcomesIT {
     JsonNode status = cli.run("status --json").exits(1).json();
 
     return rows.stream()
-        .map(
-            row ->
-                DynamicTest.dynamicTest(
-                    row.name,
-                    () -> {
-                      assertMetricsAndAlert(row);
-                      assertLog(row);
-                      assertStatus(row, resultOf(row, status));
-                      assertApply(row, applied.get(row.passes));
-                    }));
+        .map(row ->
+            DynamicTest.dynamicTest(
+                row.name,
+                () -> {
+                  assertMetricsAndAlert(row);
+                  assertLog(row);
+                  assertStatus(row, resultOf(row, status));
+                  assertApply(row, applied.get(row.passes));
+                }));
   }
 
   /** Computes the series as jmx-exporter.yml names them, and selects those of the alert's rule. */

@@ -94,40 +94,40 @@ class MigrationTest {
       delimiter = '|',
       textBlock =
           """
-    @nordstromSink sqs.queue.url=http://q/1/out.fifo | sqs.message.group.id=${key} message.group=${topic}
-    @nordstromSink key.converter= | skip.empty.values=true headers.exclude=* sqs.message.group.id=
-    @nordstromSink | value.converter=org.apache.kafka.connect.converters.ByteArrayConverter
-    @nordstromSink value.converter.converter.encoding=ISO-8859-1 | value.converter=@text
-    @nordstromSource tasks.max=2 | consumers.per.queue=2 transforms= sqs.unwrap.sns=false
-    @nordstromSource sqs.message.attributes.partition.key=k | kafka.key=header:sqs.message.id
-    @nordstromSource sqs.message.attributes.partition.key=k sqs.message.attributes.enabled=TRUE | kafka.key=header:k kafka.key.fallback=header:sqs.message.id
-    @confluentSqs @smt.ExtractField$Key transforms.x.field=MessageGroupId | kafka.key=group transforms=formerRecord
-    @confluentSink rabbitmq.forward.kafka.key=true rabbitmq.forward.kafka.headers=false | message.correlation.id=${key} headers.exclude=*
-    @confluentSink rabbitmq.forward.kafka.metadata=true | headers.set=KAFKA_TOPIC=${topic},KAFKA_PARTITION=${partition},KAFKA_OFFSET=${offset} headers.exclude=*
-    @confluentSource rabbitmq.https.ssl.truststore.location=/unused tasks.max=2 | rabbitmq.ssl.truststore.location= consumers.per.queue=2
-    @jcustenborder @smt.ExtractField$Value transforms.x.field=body | kafka.timestamp=message
-    @fork rabbitmq.queue.topic.mapping=a:x,b:y | rabbitmq.queues=a,b dead.letter.topic=x.dlq
-    @nordstromSource task.max=3 acks=1 bootstrap.servers=k:1 offset.flush.interval.ms=5 | tasks.max= task.max= acks= bootstrap.servers=
-    @camel.awssqssink.CamelAwssqssinkSinkConnector camel.kamelet.aws-sqs-sink.queueNameOrArn=q camel.sink.path.queueNameOrArn=unread camel.sink.endpoint.delaySeconds=5 | sqs.queue=q message.delay.ms=
-    @camel.awssqssink.CamelAwssqssinkSinkConnector camel.kamelet.aws-sqs-sink.queueNameOrArn=q camel.sink.url=aws2-sqs:unread camel.kamelet.aws-sqs-source.region=unread | sqs.queue=q sqs.region=
-    @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.path.queueNameOrArn=q camel.kamelet.aws-sqs-sink.region=unread | sqs.queue=q sqs.region=
-    @fork rabbitmq.queue.topic.mapping=a:x,b:y @jsonValues | transforms.formerRecord.route.topic=x.dlq
-    @springSink | message.content.type=text/plain message.content.encoding=UTF-8 rabbitmq.exchange=x rabbitmq.routing.key=k
-    @springSink value.converter=ByteArrayConverter camel.map.headers=false | message.content.type=application/octet-stream rabbitmq.property.content.type= message.content.encoding=
-    @springSink @insert.CamelSpringRabbitmqContentType | transforms=x rabbitmq.property.content.type=${header.CamelHeader.CamelSpringRabbitmqContentType}
-    @camelRabbitSink @insert.rabbitmq.CONTENT_TYPE | transforms=x message.content.type=${header.CamelHeader.CamelRabbitmqContentType}
-    @camelBusSink | message.correlation.id=${header.CamelHeader.CamelAzureServiceBusCorrelationId}
-    @camelFifoSink | sqs.message.group.id=${header.CamelHeader.group}
-    @confluentSource rabbitmq.https.ssl.truststore.password=**** | rabbitmq.ssl.truststore.password=
-    @ibm | kafka.key=header:keyValue kafka.timestamp=message transforms=
-    @cloud=RabbitMQSource @rabbit | kafka.key=id key.converter=@text kafka.api.secret=
-    @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.url=aws2-sqs://q?delaySeconds=5&secretKey=RAW(a+b&c) camel.sink.endpoint.region=unread camel.component.aws2-sqs.configuration.region=EU_WEST_1 \
-    | sqs.queue=q sqs.pack=false message.delay.ms=5000 sqs.secret.access.key=a+b&c sqs.region=eu-west-1
-    @camel.awssqssource.CamelAwssqssourceSourceConnector camel.kamelet.aws-sqs-source.queueNameOrArn=q key.converter= | sqs.queues=q kafka.key=
-    @camel.springrabbitmqsource.CamelSpringrabbitmqsourceSourceConnector camel.kamelet.spring-rabbitmq-source.host=h camel.kamelet.spring-rabbitmq-source.queues=q | rabbitmq.addresses=h:5672 rabbitmq.queues=q
-    @camel.azureservicebussink.CamelAzureservicebussinkSinkConnector camel.kamelet.azure-servicebus-sink.topicOrQueueName=q camel.kamelet.azure-servicebus-sink.connectionString=${env:C} \
-    | servicebus.entity=q servicebus.connection.string=${env:C} connector.class=com.babelqueue.connect.sink.servicebus.ServiceBusSinkConnector
-    """)
+          @nordstromSink sqs.queue.url=http://q/1/out.fifo | sqs.message.group.id=${key} message.group=${topic}
+          @nordstromSink key.converter= | skip.empty.values=true headers.exclude=* sqs.message.group.id=
+          @nordstromSink | value.converter=org.apache.kafka.connect.converters.ByteArrayConverter
+          @nordstromSink value.converter.converter.encoding=ISO-8859-1 | value.converter=@text
+          @nordstromSource tasks.max=2 | consumers.per.queue=2 transforms= sqs.unwrap.sns=false
+          @nordstromSource sqs.message.attributes.partition.key=k | kafka.key=header:sqs.message.id
+          @nordstromSource sqs.message.attributes.partition.key=k sqs.message.attributes.enabled=TRUE | kafka.key=header:k kafka.key.fallback=header:sqs.message.id
+          @confluentSqs @smt.ExtractField$Key transforms.x.field=MessageGroupId | kafka.key=group transforms=formerRecord
+          @confluentSink rabbitmq.forward.kafka.key=true rabbitmq.forward.kafka.headers=false | message.correlation.id=${key} headers.exclude=*
+          @confluentSink rabbitmq.forward.kafka.metadata=true | headers.set=KAFKA_TOPIC=${topic},KAFKA_PARTITION=${partition},KAFKA_OFFSET=${offset} headers.exclude=*
+          @confluentSource rabbitmq.https.ssl.truststore.location=/unused tasks.max=2 | rabbitmq.ssl.truststore.location= consumers.per.queue=2
+          @jcustenborder @smt.ExtractField$Value transforms.x.field=body | kafka.timestamp=message
+          @fork rabbitmq.queue.topic.mapping=a:x,b:y | rabbitmq.queues=a,b dead.letter.topic=x.dlq
+          @nordstromSource task.max=3 acks=1 bootstrap.servers=k:1 offset.flush.interval.ms=5 | tasks.max= task.max= acks= bootstrap.servers=
+          @camel.awssqssink.CamelAwssqssinkSinkConnector camel.kamelet.aws-sqs-sink.queueNameOrArn=q camel.sink.path.queueNameOrArn=unread camel.sink.endpoint.delaySeconds=5 | sqs.queue=q message.delay.ms=
+          @camel.awssqssink.CamelAwssqssinkSinkConnector camel.kamelet.aws-sqs-sink.queueNameOrArn=q camel.sink.url=aws2-sqs:unread camel.kamelet.aws-sqs-source.region=unread | sqs.queue=q sqs.region=
+          @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.path.queueNameOrArn=q camel.kamelet.aws-sqs-sink.region=unread | sqs.queue=q sqs.region=
+          @fork rabbitmq.queue.topic.mapping=a:x,b:y @jsonValues | transforms.formerRecord.route.topic=x.dlq
+          @springSink | message.content.type=text/plain message.content.encoding=UTF-8 rabbitmq.exchange=x rabbitmq.routing.key=k
+          @springSink value.converter=ByteArrayConverter camel.map.headers=false | message.content.type=application/octet-stream rabbitmq.property.content.type= message.content.encoding=
+          @springSink @insert.CamelSpringRabbitmqContentType | transforms=x rabbitmq.property.content.type=${header.CamelHeader.CamelSpringRabbitmqContentType}
+          @camelRabbitSink @insert.rabbitmq.CONTENT_TYPE | transforms=x message.content.type=${header.CamelHeader.CamelRabbitmqContentType}
+          @camelBusSink | message.correlation.id=${header.CamelHeader.CamelAzureServiceBusCorrelationId}
+          @camelFifoSink | sqs.message.group.id=${header.CamelHeader.group}
+          @confluentSource rabbitmq.https.ssl.truststore.password=**** | rabbitmq.ssl.truststore.password=
+          @ibm | kafka.key=header:keyValue kafka.timestamp=message transforms=
+          @cloud=RabbitMQSource @rabbit | kafka.key=id key.converter=@text kafka.api.secret=
+          @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.url=aws2-sqs://q?delaySeconds=5&secretKey=RAW(a+b&c) camel.sink.endpoint.region=unread camel.component.aws2-sqs.configuration.region=EU_WEST_1 \
+          | sqs.queue=q sqs.pack=false message.delay.ms=5000 sqs.secret.access.key=a+b&c sqs.region=eu-west-1
+          @camel.awssqssource.CamelAwssqssourceSourceConnector camel.kamelet.aws-sqs-source.queueNameOrArn=q key.converter= | sqs.queues=q kafka.key=
+          @camel.springrabbitmqsource.CamelSpringrabbitmqsourceSourceConnector camel.kamelet.spring-rabbitmq-source.host=h camel.kamelet.spring-rabbitmq-source.queues=q | rabbitmq.addresses=h:5672 rabbitmq.queues=q
+          @camel.azureservicebussink.CamelAzureservicebussinkSinkConnector camel.kamelet.azure-servicebus-sink.topicOrQueueName=q camel.kamelet.azure-servicebus-sink.connectionString=${env:C} \
+          | servicebus.entity=q servicebus.connection.string=${env:C} connector.class=com.babelqueue.connect.sink.servicebus.ServiceBusSinkConnector
+          """)
   void carriesSettingsAndDefaults(String theirs, String ours) throws IOException {
     assertHas(convert(theirs, ""), ours);
   }
@@ -137,57 +137,57 @@ class MigrationTest {
       delimiter = '|',
       textBlock =
           """
-    @nordstromSource value.converter= | --set value.converter= | @json | value.converter=@json
-    @nordstromSource key.converter= | --set key.converter= | @text | key.converter=@text
-    @nordstromSource sqs.novel=hunter2 | --set sqs.novel= | '' | sqs.novel=
-    @nordstromSink sqs.queue.url=${env:URL} | --set sqs.message.group.id= | ${key} | message.group=${topic}
-    @nordstromSink sqs.queue.url=${env:URL} | --set sqs.message.group.id= | '' | message.group=
-    @nordstromSink @jsonValues | --accept value | '' | value.converter.schemas.enable=
-    @jcustenborder @jsonValues | --accept value | '' | transforms=formerRecord
-    @fork @rabbit @smt.DropHeaders transforms.x.headers=amqp | --set transforms.x.type= | '' | transforms= transforms.x.headers=
-    @camel.awssqssink.CamelAwssqssinkSinkConnector | --set camel.kamelet.aws-sqs-sink.queueNameOrArn= | q | sqs.queue=q
-    @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.path.queueNameOrArn=q camel.sink.endpoint.secretKey=**** | --set camel.sink.endpoint.secretKey= | RAW(a+b) | sqs.secret.access.key=a+b
-    @camel.azureservicebussource.CamelAzureservicebussourceSourceConnector camel.kamelet.azure-servicebus-source.topicOrQueueName=t camel.kamelet.azure-servicebus-source.connectionString=c camel.kamelet.azure-servicebus-source.subscriptionName=s \
-    | --set camel.kamelet.azure-servicebus-source.serviceBusType=topic | '' | servicebus.queues=t/subscriptions/s
-    @confluentSqs | --accept key | '' | transforms=formerRecord
-    @confluentSource rabbitmq.password=******** | --set rabbitmq.password= | p | rabbitmq.password=p
-    @confluentSource rabbitmq.queue.topic.map=q:u | --set rabbitmq.queue.topic.map= | {"q":"u"} | transforms.formerRoute1.replacement=u
-    @confluentSink rabbitmq.topic.queue.map={"a":"q"} | --set topics=a | '' | rabbitmq.queue=q rabbitmq.exchange=
-    @confluentSink rabbitmq.topic.queue.map={"a":"q"} | --set topics=b --name | ' m' | rabbitmq.exchange=x consumer.override.group.id=connect-n
-    @confluentSink rabbitmq.topic.queue.map={"a":"q"} | --set rabbitmq.exchange= --set rabbitmq.routing.key= | r | transforms.formerRoute2.replacement=r rabbitmq.routing.key=
-    @cloud=RabbitMQSink topics=t rabbitmq.exchange=x | --set consumer.override.group.id= | g | consumer.override.group.id=g
-    @cloud=SqsSource sqs.url=u kafka.topic=t | --set key.converter= | @text --accept key | @jsonValues
-    @cloud=AzureServiceBusSource azure.servicebus.connection.string=a;EntityPath=q kafka.topic=t key.converter=@text output.data.format=AVRO \
-    | --set value.converter.schema.registry.url= | u --accept value | value.converter=io.confluent.connect.avro.AvroConverter
-    @camel.rabbitmq.CamelRabbitmqSourceConnector camel.source.url=rabbitmq://h:1/x?queue=q | --accept destination | '' | rabbitmq.addresses=h:1
-    @camel.rabbitmq.CamelRabbitmqSourceConnector camel.source.url=rabbitmq://h/x?autoDelete=false | --set camel.source.endpoint.queue= | q | rabbitmq.queues=q camel.source.endpoint.queue=
-    @camel.aws2sqs.CamelAws2sqsSourceConnector camel.source.url=aws2-sqs:q?deleteAfterRead=false | --set camel.source.endpoint.deleteAfterRead= | '' | sqs.queues=q
-    @nordstromSource kafka.topic=unread | --set kafka.topic= | '' | kafka.topic=t
-    @nordstromSource sqs.message.attributes.enabled=yes | --set sqs.message.attributes.enabled= | true | headers.exclude=mq_*
-    @nordstromSource sqs.credentials.provider.class=a.Mine | --set sqs.credentials.provider.class= | '' | sqs.credentials.provider.class=
-    @nordstromSource value.converter=${env:C} | --set value.converter= | @text | value.converter=@text
-    @nordstromSource producer.override.sasl.jaas.config=**** | --set producer.override.sasl.jaas.config= | j | producer.override.sasl.jaas.config=j
-    @nordstromSink connector.class=SqsSink | --set connector.class= | com.nordstrom.kafka.connect.sqs.SqsSinkConnector | sqs.queue=http://q/1/out
-    @nordstromSink topics= | --set topics= | u | topics=u
-    @confluentSqs @smt.ExtractField$Key transforms.x.field=id | --set transforms.x.field= | MessageId | kafka.key=header:sqs.message.id
-    @confluentSqs sqs.proxy.url=u | --set sqs.proxy.url= | ' --accept key' | sqs.proxy.url=
-    @confluentSource rabbitmq.queue=q* | --set rabbitmq.management.url= | u --accept destination | rabbitmq.queues=q* rabbitmq.management.url=u
-    @confluentSource rabbitmq.security.protocol=SSL rabbitmq.https.ssl.keystorefile=**** | --set rabbitmq.ssl.keystore.location= | f | rabbitmq.ssl.keystore.location=f
-    @confluentSource rabbitmq.queue=a:b,a_b rabbitmq.queue.topic.map={"a:b":"u"} | --accept destination | '' | transforms.formerRoute1.replacement=u
-    @confluentSink rabbitmq.forward.kafka.key=true key.converter=@json | --accept key | '' | message.correlation.id=${key}
-    @jcustenborder @smt.InsertField$Value | --set value.converter= | @json --accept value | transforms=formerRecord,x
-    @fork @rabbit kafka.topic=${consumerTag} | --set kafka.topic= | t.${header.to} | kafka.topic=t.${header.to} kafka.topic.allowed=t.*
-    @fork @rabbit message.converter=a.Mine | --set message.converter= | ' --accept value' | message.converter= kafka.topic=t
-    @fork rabbitmq.queue.topic.mapping=a | --set rabbitmq.queue.topic.mapping= | a:x | rabbitmq.queues=a transforms.formerRoute1.replacement=x
-    @camelSqsSource topics=a,b | --set topics= | a | kafka.topic=a
-    @camelSqsSource camel.source.camelMessageHeaderKey=CamelOther | --set kafka.key= | group | kafka.key=group
-    @camelSqsSource?region={{r}} | --set camel.source.endpoint.region= | eu-west-1 | sqs.region=eu-west-1
-    @camelSqsSource?region={{r}} | --set camel.source.endpoint.region= | '' | sqs.region=
-    @camelRabbitSource | --set rabbitmq.queues= | durable | rabbitmq.queues=durable
-    @camelRabbitSink camel.sink.url=rabbitmq:x | --set rabbitmq.addresses= | h:1 | rabbitmq.addresses=h:1
-    @camelBusSink @bus.credentialType=AZURE_IDENTITY | --set servicebus.namespace= | h | servicebus.namespace=h servicebus.connection.string=
-    @camelFifoSink @insert.ce-group | --accept order | '' | sqs.message.group.id=${header.CamelHeader.group}
-    """)
+          @nordstromSource value.converter= | --set value.converter= | @json | value.converter=@json
+          @nordstromSource key.converter= | --set key.converter= | @text | key.converter=@text
+          @nordstromSource sqs.novel=hunter2 | --set sqs.novel= | '' | sqs.novel=
+          @nordstromSink sqs.queue.url=${env:URL} | --set sqs.message.group.id= | ${key} | message.group=${topic}
+          @nordstromSink sqs.queue.url=${env:URL} | --set sqs.message.group.id= | '' | message.group=
+          @nordstromSink @jsonValues | --accept value | '' | value.converter.schemas.enable=
+          @jcustenborder @jsonValues | --accept value | '' | transforms=formerRecord
+          @fork @rabbit @smt.DropHeaders transforms.x.headers=amqp | --set transforms.x.type= | '' | transforms= transforms.x.headers=
+          @camel.awssqssink.CamelAwssqssinkSinkConnector | --set camel.kamelet.aws-sqs-sink.queueNameOrArn= | q | sqs.queue=q
+          @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.path.queueNameOrArn=q camel.sink.endpoint.secretKey=**** | --set camel.sink.endpoint.secretKey= | RAW(a+b) | sqs.secret.access.key=a+b
+          @camel.azureservicebussource.CamelAzureservicebussourceSourceConnector camel.kamelet.azure-servicebus-source.topicOrQueueName=t camel.kamelet.azure-servicebus-source.connectionString=c camel.kamelet.azure-servicebus-source.subscriptionName=s \
+          | --set camel.kamelet.azure-servicebus-source.serviceBusType=topic | '' | servicebus.queues=t/subscriptions/s
+          @confluentSqs | --accept key | '' | transforms=formerRecord
+          @confluentSource rabbitmq.password=******** | --set rabbitmq.password= | p | rabbitmq.password=p
+          @confluentSource rabbitmq.queue.topic.map=q:u | --set rabbitmq.queue.topic.map= | {"q":"u"} | transforms.formerRoute1.replacement=u
+          @confluentSink rabbitmq.topic.queue.map={"a":"q"} | --set topics=a | '' | rabbitmq.queue=q rabbitmq.exchange=
+          @confluentSink rabbitmq.topic.queue.map={"a":"q"} | --set topics=b --name | ' m' | rabbitmq.exchange=x consumer.override.group.id=connect-n
+          @confluentSink rabbitmq.topic.queue.map={"a":"q"} | --set rabbitmq.exchange= --set rabbitmq.routing.key= | r | transforms.formerRoute2.replacement=r rabbitmq.routing.key=
+          @cloud=RabbitMQSink topics=t rabbitmq.exchange=x | --set consumer.override.group.id= | g | consumer.override.group.id=g
+          @cloud=SqsSource sqs.url=u kafka.topic=t | --set key.converter= | @text --accept key | @jsonValues
+          @cloud=AzureServiceBusSource azure.servicebus.connection.string=a;EntityPath=q kafka.topic=t key.converter=@text output.data.format=AVRO \
+          | --set value.converter.schema.registry.url= | u --accept value | value.converter=io.confluent.connect.avro.AvroConverter
+          @camel.rabbitmq.CamelRabbitmqSourceConnector camel.source.url=rabbitmq://h:1/x?queue=q | --accept destination | '' | rabbitmq.addresses=h:1
+          @camel.rabbitmq.CamelRabbitmqSourceConnector camel.source.url=rabbitmq://h/x?autoDelete=false | --set camel.source.endpoint.queue= | q | rabbitmq.queues=q camel.source.endpoint.queue=
+          @camel.aws2sqs.CamelAws2sqsSourceConnector camel.source.url=aws2-sqs:q?deleteAfterRead=false | --set camel.source.endpoint.deleteAfterRead= | '' | sqs.queues=q
+          @nordstromSource kafka.topic=unread | --set kafka.topic= | '' | kafka.topic=t
+          @nordstromSource sqs.message.attributes.enabled=yes | --set sqs.message.attributes.enabled= | true | headers.exclude=mq_*
+          @nordstromSource sqs.credentials.provider.class=a.Mine | --set sqs.credentials.provider.class= | '' | sqs.credentials.provider.class=
+          @nordstromSource value.converter=${env:C} | --set value.converter= | @text | value.converter=@text
+          @nordstromSource producer.override.sasl.jaas.config=**** | --set producer.override.sasl.jaas.config= | j | producer.override.sasl.jaas.config=j
+          @nordstromSink connector.class=SqsSink | --set connector.class= | com.nordstrom.kafka.connect.sqs.SqsSinkConnector | sqs.queue=http://q/1/out
+          @nordstromSink topics= | --set topics= | u | topics=u
+          @confluentSqs @smt.ExtractField$Key transforms.x.field=id | --set transforms.x.field= | MessageId | kafka.key=header:sqs.message.id
+          @confluentSqs sqs.proxy.url=u | --set sqs.proxy.url= | ' --accept key' | sqs.proxy.url=
+          @confluentSource rabbitmq.queue=q* | --set rabbitmq.management.url= | u --accept destination | rabbitmq.queues=q* rabbitmq.management.url=u
+          @confluentSource rabbitmq.security.protocol=SSL rabbitmq.https.ssl.keystorefile=**** | --set rabbitmq.ssl.keystore.location= | f | rabbitmq.ssl.keystore.location=f
+          @confluentSource rabbitmq.queue=a:b,a_b rabbitmq.queue.topic.map={"a:b":"u"} | --accept destination | '' | transforms.formerRoute1.replacement=u
+          @confluentSink rabbitmq.forward.kafka.key=true key.converter=@json | --accept key | '' | message.correlation.id=${key}
+          @jcustenborder @smt.InsertField$Value | --set value.converter= | @json --accept value | transforms=formerRecord,x
+          @fork @rabbit kafka.topic=${consumerTag} | --set kafka.topic= | t.${header.to} | kafka.topic=t.${header.to} kafka.topic.allowed=t.*
+          @fork @rabbit message.converter=a.Mine | --set message.converter= | ' --accept value' | message.converter= kafka.topic=t
+          @fork rabbitmq.queue.topic.mapping=a | --set rabbitmq.queue.topic.mapping= | a:x | rabbitmq.queues=a transforms.formerRoute1.replacement=x
+          @camelSqsSource topics=a,b | --set topics= | a | kafka.topic=a
+          @camelSqsSource camel.source.camelMessageHeaderKey=CamelOther | --set kafka.key= | group | kafka.key=group
+          @camelSqsSource?region={{r}} | --set camel.source.endpoint.region= | eu-west-1 | sqs.region=eu-west-1
+          @camelSqsSource?region={{r}} | --set camel.source.endpoint.region= | '' | sqs.region=
+          @camelRabbitSource | --set rabbitmq.queues= | durable | rabbitmq.queues=durable
+          @camelRabbitSink camel.sink.url=rabbitmq:x | --set rabbitmq.addresses= | h:1 | rabbitmq.addresses=h:1
+          @camelBusSink @bus.credentialType=AZURE_IDENTITY | --set servicebus.namespace= | h | servicebus.namespace=h servicebus.connection.string=
+          @camelFifoSink @insert.ce-group | --accept order | '' | sqs.message.group.id=${header.CamelHeader.group}
+          """)
   void stopsAndNamesAFlagThatWorks(String theirs, String flag, String answer, String ours)
       throws IOException {
     assertThat(convert(theirs, "").failure(1)).contains(flag).doesNotContain("hunter2");
@@ -200,12 +200,12 @@ class MigrationTest {
       delimiter = '|',
       textBlock =
           """
-    @confluentSink | rabbitmq.queue=trial | rabbitmq.queue=trial rabbitmq.exchange= rabbitmq.routing.key=
-    @confluentSink consumer.override.group.id=g | rabbitmq.host=trial | rabbitmq.addresses=trial:5672
-    @confluentSink rabbitmq.topic.queue.map={"a":"qa","b":"qb"} | rabbitmq.topic.queue.map={"a":"ta","b":"tb"} | rabbitmq.queue=${topic}
-    @nordstromSink | sqs.queue.url=trial | sqs.queue=trial
-    @camel.rabbitmq.CamelRabbitmqSinkConnector camel.sink.url=rabbitmq://h/?routingKey=q&bridgeEndpoint=true | rabbitmq.exchange=trial | rabbitmq.exchange=trial rabbitmq.routing.key=q rabbitmq.queue=
-    """)
+          @confluentSink | rabbitmq.queue=trial | rabbitmq.queue=trial rabbitmq.exchange= rabbitmq.routing.key=
+          @confluentSink consumer.override.group.id=g | rabbitmq.host=trial | rabbitmq.addresses=trial:5672
+          @confluentSink rabbitmq.topic.queue.map={"a":"qa","b":"qb"} | rabbitmq.topic.queue.map={"a":"ta","b":"tb"} | rabbitmq.queue=${topic}
+          @nordstromSink | sqs.queue.url=trial | sqs.queue=trial
+          @camel.rabbitmq.CamelRabbitmqSinkConnector camel.sink.url=rabbitmq://h/?routingKey=q&bridgeEndpoint=true | rabbitmq.exchange=trial | rabbitmq.exchange=trial rabbitmq.routing.key=q rabbitmq.queue=
+          """)
   void aTrialSinkSharesNeitherDestinationNorGroupWithTheOldOne(
       String theirs, String destination, String ours) throws IOException {
     String trial = "--name trial --set " + destination;
@@ -220,24 +220,24 @@ class MigrationTest {
       delimiter = '|',
       textBlock =
           """
-    @nordstromSource | --queue trial --topic trial | --name trial | sqs.queues=http://q/1/trial
-    @nordstromSink @group=g | --queue new | --name n | sqs.queue=http://q/1/new topics=t @group=g
-    @nordstromSource | --name trial --topic trial | --queue trial | sqs.queues=http://q/1/trial
-    @nordstromSource | --name trial --queue trial | --topic trial | kafka.topic=trial
-    @nordstromSink | --name trial --topic trial | --queue trial | sqs.queue=http://q/1/trial
-    @nordstromSink name= @group=g | --name trial --queue trial | --topic trial | @group=
-    @nordstromSink errors.deadletterqueue.topic.name=d | --name trial --queue trial | --set @group=trial | topics=t @group=trial errors.deadletterqueue.topic.name=trial.dlq
-    @nordstromSink | --name m --queue new | --set @group=connect-n | topics=t @group=connect-n
-    @camelBusSink @bus.connectionString=c;EntityPath=q | @trial | --set servicebus.connection.string=VALUE | servicebus.connection.string=VALUE servicebus.entity=trial
-    @camelSqsSource?client=#bean:c | --set camel.source.endpoint.client=v | --set camel.source.endpoint.client= | camel.source.endpoint.client=
-    @cloud=SqsSource sqs.url=u kafka.topic=t | --accept key --set key.converter=io.confluent.connect.avro.AvroConverter | --set key.converter.schema.registry.url=URL | key.converter.schema.registry.url=URL
-    @cloud=RabbitMQSink topics=t rabbitmq.exchange=x | --name trial --queue trial --set @group=connect-lcc-1 | --topic trial | @group=
-    @camelFifoSink @insert.ce-group | '' | --set sqs.message.group.id=${header.CamelHeader.ce-group} | sqs.message.group.id=${header.CamelHeader.ce-group}
-    @springSink @insert.CamelSpringRabbitmqRoutingOverrideKey | --set transforms.x.type= | --accept destination | rabbitmq.routing.key=k transforms=
-    @springSink @insert.CamelSpringRabbitmqExchangeOverrideName | --set transforms.x.type= | --accept destination | rabbitmq.exchange=x
-    @camelRabbitSink @insert.rabbitmq.ROUTING_KEY | '' | --set rabbitmq.routing.key=${header.CamelHeader.rabbitmq.ROUTING_KEY} --set rabbitmq.routing.key.allowed=NAMES \
-    | rabbitmq.routing.key=${header.CamelHeader.rabbitmq.ROUTING_KEY} transforms=x
-    """)
+          @nordstromSource | --queue trial --topic trial | --name trial | sqs.queues=http://q/1/trial
+          @nordstromSink @group=g | --queue new | --name n | sqs.queue=http://q/1/new topics=t @group=g
+          @nordstromSource | --name trial --topic trial | --queue trial | sqs.queues=http://q/1/trial
+          @nordstromSource | --name trial --queue trial | --topic trial | kafka.topic=trial
+          @nordstromSink | --name trial --topic trial | --queue trial | sqs.queue=http://q/1/trial
+          @nordstromSink name= @group=g | --name trial --queue trial | --topic trial | @group=
+          @nordstromSink errors.deadletterqueue.topic.name=d | --name trial --queue trial | --set @group=trial | topics=t @group=trial errors.deadletterqueue.topic.name=trial.dlq
+          @nordstromSink | --name m --queue new | --set @group=connect-n | topics=t @group=connect-n
+          @camelBusSink @bus.connectionString=c;EntityPath=q | @trial | --set servicebus.connection.string=VALUE | servicebus.connection.string=VALUE servicebus.entity=trial
+          @camelSqsSource?client=#bean:c | --set camel.source.endpoint.client=v | --set camel.source.endpoint.client= | camel.source.endpoint.client=
+          @cloud=SqsSource sqs.url=u kafka.topic=t | --accept key --set key.converter=io.confluent.connect.avro.AvroConverter | --set key.converter.schema.registry.url=URL | key.converter.schema.registry.url=URL
+          @cloud=RabbitMQSink topics=t rabbitmq.exchange=x | --name trial --queue trial --set @group=connect-lcc-1 | --topic trial | @group=
+          @camelFifoSink @insert.ce-group | '' | --set sqs.message.group.id=${header.CamelHeader.ce-group} | sqs.message.group.id=${header.CamelHeader.ce-group}
+          @springSink @insert.CamelSpringRabbitmqRoutingOverrideKey | --set transforms.x.type= | --accept destination | rabbitmq.routing.key=k transforms=
+          @springSink @insert.CamelSpringRabbitmqExchangeOverrideName | --set transforms.x.type= | --accept destination | rabbitmq.exchange=x
+          @camelRabbitSink @insert.rabbitmq.ROUTING_KEY | '' | --set rabbitmq.routing.key=${header.CamelHeader.rabbitmq.ROUTING_KEY} --set rabbitmq.routing.key.allowed=NAMES \
+          | rabbitmq.routing.key=${header.CamelHeader.rabbitmq.ROUTING_KEY} transforms=x
+          """)
   void theNextQuestionHasAnAnswerThatWorks(String theirs, String flags, String answer, String ours)
       throws IOException {
     assertThat(convert(theirs, flags).exits(1).err().replace("'", "")).contains(expand(answer));
@@ -269,23 +269,23 @@ class MigrationTest {
       delimiter = '|',
       textBlock =
           """
-    @nordstromSource sqs.queue.url=http://q/1/real topics=real | '' | sqs.queues=http://q/1/trial kafka.topic=trial
-    @nordstromSink sqs.queue.url=${file:/real:url} topics= topics.regex=real.* @group=real errors.deadletterqueue.topic.name=real | '' | sqs.queue=trial topics=trial @group=
-    @confluentSqs sqs.url=http://q/1/real | --accept key | sqs.queues=http://q/1/trial kafka.topic=trial
-    @confluentBus azure.servicebus.subscription=real | --accept value | servicebus.queues=trial kafka.topic=trial
-    @confluentSource rabbitmq.queue=real* rabbitmq.queue.topic.map={"q":"real"} | '' | rabbitmq.queues=trial kafka.topic=trial
-    @confluentSink rabbitmq.topic.queue.map={"a":"real"} | --set topics=real --set rabbitmq.exchange=real | rabbitmq.queue=trial topics=trial rabbitmq.routing.key=
-    @cloud=RabbitMQSink topics=real rabbitmq.exchange=real | '' | rabbitmq.queue=trial @group=
-    @fork rabbitmq.queue.topic.mapping=real:real @jsonValues | --set dead.letter.topic=real | rabbitmq.queues=trial kafka.topic=trial
-    @jcustenborder kafka.topic=real.${envelope.routingKey} | --accept value | rabbitmq.queues=trial kafka.topic=trial
-    @ibm rabbitmq.queue= kafka.topic= | '' | rabbitmq.queues=trial kafka.topic=trial
-    @camelRabbitSource topics=real,real2 | --set rabbitmq.queues=real | rabbitmq.queues=trial kafka.topic=trial
-    @camelSqsSource camel.source.url=aws2-sqs:arn:aws:sqs:eu-west-1:1:real | '' | sqs.queues=arn:aws:sqs:eu-west-1:1:trial
-    @springSink @spring.exchangeName=real | --set @group=connect-n | rabbitmq.queue=trial @group=
-    @nordstromSink | --set @group=real | @group=
-    @nordstromSink | --set @group=trial | @group=trial
-    @camelBusSink @bus.topicOrQueueName=real | '' | servicebus.entity=trial topics=trial
-    """)
+          @nordstromSource sqs.queue.url=http://q/1/real topics=real | '' | sqs.queues=http://q/1/trial kafka.topic=trial
+          @nordstromSink sqs.queue.url=${file:/real:url} topics= topics.regex=real.* @group=real errors.deadletterqueue.topic.name=real | '' | sqs.queue=trial topics=trial @group=
+          @confluentSqs sqs.url=http://q/1/real | --accept key | sqs.queues=http://q/1/trial kafka.topic=trial
+          @confluentBus azure.servicebus.subscription=real | --accept value | servicebus.queues=trial kafka.topic=trial
+          @confluentSource rabbitmq.queue=real* rabbitmq.queue.topic.map={"q":"real"} | '' | rabbitmq.queues=trial kafka.topic=trial
+          @confluentSink rabbitmq.topic.queue.map={"a":"real"} | --set topics=real --set rabbitmq.exchange=real | rabbitmq.queue=trial topics=trial rabbitmq.routing.key=
+          @cloud=RabbitMQSink topics=real rabbitmq.exchange=real | '' | rabbitmq.queue=trial @group=
+          @fork rabbitmq.queue.topic.mapping=real:real @jsonValues | --set dead.letter.topic=real | rabbitmq.queues=trial kafka.topic=trial
+          @jcustenborder kafka.topic=real.${envelope.routingKey} | --accept value | rabbitmq.queues=trial kafka.topic=trial
+          @ibm rabbitmq.queue= kafka.topic= | '' | rabbitmq.queues=trial kafka.topic=trial
+          @camelRabbitSource topics=real,real2 | --set rabbitmq.queues=real | rabbitmq.queues=trial kafka.topic=trial
+          @camelSqsSource camel.source.url=aws2-sqs:arn:aws:sqs:eu-west-1:1:real | '' | sqs.queues=arn:aws:sqs:eu-west-1:1:trial
+          @springSink @spring.exchangeName=real | --set @group=connect-n | rabbitmq.queue=trial @group=
+          @nordstromSink | --set @group=real | @group=
+          @nordstromSink | --set @group=trial | @group=trial
+          @camelBusSink @bus.topicOrQueueName=real | '' | servicebus.entity=trial topics=trial
+          """)
   void oneTrialCommandKeepsNoRealName(String theirs, String answers, String ours)
       throws IOException {
     Run trial = convert(theirs, answers + " @trial");
@@ -504,8 +504,9 @@ class MigrationTest {
         Files.writeString(
             folder.resolve("old.json"),
             """
-        {"connector.class": "com.nordstrom.kafka.connect.sqs.SqsSinkConnector",
-         "topics": "t", "sqs.queue.url": "u", "value.converter": "StringConverter"}""");
+            {"connector.class": "com.nordstrom.kafka.connect.sqs.SqsSinkConnector",
+             "topics": "t", "sqs.queue.url": "u", "value.converter": "StringConverter"}\
+            """);
 
     assertThat(InProcess.piped("init", "--from", file).failure(1)).contains("--name");
     Run named = InProcess.piped("init", "--from", file, "--name", "out");
@@ -524,14 +525,14 @@ class MigrationTest {
       delimiter = '|',
       textBlock =
           """
-    @nordstromSource value.converter= value.converter.schemas.enable=false | value | {"schema":{"type":"string","optional":false},"payload":"hello"}
-    @nordstromSource @jsonValues | value | "hello"
-    @nordstromSource @jsonValues @smt.HoistField$Value transforms.x.field=f | value | {"f":"hello"}
-    @confluentSource @jsonValues | value | "aGVsbG8="
-    @ibm key.converter= | key | {"schema":{"type":"string","optional":true},"payload":null}
-    @jcustenborder @smt.ExtractField$Value transforms.x.field=body | key | Struct{messageId=7}
-    @confluentSqs | key | Struct{QueueUrl=http://q/1/in,MessageId=8}
-    """)
+          @nordstromSource value.converter= value.converter.schemas.enable=false | value | {"schema":{"type":"string","optional":false},"payload":"hello"}
+          @nordstromSource @jsonValues | value | "hello"
+          @nordstromSource @jsonValues @smt.HoistField$Value transforms.x.field=f | value | {"f":"hello"}
+          @confluentSource @jsonValues | value | "aGVsbG8="
+          @ibm key.converter= | key | {"schema":{"type":"string","optional":true},"payload":null}
+          @jcustenborder @smt.ExtractField$Value transforms.x.field=body | key | Struct{messageId=7}
+          @confluentSqs | key | Struct{QueueUrl=http://q/1/in,MessageId=8}
+          """)
   void writesTheOldBytes(String theirs, String part, String bytes) throws Exception {
     Path worker =
         Files.writeString(
@@ -605,13 +606,13 @@ class MigrationTest {
       delimiter = '|',
       textBlock =
           """
-    @confluentSqs sqs.url=http://q/1/in.fifo key.converter=ByteArrayConverter | --accept key | group | false
-    @confluentSqs sqs.url=http://q/1/in.fifo @smt.ExtractField$Key transforms.x.field=MessageGroupId | '' | group | false
-    @confluentSqs key.converter=ByteArrayConverter | --accept key | id | false
-    @nordstromSource sqs.queue.url=http://q/1/in.fifo | '' | header:sqs.message.id | true
-    @nordstromSource sqs.queue.url=http://q/1/in.fifo | --set kafka.key=group | group | false
-    @camelSqsSource camel.source.url=aws2-sqs:q.fifo | '' | '' | true
-    """)
+          @confluentSqs sqs.url=http://q/1/in.fifo key.converter=ByteArrayConverter | --accept key | group | false
+          @confluentSqs sqs.url=http://q/1/in.fifo @smt.ExtractField$Key transforms.x.field=MessageGroupId | '' | group | false
+          @confluentSqs key.converter=ByteArrayConverter | --accept key | id | false
+          @nordstromSource sqs.queue.url=http://q/1/in.fifo | '' | header:sqs.message.id | true
+          @nordstromSource sqs.queue.url=http://q/1/in.fifo | --set kafka.key=group | group | false
+          @camelSqsSource camel.source.url=aws2-sqs:q.fifo | '' | '' | true
+          """)
   void aFifoSourceGetsItsGroupAsKeyUnlessThatChangesTheOldKeys(
       String theirs, String flags, String key, boolean advises) throws IOException {
     Run run = convert(theirs, flags);

@@ -201,10 +201,10 @@ class PreviewTest {
         connector,
         Files.readString(connector).replaceAll("(?m)^transforms.*\n", "")
             + """
-        transforms=json
-        transforms.json.type=com.babelqueue.connect.transforms.ParseJson
-        transforms.json.schema.json={"properties":{"total":{"type":"integer"}}}
-        """);
+            transforms=json
+            transforms.json.type=com.babelqueue.connect.transforms.ParseJson
+            transforms.json.schema.json={"properties":{"total":{"type":"integer"}}}
+            """);
     String lossy = "{\"body\":{\"totl\":1,\"a@example.com\":2}}\n";
     Path samples = file((lossy + "{\"body\":{\"total\":1}}\n" + lossy).getBytes(UTF_8));
 

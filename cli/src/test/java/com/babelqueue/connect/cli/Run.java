@@ -46,10 +46,8 @@ record Run(int exit, byte[] bytes, String err) {
       node.forEach(item -> addFields(path + "[]", item, fields));
     } else if (node.isObject() && !node.isEmpty()) {
       node.properties()
-          .forEach(
-              field ->
-                  addFields(
-                      path + "." + field.getKey().replace(' ', '+'), field.getValue(), fields));
+          .forEach(field ->
+              addFields(path + "." + field.getKey().replace(' ', '+'), field.getValue(), fields));
     } else {
       fields.add(path + ":" + node.getNodeType().name().toLowerCase(Locale.ROOT));
     }

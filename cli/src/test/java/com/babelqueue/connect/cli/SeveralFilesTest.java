@@ -74,7 +74,8 @@ class SeveralFilesTest {
     } else if (path.endsWith("/validate") && request.contains("ordres")) {
       text =
           """
-          {"configs":[{"value":{"name":"sqs.queues","errors":["No such queue"],"recommended_values":["jobs","job","orders"]}}]}""";
+          {"configs":[{"value":{"name":"sqs.queues","errors":["No such queue"],"recommended_values":["jobs","job","orders"]}}]}\
+          """;
     } else if (path.endsWith("/validate") && queues != null && !request.contains("wrong")) {
       text =
           "{\"configs\":[{\"value\":{\"name\":\"%s\",\"value\":%s}}]}"
@@ -158,7 +159,8 @@ class SeveralFilesTest {
   void aFolderGetsALineForEachConnectorAndTheVerdictLast() throws IOException {
     queues =
         """
-        {"queues":[{"name":"jobs","state":"exists","waiting":1200}],"queue_count":1,"skipped_count":2,"unseen":["the consumers"]}""";
+        {"queues":[{"name":"jobs","state":"exists","waiting":1200}],"queue_count":1,"skipped_count":2,"unseen":["the consumers"]}\
+        """;
     for (String name : List.of("a", "b", "c")) {
       write(
           name + ".properties", SOURCE.replace("jobs", name) + (name.equals("b") ? "wrong=1" : ""));
@@ -185,13 +187,13 @@ class SeveralFilesTest {
       delimiter = '|',
       textBlock =
           """
-      RabbitMqSink rabbitmq.exchange=x rabbitmq.routing.key=order.craeted | routing key order.craeted
-      RabbitMqSink rabbitmq.exchange=x rabbitmq.routing.key=eu.${key} | routing key eu.${key}
-      RabbitMqSink rabbitmq.exchange=x | empty routing key
-      RabbitMqSink rabbitmq.queue=q rabbitmq.queue.bindings=x=a | binding x=a
-      RabbitMqSource rabbitmq.queues=q rabbitmq.queue.bindings=x=a.#,y | binding x=a.#, binding y with an empty key
-      RabbitMqSource rabbitmq.queues=q rabbitmq.queue.bindings=y= | binding y= with an empty key
-      """)
+          RabbitMqSink rabbitmq.exchange=x rabbitmq.routing.key=order.craeted | routing key order.craeted
+          RabbitMqSink rabbitmq.exchange=x rabbitmq.routing.key=eu.${key} | routing key eu.${key}
+          RabbitMqSink rabbitmq.exchange=x | empty routing key
+          RabbitMqSink rabbitmq.queue=q rabbitmq.queue.bindings=x=a | binding x=a
+          RabbitMqSource rabbitmq.queues=q rabbitmq.queue.bindings=x=a.#,y | binding x=a.#, binding y with an empty key
+          RabbitMqSource rabbitmq.queues=q rabbitmq.queue.bindings=y= | binding y= with an empty key
+          """)
   void printsTheFilesRoutesAloneAndInAFolder(String settings, String routes) throws IOException {
     Path file = write("a.properties", "connector.class=" + settings.replace(' ', '\n'));
 
@@ -203,7 +205,8 @@ class SeveralFilesTest {
   void showsMessagesInFlight() throws IOException {
     queues =
         """
-        {"queues":[{"name":"jobs","waiting":0,"in_flight":17}],"queue_count":1,"skipped_count":0,"unseen":[]}""";
+        {"queues":[{"name":"jobs","waiting":0,"in_flight":17}],"queue_count":1,"skipped_count":0,"unseen":[]}\
+        """;
     Path file = write("a.properties", SOURCE);
 
     assertThat(run("check", file).exits(0).out()).contains("jobs  0 waiting, 17 in flight\n");
@@ -228,7 +231,8 @@ class SeveralFilesTest {
     configs.put("n", config);
     deployed =
         """
-        {"stopped":{"status":{"type":"source","connector":{"state":"STOPPED"}},"info":{"config":%s}}}"""
+        {"stopped":{"status":{"type":"source","connector":{"state":"STOPPED"}},"info":{"config":%s}}}\
+        """
             .formatted(config);
     Path file =
         write(
@@ -257,7 +261,8 @@ class SeveralFilesTest {
   void checkShowsTheCodecThatASourceSets(String setting, String facts) throws IOException {
     queues =
         """
-        {"queues":[{"name":"jobs","waiting":3}],"queue_count":1,"skipped_count":0,"unseen":[]}""";
+        {"queues":[{"name":"jobs","waiting":3}],"queue_count":1,"skipped_count":0,"unseen":[]}\
+        """;
 
     assertThat(run("check", write("a.properties", SOURCE + "\n" + setting)).out())
         .contains(facts + "\n");
@@ -267,12 +272,14 @@ class SeveralFilesTest {
   void checkAndApplyHaveTheDescriptionInTheirJson() throws IOException {
     queues =
         """
-        {"queues":[{"name":"jobs","waiting":3}],"queue_count":1,"skipped_count":0,"unseen":[]}""";
+        {"queues":[{"name":"jobs","waiting":3}],"queue_count":1,"skipped_count":0,"unseen":[]}\
+        """;
     Path file = write("a.properties", SOURCE);
     String expected =
         """
         {"queues":[{"name":"jobs","waiting":3}],"queue_count":1,"skipped_count":0,"unseen":[],"connector":"a",\
-        "type":"source","topic_count":1,"topics":[{"name":"orders","reason":"records without a key"}]}""";
+        "type":"source","topic_count":1,"topics":[{"name":"orders","reason":"records without a key"}]}\
+        """;
 
     assertThat(run("check", file, "--json").json().at("/descriptions/0")).hasToString(expected);
     assertThat(run("apply", file, "--json", "--dry-run").json().path("description"))
@@ -290,21 +297,21 @@ class SeveralFilesTest {
       quoteCharacter = '"',
       textBlock =
           """
-      PulsarSource pulsar.topics=a,t/n/b | pulsar.topics=a | | pulsar-admin topics unsubscribe -s babelqueue persistent://t/n/b
-      PulsarSource pulsar.topics=a,b | pulsar.topics=a | pulsar.topics=b |
-      PulsarSource pulsar.topics=a | pulsar.topics=public/default/a | |
-      PulsarSource pulsar.topics=a | pulsar.topics=${env:T} | |
-      RedisSource redis.queue.type=stream redis.database=2 redis.queues=$(x)';y | redis.queues=a | | redis-cli -n 2 XGROUP DESTROY '$(x)'\\'';y' n
-      RedisSource redis.queues=a | redis.queues=b | |
-      RedisSource redis.queue.type=stream redis.queues=a | redis.database=2 | | redis-cli -n 0 XGROUP DESTROY a n
-      RedisSource redis.queue.type=stream redis.queues=a redis.uri=redis://h/3 | redis.uri=${env:URI} | |
-      RabbitMqSource rabbitmq.uri=amqp://h/my%20vh rabbitmq.queue.bindings=x rabbitmq.queues=a | rabbitmq.queues=b | | rabbitmqctl delete_queue '--vhost=my vh' -- a
-      RabbitMqSource rabbitmq.uri=${env:URI} rabbitmq.queue.bindings=x rabbitmq.queues=a | rabbitmq.queues=b | | rabbitmqctl delete_queue --vhost=VHOST -- a
-      RabbitMqSource rabbitmq.queue.bindings=x=order.* rabbitmq.queues=a | rabbitmq.queue.bindings=y | | curl -fsS -u USER -X DELETE 'http://HOST:15672/api/bindings/%2F/e/x/q/a/order.%252A'
-      RabbitMqSource rabbitmq.queue.bindings=x rabbitmq.queues=a%s | rabbitmq.queue.bindings=y | | curl -fsS -u USER -X DELETE 'http://HOST:15672/api/bindings/%2F/e/x/q/a%25s/~'
-      ServiceBusSource servicebus.queues=t/subscriptions/s | servicebus.queues=q | | az servicebus topic subscription delete --resource-group=GROUP --namespace-name=NAMESPACE --topic-name=t --name=s
-      ArtemisSource artemis.subscription=s artemis.queues=topic://t | artemis.subscription=next | | artemis queue delete --name=s.t:global
-      """)
+          PulsarSource pulsar.topics=a,t/n/b | pulsar.topics=a | | pulsar-admin topics unsubscribe -s babelqueue persistent://t/n/b
+          PulsarSource pulsar.topics=a,b | pulsar.topics=a | pulsar.topics=b |
+          PulsarSource pulsar.topics=a | pulsar.topics=public/default/a | |
+          PulsarSource pulsar.topics=a | pulsar.topics=${env:T} | |
+          RedisSource redis.queue.type=stream redis.database=2 redis.queues=$(x)';y | redis.queues=a | | redis-cli -n 2 XGROUP DESTROY '$(x)'\\'';y' n
+          RedisSource redis.queues=a | redis.queues=b | |
+          RedisSource redis.queue.type=stream redis.queues=a | redis.database=2 | | redis-cli -n 0 XGROUP DESTROY a n
+          RedisSource redis.queue.type=stream redis.queues=a redis.uri=redis://h/3 | redis.uri=${env:URI} | |
+          RabbitMqSource rabbitmq.uri=amqp://h/my%20vh rabbitmq.queue.bindings=x rabbitmq.queues=a | rabbitmq.queues=b | | rabbitmqctl delete_queue '--vhost=my vh' -- a
+          RabbitMqSource rabbitmq.uri=${env:URI} rabbitmq.queue.bindings=x rabbitmq.queues=a | rabbitmq.queues=b | | rabbitmqctl delete_queue --vhost=VHOST -- a
+          RabbitMqSource rabbitmq.queue.bindings=x=order.* rabbitmq.queues=a | rabbitmq.queue.bindings=y | | curl -fsS -u USER -X DELETE 'http://HOST:15672/api/bindings/%2F/e/x/q/a/order.%252A'
+          RabbitMqSource rabbitmq.queue.bindings=x rabbitmq.queues=a%s | rabbitmq.queue.bindings=y | | curl -fsS -u USER -X DELETE 'http://HOST:15672/api/bindings/%2F/e/x/q/a%25s/~'
+          ServiceBusSource servicebus.queues=t/subscriptions/s | servicebus.queues=q | | az servicebus topic subscription delete --resource-group=GROUP --namespace-name=NAMESPACE --topic-name=t --name=s
+          ArtemisSource artemis.subscription=s artemis.queues=topic://t | artemis.subscription=next | | artemis queue delete --name=s.t:global
+          """)
   void applyGivesTheCommandForWhatNoSourceReadsAnyMore(
       String deployed, String change, String another, String command) throws IOException {
     String settings = "connector.class=" + deployed.replace(' ', '\n') + "\n";

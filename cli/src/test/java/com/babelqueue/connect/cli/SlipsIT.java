@@ -160,11 +160,10 @@ class SlipsIT {
       config.remove("redis.host.and.ports");
       String name = example + "-" + i;
       slips.put(name, name + " " + (i < EXAMPLES.size() ? "as it is" : slip(config, random)));
-      config.replaceAll(
-          (key, value) ->
-              value
-                  .replace("STAGE", "${dir:" + values + ":stage}")
-                  .replace("INVERT", "${dir:" + values + ":invert}"));
+      config.replaceAll((key, value) ->
+          value
+              .replace("STAGE", "${dir:" + values + ":stage}")
+              .replace("INVERT", "${dir:" + values + ":invert}"));
       config.putAll(
           Map.of("name", name, "redis.host.and.ports", redis, "validate.connection", "false"));
       files.put(name, config);
@@ -216,23 +215,22 @@ class SlipsIT {
   private Set<String> wrongOnes(ConnectRest worker, KafkaServer kafka) {
     Set<String> wrong = new TreeSet<>();
     try (Admin admin = kafka.admin()) {
-      files.forEach(
-          (name, config) -> {
-            if (!accepts(worker, name, config)) {
-              wrong.add(name);
-              return;
-            }
-            Await.until(
-                slips.get(name) + " runs or fails",
-                LIMIT,
-                () -> {
-                  ConnectorStatus status = worker.statuses().get(name);
-                  return status != null
-                      && ((status.failure().isPresent() && wrong.add(name))
-                          || runs(name, status, admin));
-                });
-            worker.delete(name);
-          });
+      files.forEach((name, config) -> {
+        if (!accepts(worker, name, config)) {
+          wrong.add(name);
+          return;
+        }
+        Await.until(
+            slips.get(name) + " runs or fails",
+            LIMIT,
+            () -> {
+              ConnectorStatus status = worker.statuses().get(name);
+              return status != null
+                  && ((status.failure().isPresent() && wrong.add(name))
+                      || runs(name, status, admin));
+            });
+        worker.delete(name);
+      });
     }
     return wrong;
   }

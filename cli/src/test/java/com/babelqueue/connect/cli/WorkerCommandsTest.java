@@ -506,12 +506,9 @@ class WorkerCommandsTest {
     listSources(1, "redis.uri", "redis://one");
     Stream<TaskReport> many =
         IntStream.range(0, 100)
-            .mapToObj(
-                i ->
-                    details(
-                        i,
-                        Map.of(),
-                        new SkippedMatches(SkipReason.EXCLUDED, 100, List.of("q-" + i))));
+            .mapToObj(i ->
+                details(
+                    i, Map.of(), new SkippedMatches(SkipReason.EXCLUDED, 100, List.of("q-" + i))));
     TaskReport odd =
         details(
             100,

@@ -52,10 +52,9 @@ final class JsonEncoder {
    */
   static byte[] envelope(Map<?, ?> members) {
     Map<String, Object> ordered = ordered(named(members), ROOT_ORDER);
-    MEMBER_ORDER.forEach(
-        (key, order) ->
-            ordered.computeIfPresent(
-                key, (name, value) -> isObject(value) ? ordered(membersOf(value), order) : value));
+    MEMBER_ORDER.forEach((key, order) ->
+        ordered.computeIfPresent(
+            key, (name, value) -> isObject(value) ? ordered(membersOf(value), order) : value));
     JsonEncoder encoder = new JsonEncoder();
     encoder.write(ordered, 1);
     return encoder.out.toString().getBytes(StandardCharsets.UTF_8);
@@ -146,9 +145,8 @@ final class JsonEncoder {
     }
     if (value instanceof Map<?, ?> map && schema.type() == Schema.Type.MAP) {
       Map<String, @Nullable Object> members = new LinkedHashMap<>();
-      map.forEach(
-          (key, item) ->
-              members.put(name(plain(schema.keySchema(), key)), plain(schema.valueSchema(), item)));
+      map.forEach((key, item) ->
+          members.put(name(plain(schema.keySchema(), key)), plain(schema.valueSchema(), item)));
       return members;
     }
     return value;

@@ -178,14 +178,13 @@ public final class JsonHints {
     fields.add(struct.field(member));
     Map<String, String> parameters = struct.parameters();
     if (parameters != null) {
-      parameters.forEach(
-          (hint, value) -> {
-            if (hint.equals(ADDITIONAL)) {
-              fields.add(struct.field(value));
-            } else if (member.equals(value) && hint.startsWith(NAME)) {
-              fields.add(struct.field(hint.substring(NAME.length())));
-            }
-          });
+      parameters.forEach((hint, value) -> {
+        if (hint.equals(ADDITIONAL)) {
+          fields.add(struct.field(value));
+        } else if (member.equals(value) && hint.startsWith(NAME)) {
+          fields.add(struct.field(hint.substring(NAME.length())));
+        }
+      });
     }
     List<Field> present = new ArrayList<>(0);
     for (Field field : fields) {

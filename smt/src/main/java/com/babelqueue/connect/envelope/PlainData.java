@@ -73,11 +73,10 @@ public final class PlainData {
     if (value instanceof Map<?, ?> map) {
       Schema typed = schema != null && schema.type() == Schema.Type.MAP ? schema : null;
       Map<String, @Nullable Object> entries = new LinkedHashMap<>();
-      map.forEach(
-          (key, each) ->
-              entries.put(
-                  JsonEncoder.name(of(typed == null ? null : typed.keySchema(), key, depth + 1)),
-                  of(typed == null ? null : typed.valueSchema(), each, depth + 1)));
+      map.forEach((key, each) ->
+          entries.put(
+              JsonEncoder.name(of(typed == null ? null : typed.keySchema(), key, depth + 1)),
+              of(typed == null ? null : typed.valueSchema(), each, depth + 1)));
       return entries;
     }
     return value == null ? null : scalar(schema, value);

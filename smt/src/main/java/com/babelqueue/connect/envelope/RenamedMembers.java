@@ -35,12 +35,11 @@ final class RenamedMembers {
   void addLost(Field field, List<String> kept, List<String> lost) {
     members
         .getOrDefault(field.index(), Map.of())
-        .forEach(
-            (name, member) -> {
-              if (!kept.contains(member.json())) {
-                lost.add(name);
-              }
-            });
+        .forEach((name, member) -> {
+          if (!kept.contains(member.json())) {
+            lost.add(name);
+          }
+        });
   }
 
   /**

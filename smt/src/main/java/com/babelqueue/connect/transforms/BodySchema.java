@@ -228,21 +228,20 @@ final class BodySchema {
     }
 
     private static void merge(Map<String, Object> schema, Map<String, Object> part) {
-      part.forEach(
-          (keyword, value) -> {
-            Object own = schema.get(keyword);
-            if (own instanceof Map<?, ?> first && value instanceof Map<?, ?> second) {
-              Map<Object, Object> both = new LinkedHashMap<>(first);
-              second.forEach(both::putIfAbsent);
-              schema.put(keyword, both);
-            } else if (keyword.equals("required")
-                && own instanceof List<?> first
-                && value instanceof List<?> second) {
-              schema.put(keyword, Stream.concat(first.stream(), second.stream()).toList());
-            } else {
-              schema.putIfAbsent(keyword, value);
-            }
-          });
+      part.forEach((keyword, value) -> {
+        Object own = schema.get(keyword);
+        if (own instanceof Map<?, ?> first && value instanceof Map<?, ?> second) {
+          Map<Object, Object> both = new LinkedHashMap<>(first);
+          second.forEach(both::putIfAbsent);
+          schema.put(keyword, both);
+        } else if (keyword.equals("required")
+            && own instanceof List<?> first
+            && value instanceof List<?> second) {
+          schema.put(keyword, Stream.concat(first.stream(), second.stream()).toList());
+        } else {
+          schema.putIfAbsent(keyword, value);
+        }
+      });
     }
 
     /**

@@ -117,11 +117,10 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
     AbstractConfig config = RecordTransform.parse(CONFIG_DEF, settings);
     content = NameTemplate.parse(CONTENT.key(), CONTENT.of(config), ContentVariable.NAMES);
     variables.clear();
-    content.render(
-        name -> {
-          variables.put(name, new ContentVariable(name));
-          return name;
-        });
+    content.render(name -> {
+      variables.put(name, new ContentVariable(name));
+      return name;
+    });
     patterns = new WildcardList(VALUES.of(config));
     numbers =
         VALUES.of(config).stream().map(ContentMatches::normalized).collect(Collectors.toSet());

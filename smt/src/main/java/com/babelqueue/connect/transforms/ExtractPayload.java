@@ -149,14 +149,13 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
     PayloadReader json = new PayloadReader(InexactNumbers.TEXT, true);
     PayloadSchemas.load(directory)
         .byUrn()
-        .forEach(
-            (urn, text) -> {
-              Map<String, Object> keywords = json.map(text);
-              Schema schema = derivation.of(urn, keywords);
-              if (schema != null) {
-                structs.put(urn, new Payload(schema, StructSchemas.isClosed(keywords)));
-              }
-            });
+        .forEach((urn, text) -> {
+          Map<String, Object> keywords = json.map(text);
+          Schema schema = derivation.of(urn, keywords);
+          if (schema != null) {
+            structs.put(urn, new Payload(schema, StructSchemas.isClosed(keywords)));
+          }
+        });
   }
 
   @Override

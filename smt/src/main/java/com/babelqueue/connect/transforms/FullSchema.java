@@ -205,9 +205,8 @@ final class FullSchema {
     SchemaBuilder record = SchemaBuilder.struct().name(name);
     Set<String> required = requiredByAll(objects);
     memberSchemas(objects)
-        .forEach(
-            (member, schemas) ->
-                addField(record, member, required.contains(member), schemas, objects, place));
+        .forEach((member, schemas) ->
+            addField(record, member, required.contains(member), schemas, objects, place));
     if (objects.size() > 1) {
       describeAlternatives(record, objects);
     }

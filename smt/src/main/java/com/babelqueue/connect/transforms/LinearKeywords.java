@@ -42,15 +42,13 @@ final class LinearKeywords {
           keyword.getValue(),
           (at, json, parent, context) -> new Alternatives(keyword, at, json, parent, context));
     }
-    WeightedKeyword.WEIGHTS.forEach(
-        (name, weight) -> {
-          Factory plain = factories.getOrDefault(name, KeywordType.fromValue(name)::newValidator);
-          factories.put(
-              name,
-              (at, json, parent, context) ->
-                  new WeightedKeyword(
-                      plain.create(at, json, parent, context), json.size(), weight));
-        });
+    WeightedKeyword.WEIGHTS.forEach((name, weight) -> {
+      Factory plain = factories.getOrDefault(name, KeywordType.fromValue(name)::newValidator);
+      factories.put(
+          name,
+          (at, json, parent, context) ->
+              new WeightedKeyword(plain.create(at, json, parent, context), json.size(), weight));
+    });
     Dialect.Builder dialect = Dialect.builder(Dialects.getDraft7());
     factories.forEach((name, factory) -> dialect.keyword(new Replacement(name, factory)));
     return dialect.build();

@@ -60,12 +60,11 @@ final class StructSchemas {
     Set<?> requiredNames =
         json.get("required") instanceof Collection<?> names ? new HashSet<>(names) : Set.of();
     if (json.get("properties") instanceof Map<?, ?> properties) {
-      properties.forEach(
-          (key, value) -> {
-            String field = String.valueOf(key);
-            builder.field(
-                field, schema(value, name + "." + segment(field), requiredNames.contains(field)));
-          });
+      properties.forEach((key, value) -> {
+        String field = String.valueOf(key);
+        builder.field(
+            field, schema(value, name + "." + segment(field), requiredNames.contains(field)));
+      });
     }
     return (required ? builder : builder.optional()).build();
   }

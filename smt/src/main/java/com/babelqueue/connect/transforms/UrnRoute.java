@@ -43,15 +43,14 @@ record UrnRoute(WildcardPattern urns, TopicTemplate topic) {
 
   /** Renders a topic template for a message; returns null if a variable has no value. */
   static @Nullable String render(TopicTemplate template, String topic, Envelope envelope) {
-    return template.render(
-        variable ->
-            switch (variable) {
-              case "topic" -> topic;
-              case "urn" -> envelope.urn();
-              case "urn.context" -> part(envelope.urn(), true);
-              case "urn.name" -> part(envelope.urn(), false);
-              default -> envelope.queue();
-            });
+    return template.render(variable ->
+        switch (variable) {
+          case "topic" -> topic;
+          case "urn" -> envelope.urn();
+          case "urn.context" -> part(envelope.urn(), true);
+          case "urn.name" -> part(envelope.urn(), false);
+          default -> envelope.queue();
+        });
   }
 
   /**

@@ -68,11 +68,10 @@ class EnvelopeEditPropertyTest {
 
   private Arbitrary<String> members(Arbitrary<List<Member>> members) {
     return Combinators.combine(members, space(), space())
-        .as(
-            (list, before, after) ->
-                list.stream()
-                    .map(m -> before + "\"" + m.key() + "\"" + after + ":" + before + m.json())
-                    .collect(Collectors.joining(after + ",", "{", after + "}")));
+        .as((list, before, after) ->
+            list.stream()
+                .map(m -> before + "\"" + m.key() + "\"" + after + ":" + before + m.json())
+                .collect(Collectors.joining(after + ",", "{", after + "}")));
   }
 
   /** Some of the keys, each at most once, in any order. */
@@ -81,19 +80,17 @@ class EnvelopeEditPropertyTest {
     for (Arbitrary<Member> candidate : perhaps) {
       chosen =
           Combinators.combine(chosen, candidate.optional())
-              .as(
-                  (list, member) -> {
-                    List<Member> longer = new ArrayList<>(list);
-                    member.ifPresent(longer::add);
-                    return longer;
-                  });
+              .as((list, member) -> {
+                List<Member> longer = new ArrayList<>(list);
+                member.ifPresent(longer::add);
+                return longer;
+              });
     }
-    return chosen.flatMap(
-        list -> {
-          List<Member> all = new ArrayList<>(always);
-          all.addAll(list);
-          return Arbitraries.shuffle(all);
-        });
+    return chosen.flatMap(list -> {
+      List<Member> all = new ArrayList<>(always);
+      all.addAll(list);
+      return Arbitraries.shuffle(all);
+    });
   }
 
   private Arbitrary<Member> member(String key) {
@@ -115,25 +112,23 @@ class EnvelopeEditPropertyTest {
                     member("vendor_é"))));
     Arbitrary<String> identity = Arbitraries.of("job", "\\u006aob", "urn", "u\\u0072n");
     return Combinators.combine(meta, members(member("p").list().ofMaxSize(2)), identity)
-        .as(
-            (metaJson, data, key) ->
-                List.of(
-                    new Member("meta", metaJson),
-                    new Member("data", data),
-                    new Member(key, "\" urn:é\\t\""),
-                    new Member("trace_id", "\"t\"")))
-        .flatMap(
-            always ->
-                members(
-                    some(
-                        always,
-                        List.of(
-                            member("timestamp"),
-                            member("dead_letter"),
-                            Arbitraries.of("0", "null", "3", "-1", "12345678901234567890")
-                                .map(json -> new Member("attempts", json)),
-                            member("extra"),
-                            member("extra")))));
+        .as((metaJson, data, key) ->
+            List.of(
+                new Member("meta", metaJson),
+                new Member("data", data),
+                new Member(key, "\" urn:é\\t\""),
+                new Member("trace_id", "\"t\"")))
+        .flatMap(always ->
+            members(
+                some(
+                    always,
+                    List.of(
+                        member("timestamp"),
+                        member("dead_letter"),
+                        Arbitraries.of("0", "null", "3", "-1", "12345678901234567890")
+                            .map(json -> new Member("attempts", json)),
+                        member("extra"),
+                        member("extra")))));
   }
 
   @Property(tries = 500)

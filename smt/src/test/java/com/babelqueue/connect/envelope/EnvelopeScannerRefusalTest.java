@@ -113,14 +113,13 @@ class EnvelopeScannerRefusalTest {
             List.of(0xF0, 0x80, 0x80, 0xAF),
             List.of(0xF4, 0x90, 0x80, 0x80),
             List.of(0xF5, 0x80, 0x80, 0x80))
-        .map(
-            values -> {
-              byte[] bytes = new byte[values.size()];
-              for (int i = 0; i < bytes.length; i++) {
-                bytes[i] = values.get(i).byteValue();
-              }
-              return bytes;
-            });
+        .map(values -> {
+          byte[] bytes = new byte[values.size()];
+          for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = values.get(i).byteValue();
+          }
+          return bytes;
+        });
   }
 
   @ParameterizedTest

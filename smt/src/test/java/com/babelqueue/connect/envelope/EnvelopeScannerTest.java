@@ -116,18 +116,17 @@ class EnvelopeScannerTest {
   @Test
   void servesManyThreadsAtOnce() {
     assertThat(IntStream.range(0, 20_000).parallel())
-        .allMatch(
-            i -> {
-              String name = "k" + i % 997;
-              byte[] body =
-                  new EnvelopeText()
-                      .with("attempts", Integer.toString(i))
-                      .with("data", "{\"" + name + "\":1}")
-                      .with(name, "2")
-                      .bytes();
-              Envelope envelope = scanner.scan(body);
-              return envelope.isAcceptable() && envelope.attempts() == i;
-            });
+        .allMatch(i -> {
+          String name = "k" + i % 997;
+          byte[] body =
+              new EnvelopeText()
+                  .with("attempts", Integer.toString(i))
+                  .with("data", "{\"" + name + "\":1}")
+                  .with(name, "2")
+                  .bytes();
+          Envelope envelope = scanner.scan(body);
+          return envelope.isAcceptable() && envelope.attempts() == i;
+        });
   }
 
   @Test

@@ -15,14 +15,13 @@ class ClientLoggerTest {
   @Test
   void whatClientsTellIsForWhoeverLooksForAFault() {
     String log =
-        LoggedText.of(
-            () -> {
-              CLIENT.error("no broker\nat {}", "a\nb", new IOException("down"));
-              CLIENT.warn("{} {} {}", 1, 2, 3);
-              CLIENT.info(MarkerFactory.getMarker("net"), "{} of {}", 1, 2);
-              CLIENT.debug("plain {}");
-              CLIENT.trace("frame {}", "\n");
-            });
+        LoggedText.of(() -> {
+          CLIENT.error("no broker\nat {}", "a\nb", new IOException("down"));
+          CLIENT.warn("{} {} {}", 1, 2, 3);
+          CLIENT.info(MarkerFactory.getMarker("net"), "{} of {}", 1, 2);
+          CLIENT.debug("plain {}");
+          CLIENT.trace("frame {}", "\n");
+        });
 
     assertThat(log.lines().filter(line -> !line.startsWith("\t")))
         .containsExactly(

@@ -15,13 +15,12 @@ class EscapingLoggerTest {
   @Test
   void argumentsCannotBeginALine() {
     String log =
-        LoggedText.of(
-            () -> {
-              LOG.debug("message {} of {}", FORGED, "orders");
-              LOG.info("message {}", FORGED);
-              LOG.warn("{} messages, first {}, of {}, by {}", 3, FORGED, "orders", "me");
-              LOG.error("message " + FORGED);
-            });
+        LoggedText.of(() -> {
+          LOG.debug("message {} of {}", FORGED, "orders");
+          LOG.info("message {}", FORGED);
+          LOG.warn("{} messages, first {}, of {}, by {}", 3, FORGED, "orders", "me");
+          LOG.error("message " + FORGED);
+        });
 
     assertThat(log.lines())
         .containsExactly(

@@ -22,14 +22,16 @@ class ContentMatchesTest {
   private static final String BODY =
       """
       {"status":"pa\\u0069d","total":19.90,"count":5,"zip":"007","rush":true,"note":null,"a.b":"ü",
-       "day":"2026-01-31","lines":[{"sku":"A-1"}],"ref":{"long":7},"any":{"x":[1.0]}}""";
+       "day":"2026-01-31","lines":[{"sku":"A-1"}],"ref":{"long":7},"any":{"x":[1.0]}}\
+      """;
   private static final String SCHEMA =
       """
       {"properties":{"status":{"type":"string"},"total":{"type":"number","multipleOf":0.001},
        "count":{"type":"number"},"zip":{},"rush":{"type":"boolean"},"a.b":{"type":"string"},
        "note":{"type":["string","null"],"default":"x"},"day":{"type":"string","format":"date"},
        "lines":{"type":"array","items":{"properties":{"sku":{"type":"string"}}}},"any":{},
-       "ref":{"type":["integer","object"],"properties":{"long":{"type":"integer"}}}}}""";
+       "ref":{"type":["integer","object"],"properties":{"long":{"type":"integer"}}}}}\
+      """;
 
   private static ContentMatches<SinkRecord> predicate(
       String content, String values, String... more) {
@@ -58,29 +60,29 @@ class ContentMatchesTest {
       delimiter = '|',
       textBlock =
           """
-      status      | new, paid | true
-      status      | p*d       | true
-      status      | Paid,pai  | false
-      total       | 19.9      | true
-      total       | 19.90     | true
-      total       | 19        | false
-      count       | 5         | true
-      zip         | 007       | true
-      zip         | 7,0007    | false
-      rush        | true      | true
-      `a.b`       | ü         | true
-      day         | 2026-01-* | true
-      lines.0.sku | A-*       | true
-      ref.long    | 7         | true
-      any.x.0     | 1         | true
-      lines.1.sku | *         | false
-      lines.sku   | *         | false
-      lines       | *         | false
-      any         | *         | false
-      note        | *         | false
-      zip.x       | *         | false
-      absent      | *         | false
-      """)
+          status      | new, paid | true
+          status      | p*d       | true
+          status      | Paid,pai  | false
+          total       | 19.9      | true
+          total       | 19.90     | true
+          total       | 19        | false
+          count       | 5         | true
+          zip         | 007       | true
+          zip         | 7,0007    | false
+          rush        | true      | true
+          `a.b`       | ü         | true
+          day         | 2026-01-* | true
+          lines.0.sku | A-*       | true
+          ref.long    | 7         | true
+          any.x.0     | 1         | true
+          lines.1.sku | *         | false
+          lines.sku   | *         | false
+          lines       | *         | false
+          any         | *         | false
+          note        | *         | false
+          zip.x       | *         | false
+          absent      | *         | false
+          """)
   void readsEveryFormOfABodyOrKeyAlike(String path, String values, boolean matches) {
     for (Object form :
         List.of(
@@ -119,14 +121,13 @@ class ContentMatchesTest {
         .addBytes("region", "eu".getBytes(UTF_8))
         .addString("mq_content_type", "text/xml");
     Map.of("version", "1.10", "day", "2026-01-31")
-        .forEach(
-            (name, text) ->
-                record
-                    .headers()
-                    .add(
-                        name,
-                        new SimpleHeaderConverter()
-                            .toConnectHeader("orders", name, text.getBytes(UTF_8))));
+        .forEach((name, text) ->
+            record
+                .headers()
+                .add(
+                    name,
+                    new SimpleHeaderConverter()
+                        .toConnectHeader("orders", name, text.getBytes(UTF_8))));
 
     assertThat(predicate(content, hit).test(record)).isTrue();
     assertThat(predicate(content, miss).test(record)).isFalse();
@@ -225,7 +226,8 @@ class ContentMatchesTest {
   void comparesEveryAvroTimeAsText(String type, String time) {
     String schema =
         """
-        {"type":"record","name":"R","fields":[{"name":"t","type":{"type":"long","logicalType":"%s"}}]}"""
+        {"type":"record","name":"R","fields":[{"name":"t","type":{"type":"long","logicalType":"%s"}}]}\
+        """
             .formatted(type);
     SinkRecord record = parsed("{\"t\":\"" + time + "\"}", Map.of("schema.json", schema));
 

@@ -219,12 +219,11 @@ class NormalizeEnvelopeTest extends EnvelopeTransformContract {
   void saysOnceOfEachForbiddenKeyThatItIsRemoved() {
     for (Object value : new Object[] {UNTIDY, untidyMap()}) {
       String log =
-          LoggedText.of(
-              () -> {
-                Transformation<SinkRecord> transform = configured();
-                transform.apply(sink(ValueKind.MAP, value, headers()));
-                transform.apply(sink(ValueKind.MAP, value, headers()));
-              });
+          LoggedText.of(() -> {
+            Transformation<SinkRecord> transform = configured();
+            transform.apply(sink(ValueKind.MAP, value, headers()));
+            transform.apply(sink(ValueKind.MAP, value, headers()));
+          });
       for (ForbiddenKey key : ForbiddenKey.values()) {
         assertThat(log.lines().filter(line -> line.contains("key " + key.pointer() + " ")))
             .as(key.pointer())

@@ -52,12 +52,14 @@ class ParseJsonAvroTest {
                   'tags':{'type':'object','additionalProperties':{'type':'integer'}},
                   'ref':{'type':['string','integer']},
                   'status':{'type':'string','default':'new'},
-                  'größe':{'type':'integer'},'名前':{'type':'string'},'住所':{'type':'string'}}}"""));
+                  'größe':{'type':'integer'},'名前':{'type':'string'},'住所':{'type':'string'}}}\
+                """));
     String body =
         json(
             """
             {'total':19.90,'rate':1234567890.123456789,'at':'2026-01-31T08:00:00.123Z',\
-            'day':'2026-01-31','tags':{'x':1},'ref':'A1','status':'paid','größe':4,'名前':'n'}""");
+            'day':'2026-01-31','tags':{'x':1},'ref':'A1','status':'paid','größe':4,'名前':'n'}\
+            """);
 
     assertThat(LoggedText.of(() -> trip.parse(body)))
         .contains("/größe=grosse", "/名前=u540du524d", "field.names=keep");
@@ -228,7 +230,8 @@ class ParseJsonAvroTest {
             json(
                 """
                 {'oneOf':[{'required':['kind','id'],'properties':{'kind':{'const':'paid'},'id':{'type':'integer'}}},
-                  {'required':['kind','why'],'properties':{'kind':{'const':'lost'},'why':{'type':'string'}}}]}"""));
+                  {'required':['kind','why'],'properties':{'kind':{'const':'lost'},'why':{'type':'string'}}}]}\
+                """));
 
     for (String body : new String[] {"{'kind':'paid','id':7}", "{'kind':'lost','why':'x'}"}) {
       assertThat(trip.json(json(body))).isEqualTo(json(body));
@@ -256,7 +259,8 @@ class ParseJsonAvroTest {
               {'properties':{'pet-kind':{'const':'cat'},'legs':{'type':'integer','default':4},
                 'lives':{'type':'integer','default':9}}},
               {'properties':{'pet-kind':{'enum':['hen','owl']},'legs':{'type':'integer','default':2},
-                'ring':{'anyOf':[{'type':'string'},{'type':'null'}],'default':'none'}}}]}""");
+                'ring':{'anyOf':[{'type':'string'},{'type':'null'}],'default':'none'}}}]}\
+            """);
 
     assertThat(trip.json(body(sent))).isEqualTo(body(received));
   }

@@ -157,7 +157,8 @@ class ParseJsonAvscNamesTest {
             directory,
             """
             {"properties":{"id":{"type":"string"},"detail-type":{"type":"string"},
-             "größe":{"properties":{"2nd":{"type":"integer"}}}}}""",
+             "größe":{"properties":{"2nd":{"type":"integer"}}}}}\
+            """,
             "schema.types",
             types);
     Schema registered = source.schema(body);

@@ -225,12 +225,11 @@ class ParseJsonPropertyTest {
     Type entry = any(depth - 1);
     return members(
         typed("object").set("additionalProperties", entry.schema()),
-        List.of(
-            (sent, expected) -> {
-              for (int i = random.nextInt(3); i > 0; i--) {
-                put(sent, expected, oneOf(TEXTS), entry.values().get());
-              }
-            }));
+        List.of((sent, expected) -> {
+          for (int i = random.nextInt(3); i > 0; i--) {
+            put(sent, expected, oneOf(TEXTS), entry.values().get());
+          }
+        }));
   }
 
   private Type object(int depth) {
@@ -251,16 +250,15 @@ class ParseJsonPropertyTest {
       if (isRequired) {
         required.add(name);
       }
-      members.add(
-          (sent, expected) -> {
-            if (isRequired || random.nextBoolean()) {
-              put(sent, expected, name, type.values().get());
-            } else if (fallback != null) {
-              expected.set(name, fallback.expected());
-            } else if (type.schema().has("nullable")) {
-              expected.putNull(name);
-            }
-          });
+      members.add((sent, expected) -> {
+        if (isRequired || random.nextBoolean()) {
+          put(sent, expected, name, type.values().get());
+        } else if (fallback != null) {
+          expected.set(name, fallback.expected());
+        } else if (type.schema().has("nullable")) {
+          expected.putNull(name);
+        }
+      });
     }
     objects.add(schema);
     return members(schema, members);

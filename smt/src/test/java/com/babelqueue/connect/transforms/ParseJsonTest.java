@@ -38,7 +38,8 @@ class ParseJsonTest {
 
   private static final String BODY =
       """
-      {"order-id":7,"note":null,"items":[{"sku":"café"}],"gift":{"sku":"g","2nd":true},"parent":{"a":1}}""";
+      {"order-id":7,"note":null,"items":[{"sku":"café"}],"gift":{"sku":"g","2nd":true},"parent":{"a":1}}\
+      """;
 
   @TempDir private Path directory;
 
@@ -76,7 +77,8 @@ class ParseJsonTest {
     assertThat(converted(parse(BODY, Map.of("schema.file", file(ORDER)))))
         .isEqualTo(
             """
-            {"order_id":7,"note":null,"items":[{"sku":"café"}],"gift":{"sku":"g","_2nd":true},"parent":"{\\"a\\":1}"}""");
+            {"order_id":7,"note":null,"items":[{"sku":"café"}],"gift":{"sku":"g","_2nd":true},"parent":"{\\"a\\":1}"}\
+            """);
     assertThat(converted(parse(BODY, Map.of("schema.file", file(ORDER), "field.names", "keep"))))
         .startsWith("{\"order-id\":7,");
   }

@@ -100,10 +100,12 @@ class PathFormsTest {
     String schema =
         """
         {"properties":{"a":{"items":{"type":"string"}},"a[0]":{"type":"string"},"any":{},
-         "b-c":{"type":["integer","array"],"items":{"type":"string"}}}}""";
+         "b-c":{"type":["integer","array"],"items":{"type":"string"}}}}\
+        """;
     String body =
         """
-        {"a":["first","second"],"a[0]":"literal","b-c":["item"],"any":[{"d":"text"}]}""";
+        {"a":["first","second"],"a[0]":"literal","b-c":["item"],"any":[{"d":"text"}]}\
+        """;
     try (ParseJson<SinkRecord> parse = new ParseJson<>()) {
       parse.configure(Map.of("schema.json", schema, "schema.types", "full"));
       SinkRecord record = parse.apply(new SinkRecord("orders", 0, null, null, null, body, 0));

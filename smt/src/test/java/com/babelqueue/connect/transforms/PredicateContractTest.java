@@ -74,17 +74,14 @@ class PredicateContractTest {
             Map.of("canary", new Object()),
             new byte[] {(byte) 0xff}));
     String log =
-        LoggedText.of(
-            () -> {
-              for (Predicate<SinkRecord> predicate : configured()) {
-                for (Object value : values) {
-                  assertThat(predicate.test(record(value)))
-                      .as("%s of %s", predicate, value)
-                      .isFalse();
-                }
-                predicate.close();
-              }
-            });
+        LoggedText.of(() -> {
+          for (Predicate<SinkRecord> predicate : configured()) {
+            for (Object value : values) {
+              assertThat(predicate.test(record(value))).as("%s of %s", predicate, value).isFalse();
+            }
+            predicate.close();
+          }
+        });
     assertThat(log).doesNotContain("canary");
   }
 

@@ -14,11 +14,13 @@ class RenamedFieldsTest {
       """
       {'properties':{'detail-type':{'type':'string'},'größe':{'type':'string'},'no-value':{'type':'string'},
         'a.b':{'type':'string'},'a':{'properties':{'b':{'type':'string'}}},'any-json':{},
-        'line-items':{'type':'array','items':{'properties':{'2nd':{'type':'string'}}}}}}""";
+        'line-items':{'type':'array','items':{'properties':{'2nd':{'type':'string'}}}}}}\
+      """;
   private static final String BODY =
       """
       {'detail-type':'paid','größe':'L','a.b':'dotted','a':{'b':'nested'},
-       'any-json':{'x-y':'inner','u_v':'other'},'line-items':[{'2nd':'item'}]}""";
+       'any-json':{'x-y':'inner','u_v':'other'},'line-items':[{'2nd':'item'}]}\
+      """;
 
   private static SourceRecord parse(String schema, String body, String... settings) {
     return new RegisteredSchema(schema.replace('\'', '"'), settings).parse(body.replace('\'', '"'));
@@ -69,7 +71,8 @@ class RenamedFieldsTest {
     String avro =
         """
         {'type':'record','name':'R','fields':[{'name':'the_event','type':['string',
-          {'type':'record','name':'E','fields':[{'name':'detail_type','type':'string'}]}]}]}""";
+          {'type':'record','name':'E','fields':[{'name':'detail_type','type':'string'}]}]}]}\
+        """;
 
     SourceRecord record = parse(avro, "{'the-event':{'detail-type':'paid'}}");
 

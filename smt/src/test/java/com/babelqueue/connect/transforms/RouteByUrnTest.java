@@ -124,14 +124,13 @@ class RouteByUrnTest extends EnvelopeTransformContract {
         .isInstanceOf(DataException.class)
         .hasMessageContaining("topic orders, partition 3, offset 42")
         .hasMessageNotContaining("canary");
-    assertThatThrownBy(
-            () ->
-                apply(
-                    message("urn:canary", "q"),
-                    "no.match",
-                    "default",
-                    "default.topic",
-                    "${urn.context}"))
+    assertThatThrownBy(() ->
+            apply(
+                message("urn:canary", "q"),
+                "no.match",
+                "default",
+                "default.topic",
+                "${urn.context}"))
         .isInstanceOf(DataException.class)
         .hasMessageContaining("default.topic")
         .hasMessageNotContaining("canary");

@@ -184,14 +184,13 @@ class TransformContractTest {
                 new byte[] {'c', 'a', 'n', 'a', 'r', 'y', (byte) 0xff}));
     Stream.of(ValueKind.values()).forEach(kind -> hostile.add(row.value(kind)));
     String log =
-        LoggedText.of(
-            () -> {
-              for (String behavior : row.behaviors()) {
-                for (Object value : hostile) {
-                  tellsNothingOf(row, behavior, value);
-                }
-              }
-            });
+        LoggedText.of(() -> {
+          for (String behavior : row.behaviors()) {
+            for (Object value : hostile) {
+              tellsNothingOf(row, behavior, value);
+            }
+          }
+        });
     assertThat(log).doesNotContainIgnoringCase(CANARY);
   }
 
@@ -252,11 +251,10 @@ class TransformContractTest {
     assertThat(((Versioned) transform).version()).isNotBlank().doesNotContain("$", "unknown");
     assertThat(transform.config().configKeys().values())
         .isNotEmpty()
-        .allSatisfy(
-            key -> {
-              assertThat(key.documentation).as(key.name).isNotBlank().endsWith(".");
-              assertThat(key.name).matches("[a-z0-9]+(\\.[a-z0-9]+)*");
-            });
+        .allSatisfy(key -> {
+          assertThat(key.documentation).as(key.name).isNotBlank().endsWith(".");
+          assertThat(key.name).matches("[a-z0-9]+(\\.[a-z0-9]+)*");
+        });
     transform.close();
     transform.close();
   }

@@ -220,15 +220,14 @@ final class TransformTable {
 
   private static Object fixture(ValueKind kind) {
     StringBuilder headers = new StringBuilder();
-    EVENT_HEADERS.forEach(
-        (name, text) ->
-            headers
-                .append(headers.isEmpty() ? "" : ",")
-                .append('"')
-                .append(name)
-                .append("\":\"")
-                .append(text)
-                .append('"'));
+    EVENT_HEADERS.forEach((name, text) ->
+        headers
+            .append(headers.isEmpty() ? "" : ",")
+            .append('"')
+            .append(name)
+            .append("\":\"")
+            .append(text)
+            .append('"'));
     return switch (kind) {
       case MAP ->
           Map.of(

@@ -208,24 +208,22 @@ class ValidatePayloadTest extends TransformContract {
             + "'n':{'type':'string','pattern':'x','minLength':1,'maxLength':2},"
             + "'l':{'type':'array','items':{'type':['string','null']}}}}");
     String log =
-        LoggedText.of(
-            () -> {
-              Transformation<SinkRecord> transform = configured();
-              transform.apply(data("urn:a", "{}"));
-              transform.apply(data("urn:a", "{}"));
-            });
+        LoggedText.of(() -> {
+          Transformation<SinkRecord> transform = configured();
+          transform.apply(data("urn:a", "{}"));
+          transform.apply(data("urn:a", "{}"));
+        });
     assertThat(log.lines().filter(line -> line.startsWith("WARN")))
         .hasSize(3)
         .anySatisfy(
             line -> assertThat(line).contains("urn:a", "ignored", ": required at the root."))
         .anySatisfy(line -> assertThat(line).contains("urn:a accepts everything"))
-        .anySatisfy(
-            line ->
-                assertThat(line)
-                    .contains(
-                        "urn:b",
-                        ": additionalProperties at the root, pattern at /properties/n,"
-                            + " maxLength at /properties/n, type at /properties/l/items."));
+        .anySatisfy(line ->
+            assertThat(line)
+                .contains(
+                    "urn:b",
+                    ": additionalProperties at the root, pattern at /properties/n,"
+                        + " maxLength at /properties/n, type at /properties/l/items."));
   }
 
   @Test
@@ -250,12 +248,11 @@ class ValidatePayloadTest extends TransformContract {
             "a number in it is too long to validate",
             "{'x':1,'s':'" + "a".repeat(60) + "b'}",
             "validation could not finish (a pattern takes too long, or a $ref recurses too deeply)");
-    refused.forEach(
-        (data, violation) ->
-            assertThatThrownBy(() -> transform.apply(data("urn:a", data)))
-                .as(data)
-                .isInstanceOf(DataException.class)
-                .hasMessageEndingWith("refuses: " + violation));
+    refused.forEach((data, violation) ->
+        assertThatThrownBy(() -> transform.apply(data("urn:a", data)))
+            .as(data)
+            .isInstanceOf(DataException.class)
+            .hasMessageEndingWith("refuses: " + violation));
   }
 
   @Test

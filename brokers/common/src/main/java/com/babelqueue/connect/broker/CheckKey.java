@@ -75,10 +75,9 @@ public enum CheckKey {
    */
   public boolean isIgnoredIn(List<ConfigValue> result) {
     return result.stream()
-        .noneMatch(
-            entry ->
-                entry.name().equals(key())
-                    || (entry.name().matches("connector\\.(class|plugin\\.version)")
-                        && !entry.errorMessages().isEmpty()));
+        .noneMatch(entry ->
+            entry.name().equals(key())
+                || (entry.name().matches("connector\\.(class|plugin\\.version)")
+                    && !entry.errorMessages().isEmpty()));
   }
 }

@@ -195,11 +195,10 @@ public final class ConfigSection {
     private boolean hasEffect(Map<String, Object> config) {
       return others.isEmpty()
           || others.entrySet().stream()
-              .anyMatch(
-                  other ->
-                      Pattern.compile(other.getValue(), Pattern.CASE_INSENSITIVE)
-                          .matcher(text(config.get(other.getKey().toString())))
-                          .find());
+              .anyMatch(other ->
+                  Pattern.compile(other.getValue(), Pattern.CASE_INSENSITIVE)
+                      .matcher(text(config.get(other.getKey().toString())))
+                      .find());
     }
   }
 }

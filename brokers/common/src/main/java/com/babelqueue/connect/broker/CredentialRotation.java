@@ -118,20 +118,19 @@ final class CredentialRotation {
     Map<String, Object> next = new HashMap<>(values);
     Set<String> taken = new TreeSet<>();
     Set<String> left = new TreeSet<>();
-    latest.forEach(
-        (key, text) -> {
-          if (text == null || text.equals(inUse.getOrDefault(key, text))) {
-            return;
-          }
-          Object value = credential(key, text);
-          if (value == null) {
-            left.add(key);
-          } else {
-            next.put(key, value);
-            inUse.put(key, text);
-            taken.add(key);
-          }
-        });
+    latest.forEach((key, text) -> {
+      if (text == null || text.equals(inUse.getOrDefault(key, text))) {
+        return;
+      }
+      Object value = credential(key, text);
+      if (value == null) {
+        left.add(key);
+      } else {
+        next.put(key, value);
+        inUse.put(key, text);
+        taken.add(key);
+      }
+    });
     if (!taken.isEmpty()) {
       values = Map.copyOf(next);
       version = Math.incrementExact(version);

@@ -77,12 +77,11 @@ public abstract class RotatableConfig extends AbstractConfig {
   public Map<String, Object> originalsWithPrefix(String prefix) {
     Map<String, Object> passed = super.originalsWithPrefix(prefix);
     rotated()
-        .forEach(
-            (key, value) -> {
-              if (key.startsWith(prefix)) {
-                passed.put(key.substring(prefix.length()), value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.startsWith(prefix)) {
+            passed.put(key.substring(prefix.length()), value);
+          }
+        });
     return passed;
   }
 

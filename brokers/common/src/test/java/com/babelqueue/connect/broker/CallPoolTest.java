@@ -57,15 +57,14 @@ class CallPoolTest {
   private Future<?> unanswered() throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);
     Future<?> call =
-        pool.submit(
-            () -> {
-              begun.countDown();
-              try {
-                new CountDownLatch(1).await();
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        pool.submit(() -> {
+          begun.countDown();
+          try {
+            new CountDownLatch(1).await();
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     assertThat(begun.await(1, MINUTES)).isTrue();
     return call;
   }

@@ -24,9 +24,8 @@ class EnvironmentFaultTest {
             "-XX:MaxMetaspaceSize",
             new SocketException("Too many open files"),
             "ulimit -n")
-        .forEach(
-            (root, named) ->
-                assertThat(messageOf(root)).contains(named).doesNotContain("broker", "canary"));
+        .forEach((root, named) ->
+            assertThat(messageOf(root)).contains(named).doesNotContain("broker", "canary"));
   }
 
   @Test

@@ -92,25 +92,23 @@ class SettingsReferenceTest {
     Map<String, String> sections = new LinkedHashMap<>();
     StringBuilder intake = new StringBuilder("| Value | Meaning |\n| --- | --- |\n");
     shipped()
-        .forEach(
-            (file, source) -> {
-              if (name(file).endsWith("MXBean")) {
-                String bean = name(file).replace("MXBean", "");
-                sections.put(BEANS.getOrDefault(bean, bean), attributes(source));
-              } else if (name(file).equals("Intake")) {
-                CONSTANT
-                    .matcher(source)
-                    .results()
-                    .forEach(
-                        value ->
-                            intake.append(
-                                "| `"
-                                    + Intake.valueOf(value.group(2))
-                                    + "` | "
-                                    + plain(value.group(1))
-                                    + " |\n"));
-              }
-            });
+        .forEach((file, source) -> {
+          if (name(file).endsWith("MXBean")) {
+            String bean = name(file).replace("MXBean", "");
+            sections.put(BEANS.getOrDefault(bean, bean), attributes(source));
+          } else if (name(file).equals("Intake")) {
+            CONSTANT
+                .matcher(source)
+                .results()
+                .forEach(value ->
+                    intake.append(
+                        "| `"
+                            + Intake.valueOf(value.group(2))
+                            + "` | "
+                            + plain(value.group(1))
+                            + " |\n"));
+          }
+        });
     Map<String, String> ordered = new LinkedHashMap<>();
     Stream.of("TaskState", "SourceMetrics", "SinkMetrics")
         .map(BEANS::get)
@@ -154,33 +152,29 @@ class SettingsReferenceTest {
   void everyReasonIsExplained() throws IOException {
     Map<Path, String> sources = shipped();
     Map<String, String> constants = new HashMap<>();
-    sources.forEach(
-        (file, source) ->
-            CODE.matcher(source)
-                .results()
-                .forEach(code -> constants.put(name(file) + "." + code.group(1), code.group(2))));
+    sources.forEach((file, source) ->
+        CODE.matcher(source)
+            .results()
+            .forEach(code -> constants.put(name(file) + "." + code.group(1), code.group(2))));
     // The Redis sink composes these of the queue's type, so no search finds them.
     Set<String> codes = new TreeSet<>(Set.of("no_list", "no_stream"));
     Stream.of(Refusal.values()).map(Refusal::code).forEach(codes::add);
-    constants.forEach(
-        (constant, code) -> {
-          if (constant.matches("(Poison|RecordError)\\..*|.*[._]REASON")) {
-            codes.add(code);
-          }
-        });
-    sources.forEach(
-        (file, source) ->
-            REASON
-                .matcher(source)
-                .results()
-                .map(
-                    call ->
-                        call.group(1) != null
-                            ? call.group(1)
-                            : constants.getOrDefault(
-                                call.group(2), constants.get(name(file) + "." + call.group(2))))
-                .filter(Objects::nonNull)
-                .forEach(codes::add));
+    constants.forEach((constant, code) -> {
+      if (constant.matches("(Poison|RecordError)\\..*|.*[._]REASON")) {
+        codes.add(code);
+      }
+    });
+    sources.forEach((file, source) ->
+        REASON
+            .matcher(source)
+            .results()
+            .map(call ->
+                call.group(1) != null
+                    ? call.group(1)
+                    : constants.getOrDefault(
+                        call.group(2), constants.get(name(file) + "." + call.group(2))))
+            .filter(Objects::nonNull)
+            .forEach(codes::add));
     assertThat(codes)
         .as("what the search must find")
         .contains(

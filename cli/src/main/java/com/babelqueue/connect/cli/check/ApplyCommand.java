@@ -169,14 +169,13 @@ public final class ApplyCommand implements Callable<Integer> {
       plan.set("description", description.json());
     }
     ArrayNode listed = plan.putArray("consequences");
-    consequences.forEach(
-        consequence ->
-            listed
-                .addObject()
-                .put("message", terminal.secrets().mask(consequence.text()))
-                .put(
-                    "command",
-                    consequence.command().isEmpty() ? null : Acls.quoted(consequence.command())));
+    consequences.forEach(consequence ->
+        listed
+            .addObject()
+            .put("message", terminal.secrets().mask(consequence.text()))
+            .put(
+                "command",
+                consequence.command().isEmpty() ? null : Acls.quoted(consequence.command())));
     if (dryRun) {
       printPlan(
           name, !exists ? "created" : changed.isEmpty() ? "unchanged" : "updated", changed, plan);
@@ -241,13 +240,12 @@ public final class ApplyCommand implements Callable<Integer> {
               .put("change", change)
               .put("dry_run", true);
       ArrayNode settings = result.putArray("settings");
-      changed.forEach(
-          setting ->
-              settings
-                  .addObject()
-                  .put("setting", setting.key())
-                  .put("from", setting.from())
-                  .put("to", setting.to()));
+      changed.forEach(setting ->
+          settings
+              .addObject()
+              .put("setting", setting.key())
+              .put("from", setting.from())
+              .put("to", setting.to()));
       terminal.json(result.setAll(plan), false);
     } else {
       terminal.say(name + ": would be " + (change.equals("unchanged") ? "left unchanged" : change));

@@ -107,9 +107,8 @@ final class ChangeRules {
       if (key.equals(before.queueKey())
           || key.matches("(?!redrive|work)\\w+\\.(queues?|entity|exchange)")) {
         before.destinations(key).stream()
-            .filter(
-                queue ->
-                    successors(key).noneMatch(kept -> new WildcardPattern(kept).matches(queue)))
+            .filter(queue ->
+                successors(key).noneMatch(kept -> new WildcardPattern(kept).matches(queue)))
             .forEach(queue -> lost.add(queue + " will"));
       } else if (BROKER_RESOLVED_KEYS.contains(key)
           && before.isOurs()
@@ -151,21 +150,19 @@ final class ChangeRules {
   private Stream<Consequence> inBroker(SurveyResult queues, Topology topology) {
     return queues
         .used()
-        .filter(
-            queue ->
-                queue.state != State.MISSING
-                    && queue.state != State.CREATED
-                    && !queue.name.matches("(?s).*(\\*|\\$\\{).*"))
+        .filter(queue ->
+            queue.state != State.MISSING
+                && queue.state != State.CREATED
+                && !queue.name.matches("(?s).*(\\*|\\$\\{).*"))
         // An entry that the broker did not describe may be Pulsar's topic pattern itself.
         .filter(queue -> queue.state != null || before.setting(PATTERN_KEY).isEmpty())
         .filter(queue -> queue.ours().filter(own -> own.state == State.CREATED).isEmpty())
-        .flatMap(
-            queue ->
-                topology.isStillRead(before, queue.name)
-                    ? ofKept(queue)
-                    : isUsedByOthers(queue)
-                        ? bindings(queue, List.of())
-                        : Stream.ofNullable(ofAbandoned(queue)));
+        .flatMap(queue ->
+            topology.isStillRead(before, queue.name)
+                ? ofKept(queue)
+                : isUsedByOthers(queue)
+                    ? bindings(queue, List.of())
+                    : Stream.ofNullable(ofAbandoned(queue)));
   }
 
   /**
@@ -203,22 +200,21 @@ final class ChangeRules {
   private Stream<Consequence> bindings(QueueFacts queue, List<String> kept) {
     return before.list(BINDINGS).stream()
         .filter(binding -> !kept.contains(binding))
-        .map(
-            binding -> {
-              String[] parts = (binding + (binding.contains("=") ? "" : "=")).split("\\s*=\\s*", 2);
-              return leftBehind(
-                  "The binding " + binding + " of " + queue.name,
-                  "still routes messages to that queue",
-                  UNBIND_COMMAND,
-                  Worker.segment(namespace("VHOST")),
-                  Worker.segment(parts[0]),
-                  Worker.segment(queue.name),
-                  // The management API names a binding by its encoded routing key, or by ~ if that
-                  // key is empty.
-                  parts[1].isEmpty()
-                      ? "~"
-                      : Worker.segment(URLEncoder.encode(parts[1], UTF_8).replace("*", "%2A")));
-            });
+        .map(binding -> {
+          String[] parts = (binding + (binding.contains("=") ? "" : "=")).split("\\s*=\\s*", 2);
+          return leftBehind(
+              "The binding " + binding + " of " + queue.name,
+              "still routes messages to that queue",
+              UNBIND_COMMAND,
+              Worker.segment(namespace("VHOST")),
+              Worker.segment(parts[0]),
+              Worker.segment(queue.name),
+              // The management API names a binding by its encoded routing key, or by ~ if that
+              // key is empty.
+              parts[1].isEmpty()
+                  ? "~"
+                  : Worker.segment(URLEncoder.encode(parts[1], UTF_8).replace("*", "%2A")));
+        });
   }
 
   private @Nullable Consequence ofAbandoned(QueueFacts queue) {

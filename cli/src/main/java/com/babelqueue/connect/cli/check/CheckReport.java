@@ -118,9 +118,8 @@ final class CheckReport {
   }
 
   private void forEach(String kind, BiConsumer<String, Finding> action) {
-    findings.forEach(
-        (connector, found) ->
-            ofKind(found, kind).forEach(finding -> action.accept(connector, finding)));
+    findings.forEach((connector, found) ->
+        ofKind(found, kind).forEach(finding -> action.accept(connector, finding)));
   }
 
   /** Prints what each connector reads and writes; one line per connector if there are several. */
@@ -129,17 +128,16 @@ final class CheckReport {
       printVerdict();
       return;
     }
-    findings.forEach(
-        (connector, found) -> {
-          Optional<Description> description = description(connector);
-          if (alone && findings.size() == 1) {
-            description.ifPresent(described -> described.print(terminal));
-          } else if (!alone || !descriptions.isEmpty()) {
-            printVerdict(
-                found,
-                "; " + connector + description.map(described -> " " + described.line()).orElse(""));
-          }
-        });
+    findings.forEach((connector, found) -> {
+      Optional<Description> description = description(connector);
+      if (alone && findings.size() == 1) {
+        description.ifPresent(described -> described.print(terminal));
+      } else if (!alone || !descriptions.isEmpty()) {
+        printVerdict(
+            found,
+            "; " + connector + description.map(described -> " " + described.line()).orElse(""));
+      }
+    });
   }
 
   /**
@@ -160,13 +158,12 @@ final class CheckReport {
 
   /** Prints the findings on standard error, for a command that has other output. */
   void noteWarnings() {
-    KINDS.forEach(
-        kind ->
-            forEach(
-                kind,
-                (connector, finding) ->
-                    terminal.note(
-                        kind + ": " + filePrefix() + finding.setting() + ": " + finding.line())));
+    KINDS.forEach(kind ->
+        forEach(
+            kind,
+            (connector, finding) ->
+                terminal.note(
+                    kind + ": " + filePrefix() + finding.setting() + ": " + finding.line())));
   }
 
   private void print(String connector, Finding finding) {

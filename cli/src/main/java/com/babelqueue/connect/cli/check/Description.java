@@ -135,12 +135,11 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
                     TreeMap::new,
                     Collectors.toList()));
     long unlisted = all.skippedCount() - (all.queues().size() - used.size());
-    skipped.forEach(
-        (why, some) ->
-            rows.add(
-                Map.entry(
-                    Terminal.number(some.size()) + " skipped",
-                    names(some, some.size(), MAX_NAMED) + ": " + why)));
+    skipped.forEach((why, some) ->
+        rows.add(
+            Map.entry(
+                Terminal.number(some.size()) + " skipped",
+                names(some, some.size(), MAX_NAMED) + ": " + why)));
     if (unlisted > 0) {
       rows.add(Map.entry(Terminal.number(unlisted) + " more skipped", ""));
     }
@@ -166,10 +165,9 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
     return known.stream()
         .flatMap(queue -> Stream.ofNullable(waiting(queue)))
         .reduce(Long::sum)
-        .map(
-            sum ->
-                waiting(sum, known.get(0))
-                    + (known.size() < count ? " in " + known.size() + " of them" : ""));
+        .map(sum ->
+            waiting(sum, known.get(0))
+                + (known.size() < count ? " in " + known.size() + " of them" : ""));
   }
 
   /**
@@ -216,16 +214,15 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
     queue
         .knownSubscriptions()
         .limit(MAX_NAMED)
-        .forEach(
-            subscription ->
-                rows.add(
-                    Map.entry(
-                        "",
-                        (subscription.ours ? "its " : "")
-                            + noun
-                            + " "
-                            + subscription.name
-                            + facts(subscription, queue))));
+        .forEach(subscription ->
+            rows.add(
+                Map.entry(
+                    "",
+                    (subscription.ours ? "its " : "")
+                        + noun
+                        + " "
+                        + subscription.name
+                        + facts(subscription, queue))));
     long more =
         queue.knownSubscriptions().count()
             - MAX_NAMED
@@ -285,12 +282,11 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
   static String members(List<QueueFacts.Member> members) {
     return members.stream()
         .limit(MAX_NAMED)
-        .map(
-            member ->
-                member.name()
-                    + " last seen "
-                    + Times.span(Duration.ofMillis(member.lastSeenMs()))
-                    + " ago")
+        .map(member ->
+            member.name()
+                + " last seen "
+                + Times.span(Duration.ofMillis(member.lastSeenMs()))
+                + " ago")
         .collect(Collectors.joining(", "));
   }
 

@@ -238,11 +238,10 @@ final class FileFindings {
     }
     named.stream()
         .filter(topics::isHidden)
-        .forEach(
-            topic ->
-                report.addUnchecked(
-                    "Topic %s was not checked. Grant Describe on that topic to the user of --command-config."
-                        .formatted(topic)));
+        .forEach(topic ->
+            report.addUnchecked(
+                "Topic %s was not checked. Grant Describe on that topic to the user of --command-config."
+                    .formatted(topic)));
   }
 
   private List<Finding> validate(Inspection servers, ConnectorState connector)
@@ -281,11 +280,10 @@ final class FileFindings {
     response
         .body()
         .path("configs")
-        .forEach(
-            entry ->
-                docs.put(
-                    entry.at("/value/name").asText(),
-                    entry.at("/definition/documentation").asText("")));
+        .forEach(entry ->
+            docs.put(
+                entry.at("/value/name").asText(),
+                entry.at("/definition/documentation").asText("")));
     List<Finding> found = ValidationFindings.in(response.values(), connector, docs::get);
     Set<String> refused =
         found.stream()

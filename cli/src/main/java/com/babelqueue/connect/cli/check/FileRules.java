@@ -35,13 +35,12 @@ final class FileRules {
     }
     connector
         .config()
-        .forEach(
-            (key, value) -> {
-              if (entry.form() == ConnectorFile.Form.PROPERTIES) {
-                checkSyntax(connector, key, value.strip(), problems);
-              }
-              checkMeaning(connector, key, value, problems);
-            });
+        .forEach((key, value) -> {
+          if (entry.form() == ConnectorFile.Form.PROPERTIES) {
+            checkSyntax(connector, key, value.strip(), problems);
+          }
+          checkMeaning(connector, key, value, problems);
+        });
     for (String transform : connector.list(Keys.TRANSFORMS)) {
       TransformSteps.unlistedPredicate(connector.view(), transform).ifPresent(problems::add);
     }
@@ -98,13 +97,12 @@ final class FileRules {
                   .formatted(hidden ? "NAME" : variable.get())));
     }
     UnknownSettings.unlisted(key, connector.config())
-        .ifPresent(
-            step ->
-                problems.add(
-                    Finding.warning(
-                        key,
-                        "%s is not listed in %s, so it is ignored"
-                            .formatted(step.alias(), step.chain()),
-                        "Add %s to %s.".formatted(step.alias(), step.chain()))));
+        .ifPresent(step ->
+            problems.add(
+                Finding.warning(
+                    key,
+                    "%s is not listed in %s, so it is ignored"
+                        .formatted(step.alias(), step.chain()),
+                    "Add %s to %s.".formatted(step.alias(), step.chain()))));
   }
 }

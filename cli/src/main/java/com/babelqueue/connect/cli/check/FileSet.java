@@ -70,11 +70,9 @@ final class FileSet {
     try (Stream<Path> children = Files.list(folder)) {
       found =
           children
-              .filter(
-                  file ->
-                      String.valueOf(file.getFileName())
-                              .matches("(?i)[^.].*\\.(json|properties|ya?ml)")
-                          && !Files.isDirectory(file))
+              .filter(file ->
+                  String.valueOf(file.getFileName()).matches("(?i)[^.].*\\.(json|properties|ya?ml)")
+                      && !Files.isDirectory(file))
               .sorted()
               .filter(this::mayBeConnector)
               .toList();
@@ -126,11 +124,10 @@ final class FileSet {
     } catch (CommandFailure e) {
       deployed = null;
       reports()
-          .forEach(
-              report ->
-                  report.addUnchecked(
-                      "Whether another connector creates this file's topics or uses its queues is unknown. "
-                          + e.getMessage()));
+          .forEach(report ->
+              report.addUnchecked(
+                  "Whether another connector creates this file's topics or uses its queues is unknown. "
+                      + e.getMessage()));
     }
     topology = new Topology(Objects.requireNonNullElse(deployed, List.of()), planned());
     return deployed;

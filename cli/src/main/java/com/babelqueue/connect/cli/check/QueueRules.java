@@ -87,16 +87,12 @@ final class QueueRules {
     }
     List<QueueFacts.Member> others =
         members.stream()
-            .filter(
-                member ->
-                    member.running()
-                        && own.stream()
-                            .noneMatch(
-                                old ->
-                                    !old.isOurs()
-                                        || member
-                                            .name()
-                                            .matches(Pattern.quote(old.name()) + "-\\d+")))
+            .filter(member ->
+                member.running()
+                    && own.stream()
+                        .noneMatch(old ->
+                            !old.isOurs()
+                                || member.name().matches(Pattern.quote(old.name()) + "-\\d+")))
             .toList();
     return others.isEmpty()
         ? null
@@ -128,29 +124,26 @@ final class QueueRules {
     return queue
         .ours()
         .filter(own -> own.state == State.CREATED)
-        .flatMap(
-            own ->
-                queue
-                    .knownSubscriptions()
-                    .filter(
-                        old ->
-                            !old.ours
-                                && topology.mayReplace(
-                                    connector, queue.name, old.name, old.ofSource != null))
-                    .findFirst()
-                    .map(
-                        old ->
-                            Finding.warning(
-                                broker.subscriptionKey(),
-                                "The %s %s of %s is new and %s, although a source has already consumed there under the name %s"
-                                    .formatted(
-                                        Description.noun(queue),
-                                        own.name,
-                                        queue.name,
-                                        Description.start(own, queue),
-                                        old.name),
-                                "To continue where that source stopped, set %s=%s."
-                                    .formatted(broker.subscriptionKey(), old.name))));
+        .flatMap(own ->
+            queue
+                .knownSubscriptions()
+                .filter(old ->
+                    !old.ours
+                        && topology.mayReplace(
+                            connector, queue.name, old.name, old.ofSource != null))
+                .findFirst()
+                .map(old ->
+                    Finding.warning(
+                        broker.subscriptionKey(),
+                        "The %s %s of %s is new and %s, although a source has already consumed there under the name %s"
+                            .formatted(
+                                Description.noun(queue),
+                                own.name,
+                                queue.name,
+                                Description.start(own, queue),
+                                old.name),
+                        "To continue where that source stopped, set %s=%s."
+                            .formatted(broker.subscriptionKey(), old.name))));
   }
 
   private Optional<Finding> unsubscribed(QueueFacts queue) {
@@ -189,20 +182,18 @@ final class QueueRules {
     String key = "pulsar.batching";
     return queue
         .knownSubscriptions()
-        .filter(
-            subscription ->
-                "Key_Shared".equals(subscription.type)
-                    && !settings.is(key, "key", "none")
-                    && !settings.isUnknown(key))
+        .filter(subscription ->
+            "Key_Shared".equals(subscription.type)
+                && !settings.is(key, "key", "none")
+                && !settings.isUnknown(key))
         .findFirst()
-        .map(
-            subscription ->
-                Finding.warning(
-                    key,
-                    "The subscription %s of %s is Key_Shared, and the sink's batches mix keys, so one key's messages go to several consumers"
-                        .formatted(subscription.name, queue.name),
-                    broker.skipsByOffset(settings)
-                        ? "Set " + key + "=none."
-                        : "Set " + key + "=key, which keeps the order of each key only."));
+        .map(subscription ->
+            Finding.warning(
+                key,
+                "The subscription %s of %s is Key_Shared, and the sink's batches mix keys, so one key's messages go to several consumers"
+                    .formatted(subscription.name, queue.name),
+                broker.skipsByOffset(settings)
+                    ? "Set " + key + "=none."
+                    : "Set " + key + "=key, which keeps the order of each key only."));
   }
 }

@@ -32,12 +32,10 @@ record SettingChange(String key, @Nullable String from, @Nullable String to) {
         .sorted()
         .map(key -> new SettingChange(key, before.asMap().get(key), after.asMap().get(key)))
         .filter(change -> !Objects.equals(change.from, change.to))
-        .map(
-            change ->
-                publicBefore.isPublic(change.key, secrets)
-                        && publicAfter.isPublic(change.key, secrets)
-                    ? change
-                    : change.masked())
+        .map(change ->
+            publicBefore.isPublic(change.key, secrets) && publicAfter.isPublic(change.key, secrets)
+                ? change
+                : change.masked())
         .toList();
   }
 

@@ -123,13 +123,12 @@ final class Topology {
     String name = connector.name();
     List<Finding> warnings = new ArrayList<>();
     loopThrough(name)
-        .ifPresent(
-            loop ->
-                warnings.add(
-                    Finding.warning(
-                        connector.isSource() ? Keys.KAFKA_TOPIC : connector.queueKey(),
-                        "Messages would loop without end: " + loop,
-                        "Give one of these connectors another queue or topic.")));
+        .ifPresent(loop ->
+            warnings.add(
+                Finding.warning(
+                    connector.isSource() ? Keys.KAFKA_TOPIC : connector.queueKey(),
+                    "Messages would loop without end: " + loop,
+                    "Give one of these connectors another queue or topic.")));
     queues.stream()
         .filter(own -> own.source().name().equals(name))
         .flatMap(own -> competitors(own).map(other -> competition(own, other)))
@@ -179,10 +178,8 @@ final class Topology {
     return Stream.concat(
             deployed.stream(),
             planned.stream().filter(other -> !other.name().equals(connector.name())))
-        .flatMap(
-            other ->
-                other.destinations(other.queueKey()).stream()
-                    .map(name -> QueueAddress.of(other, name)))
+        .flatMap(other ->
+            other.destinations(other.queueKey()).stream().map(name -> QueueAddress.of(other, name)))
         .anyMatch(other -> other.isOnBrokerOf(wanted) && other.name().equals(wanted.name()));
   }
 
@@ -206,12 +203,9 @@ final class Topology {
     return readers.isEmpty()
         ? ofSource
         : readers.stream()
-            .allMatch(
-                reader ->
-                    reader.name().equals(source.name())
-                        || reader
-                            .setting(Keys.KAFKA_TOPIC)
-                            .equals(source.setting(Keys.KAFKA_TOPIC)));
+            .allMatch(reader ->
+                reader.name().equals(source.name())
+                    || reader.setting(Keys.KAFKA_TOPIC).equals(source.setting(Keys.KAFKA_TOPIC)));
   }
 
   /**
@@ -223,15 +217,12 @@ final class Topology {
     // Ignores the broker's address for the updated source, since the update may spell that address
     // differently.
     return neededQueues.stream()
-        .anyMatch(
-            next ->
-                (next.source().name().equals(old.name())
-                        ? mayShareNamespace(old, next.source())
-                        : next.address().isOnBrokerOf(was.address()))
-                    && next.matches(was.address())
-                    && old.broker()
-                        .subscriptionOf(next.source().view())
-                        .equals(old.subscription()));
+        .anyMatch(next ->
+            (next.source().name().equals(old.name())
+                    ? mayShareNamespace(old, next.source())
+                    : next.address().isOnBrokerOf(was.address()))
+                && next.matches(was.address())
+                && old.broker().subscriptionOf(next.source().view()).equals(old.subscription()));
   }
 
   private static boolean mayShareNamespace(ConnectorState first, ConnectorState other) {
@@ -246,13 +237,11 @@ final class Topology {
    */
   List<ConnectorState> competingWildcards() {
     return queues.stream()
-        .filter(
-            own ->
-                own.address().name().contains("*")
-                    && competitors(own)
-                        .anyMatch(
-                            other ->
-                                planned.contains(own.source()) || planned.contains(other.source())))
+        .filter(own ->
+            own.address().name().contains("*")
+                && competitors(own)
+                    .anyMatch(other ->
+                        planned.contains(own.source()) || planned.contains(other.source())))
         .map(SourceQueue::source)
         .distinct()
         .toList();

@@ -106,21 +106,20 @@ final class BacklogRules {
     boolean named = sink.view().has(ReturnAddress.GROUP);
     return offsets.readers(sink.group(), topics).stream()
         .findFirst()
-        .map(
-            member ->
-                Finding.warning(
-                    named ? ReturnAddress.GROUP : "name",
-                    "Consumer group %s is in use by %s at %s%s, so that consumer and this sink would each get only some of the records"
-                        .formatted(
-                            sink.group(),
-                            member.clientId(),
-                            member.host().replaceFirst("^/", ""),
-                            named
-                                ? ""
-                                : ", possibly a sink of the same name in another Connect cluster"),
-                    named
-                        ? "Stop that consumer first, or choose another group."
-                        : "Stop that consumer first, or give this sink another name."));
+        .map(member ->
+            Finding.warning(
+                named ? ReturnAddress.GROUP : "name",
+                "Consumer group %s is in use by %s at %s%s, so that consumer and this sink would each get only some of the records"
+                    .formatted(
+                        sink.group(),
+                        member.clientId(),
+                        member.host().replaceFirst("^/", ""),
+                        named
+                            ? ""
+                            : ", possibly a sink of the same name in another Connect cluster"),
+                named
+                    ? "Stop that consumer first, or choose another group."
+                    : "Stop that consumer first, or give this sink another name."));
   }
 
   private Optional<Finding> history(Map<TopicPartition, Long> unread, boolean fed)
@@ -191,10 +190,9 @@ final class BacklogRules {
         && (sink.has(Keys.TRANSFORMS)
             || Stream.of(Keys.KEY_CONVERTER, Keys.VALUE_CONVERTER)
                 .map(sink::text)
-                .anyMatch(
-                    name ->
-                        !ConverterRules.isOne(name, "ByteArrayConverter")
-                            && !ConverterRules.isOne(name, "StringConverter")));
+                .anyMatch(name ->
+                    !ConverterRules.isOne(name, "ByteArrayConverter")
+                        && !ConverterRules.isOne(name, "StringConverter")));
   }
 
   /**

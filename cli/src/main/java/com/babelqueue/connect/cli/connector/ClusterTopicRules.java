@@ -287,9 +287,7 @@ public final class ClusterTopicRules {
     // are often empty.
     return RetryTopic.isParked(topic) || topics.written(Set.of(topic)) > 0
         ? Optional.empty()
-        : typo.map(
-            question ->
-                Finding.warning(
-                    Keys.TOPICS, "Topic " + topic + " has never had a record", question));
+        : typo.map(question ->
+            Finding.warning(Keys.TOPICS, "Topic " + topic + " has never had a record", question));
   }
 }

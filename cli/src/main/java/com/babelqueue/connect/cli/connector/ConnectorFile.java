@@ -92,14 +92,13 @@ public final class ConnectorFile {
       return (saved.outline().isBlank() && formOf(saved) != Form.RESOURCE)
           || documents(saved, formOf(saved)).stream()
               .flatMap(ConnectorFile::resources)
-              .anyMatch(
-                  root ->
-                      isResource(root)
-                          || root.path("spec").has("tasksMax")
-                          || hasSettings(root)
-                          || (!root.has("kind")
-                              && formOf(saved) == Form.JSON
-                              && root.valueStream().anyMatch(ConnectorFile::hasSettings)));
+              .anyMatch(root ->
+                  isResource(root)
+                      || root.path("spec").has("tasksMax")
+                      || hasSettings(root)
+                      || (!root.has("kind")
+                          && formOf(saved) == Form.JSON
+                          && root.valueStream().anyMatch(ConnectorFile::hasSettings)));
     } catch (CommandFailure e) {
       return CONNECTOR_HINTS.matcher(saved.outline()).find();
     }
@@ -158,12 +157,11 @@ public final class ConnectorFile {
 
   private static List<Finding> ambiguities(TextFile saved) {
     return saved.ambiguousProperties().stream()
-        .map(
-            key ->
-                Finding.warning(
-                    key,
-                    "The value is ambiguous: this command reads it as UTF-8, but a standalone worker reads a .properties file as ISO 8859-1, and gets other characters",
-                    "Write each character outside ASCII as a \\u escape, such as \\u00fc, or use a JSON file."))
+        .map(key ->
+            Finding.warning(
+                key,
+                "The value is ambiguous: this command reads it as UTF-8, but a standalone worker reads a .properties file as ISO 8859-1, and gets other characters",
+                "Write each character outside ASCII as a \\u escape, such as \\u00fc, or use a JSON file."))
         .toList();
   }
 

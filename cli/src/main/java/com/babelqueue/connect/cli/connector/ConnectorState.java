@@ -355,9 +355,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     }
     return hasOwnClients() && ConverterRules.firstDecoding(view).isEmpty()
         ? topicsRead(existing).stream()
-            .map(
-                topic ->
-                    view.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, RetryTopic.workTopicOf(topic)))
+            .map(topic ->
+                view.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, RetryTopic.workTopicOf(topic)))
             .toList()
         : List.of();
   }

@@ -94,11 +94,10 @@ public final class StartRules {
     String creation = KafkaDefinitions.TOPIC_CREATION;
     Map<String, ConfigDef> groups = KafkaDefinitions.ofTopicCreation(settings);
     Set<String> known = new HashSet<>(Set.of(creation + "groups"));
-    groups.forEach(
-        (prefix, group) -> {
-          group.names().forEach(name -> known.add(prefix + name));
-          KafkaDefinitions.ofTopic().names().forEach(name -> known.add(prefix + name));
-        });
+    groups.forEach((prefix, group) -> {
+      group.names().forEach(name -> known.add(prefix + name));
+      KafkaDefinitions.ofTopic().names().forEach(name -> known.add(prefix + name));
+    });
     for (String key : settings.asMap().keySet()) {
       if (key.startsWith(creation) && !known.contains(key)) {
         Optional<String> meant =
@@ -161,12 +160,10 @@ public final class StartRules {
             KafkaDefinitions.CONSUMER, consumer,
             KafkaDefinitions.ADMIN, admin);
     KafkaDefinitions.ofClients()
-        .forEach(
-            (prefix, def) ->
-                KafkaDefinitions.refused(settings, prefix, def)
-                    .forEach(
-                        finding ->
-                            found.add(finding.warningIf(!used.getOrDefault(prefix, false)))));
+        .forEach((prefix, def) ->
+            KafkaDefinitions.refused(settings, prefix, def)
+                .forEach(
+                    finding -> found.add(finding.warningIf(!used.getOrDefault(prefix, false)))));
     if (found.isEmpty()) {
       checkContradictions(producer, consumer);
     }

@@ -70,14 +70,11 @@ public final class ValidationFindings {
     }
     // Drops the error for a missing setting if a misspelled setting explains it.
     List<String> causes = found.stream().map(Finding::cause).toList();
-    found.removeIf(
-        missing ->
-            missing.cause().startsWith(REQUIRED)
-                && causes.stream()
-                    .anyMatch(
-                        cause ->
-                            cause.startsWith("Unknown")
-                                && cause.contains(" " + missing.setting())));
+    found.removeIf(missing ->
+        missing.cause().startsWith(REQUIRED)
+            && causes.stream()
+                .anyMatch(cause ->
+                    cause.startsWith("Unknown") && cause.contains(" " + missing.setting())));
     otherCluster(result, connector).ifPresent(found::add);
     found.addAll(PluginFindings.in(result));
     return found;
@@ -137,14 +134,12 @@ public final class ValidationFindings {
     named.forEach(others::remove);
     Stream<String> unescaped =
         others.stream()
-            .filter(
-                queue ->
-                    queue.contains(",")
-                        && Collections.indexOfSubList(named, NameList.split(queue)) >= 0)
-            .map(
-                queue ->
-                    "Commas separate queues. Write %s, with the backslash twice in JSON or .properties."
-                        .formatted(NameList.escape(queue)));
+            .filter(queue ->
+                queue.contains(",")
+                    && Collections.indexOfSubList(named, NameList.split(queue)) >= 0)
+            .map(queue ->
+                "Commas separate queues. Write %s, with the backslash twice in JSON or .properties."
+                    .formatted(NameList.escape(queue)));
     return Stream.concat(
             unescaped,
             missing.stream().flatMap(queue -> TopicRules.misspelt(queue, others).stream()))
@@ -160,11 +155,10 @@ public final class ValidationFindings {
     return CheckKey.CONNECTION
         .answerIn(result, ConnectionCheck.Answer.class)
         .filter(failure -> failure.setting().equals(key) && connector.view().isUnknown(key))
-        .map(
-            failure ->
-                failure.refused()
-                    ? "The connection test failed on the value that the config provider gave. The worker's log has the cause."
-                    : "The connection failed. Check that the server runs, and that the worker can reach it. The worker's log has the cause.");
+        .map(failure ->
+            failure.refused()
+                ? "The connection test failed on the value that the config provider gave. The worker's log has the cause."
+                : "The connection failed. Check that the server runs, and that the worker can reach it. The worker's log has the cause.");
   }
 
   /** Returns a remedy for Connect's own messages, which say only what is wrong; may be empty. */

@@ -89,23 +89,22 @@ public final class Secrets {
   }
 
   public void addSettings(Map<String, String> settings) {
-    settings.forEach(
-        (name, value) -> {
-          if (isSecret(name)) {
-            add(value);
-          } else if (NAMING.matcher(name).matches()) {
-            names.addAll(List.of(value.strip().split("\\s*,\\s*", -1)));
-            names.addAll(List.of(value.split("[\\s,._:/*-]+", -1)));
-          }
-          if (holdsHeaderValue(name, settings)) {
-            // A predicate's errors name its settings without their prefix.
-            headerValueKeys.addAll(List.of(name, name.replaceFirst("^predicates\\..*\\.", "")));
-          }
-          USER.matcher(value).results().forEach(found -> names.add(found.group(1)));
-          for (Pattern shape : List.of(PRIVATE_KEY, USER_INFO, ASSIGNED)) {
-            shape.matcher(value).results().forEach(found -> add(found.group(1).replace("\"", "")));
-          }
-        });
+    settings.forEach((name, value) -> {
+      if (isSecret(name)) {
+        add(value);
+      } else if (NAMING.matcher(name).matches()) {
+        names.addAll(List.of(value.strip().split("\\s*,\\s*", -1)));
+        names.addAll(List.of(value.split("[\\s,._:/*-]+", -1)));
+      }
+      if (holdsHeaderValue(name, settings)) {
+        // A predicate's errors name its settings without their prefix.
+        headerValueKeys.addAll(List.of(name, name.replaceFirst("^predicates\\..*\\.", "")));
+      }
+      USER.matcher(value).results().forEach(found -> names.add(found.group(1)));
+      for (Pattern shape : List.of(PRIVATE_KEY, USER_INFO, ASSIGNED)) {
+        shape.matcher(value).results().forEach(found -> add(found.group(1).replace("\"", "")));
+      }
+    });
   }
 
   /** Registers the secrets among arguments, since usage errors quote arguments. */
@@ -120,11 +119,10 @@ public final class Secrets {
     String masked =
         REFUSED
             .matcher(text)
-            .replaceAll(
-                found ->
-                    headerValueKeys.contains(found.group(2))
-                        ? "Invalid value " + MASK + " for configuration $2"
-                        : "$0");
+            .replaceAll(found ->
+                headerValueKeys.contains(found.group(2))
+                    ? "Invalid value " + MASK + " for configuration $2"
+                    : "$0");
     for (String secret : known) {
       if (masked.contains(secret)) {
         masked = masked.replaceAll(occurrenceOf(secret), MASK);

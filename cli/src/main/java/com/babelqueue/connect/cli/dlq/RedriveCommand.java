@@ -280,10 +280,8 @@ final class RedriveCommand extends TopicCommand {
         .read(
             span,
             records -> {
-              records.forEach(
-                  record ->
-                      partition.add(
-                          record.offset(), record.timestamp(), KafkaSession.carried(record)));
+              records.forEach(record ->
+                  partition.add(record.offset(), record.timestamp(), KafkaSession.carried(record)));
               flush(kafka, partition);
               if (!records.isEmpty()) {
                 bar.show(

@@ -53,15 +53,14 @@ final class RedriveSummary {
             + topic);
     report
         .redriven()
-        .forEach(
-            (target, count) ->
-                terminal.say(
-                    missing.contains(target) ? Style.YELLOW : Style.GREEN,
-                    "  ",
-                    Terminal.number(count)
-                        + " to "
-                        + target
-                        + (missing.contains(target) ? ", which does not exist yet" : "")));
+        .forEach((target, count) ->
+            terminal.say(
+                missing.contains(target) ? Style.YELLOW : Style.GREEN,
+                "  ",
+                Terminal.number(count)
+                    + " to "
+                    + target
+                    + (missing.contains(target) ? ", which does not exist yet" : "")));
     if (!report.skipped().isEmpty()) {
       terminal.heading("Left in the topic");
     }
@@ -136,12 +135,11 @@ final class RedriveSummary {
     ObjectNode left = result.putObject("left");
     report
         .skipped()
-        .forEach(
-            (why, count) ->
-                left.putObject(why.name().toLowerCase(Locale.ROOT))
-                    .put("count", count)
-                    .put("example", example(why))
-                    .put("remedy", remedy(why)));
+        .forEach((why, count) ->
+            left.putObject(why.name().toLowerCase(Locale.ROOT))
+                .put("count", count)
+                .put("example", example(why))
+                .put("remedy", remedy(why)));
     return result;
   }
 }

@@ -65,9 +65,8 @@ enum ConfigFormat {
 
   private static String asProperties(String name, Map<String, String> config) {
     StringBuilder text = new StringBuilder("name=" + escaped(name, "") + "\n");
-    config.forEach(
-        (key, value) ->
-            text.append(escaped(key, " :=#!")).append('=').append(escaped(value, "")).append('\n'));
+    config.forEach((key, value) ->
+        text.append(escaped(key, " :=#!")).append('=').append(escaped(value, "")).append('\n'));
     return text.toString();
   }
 

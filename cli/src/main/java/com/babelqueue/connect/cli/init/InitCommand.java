@@ -313,16 +313,13 @@ public final class InitCommand implements Callable<Integer> {
         Assumptions.of(
             new ConnectorSettings(config),
             topic != null || settings.containsKey(Keys.KAFKA_TOPIC)));
-    config.forEach(
-        (key, value) -> {
-          if (Secrets.isPlaceholder(value)
-              && !settings.containsKey(key)
-              && !value.equals(address)) {
-            terminal.note(
-                "%s is %s, which needs that config provider on the worker. To write the value itself, use --set %s=..."
-                    .formatted(key, value, key));
-          }
-        });
+    config.forEach((key, value) -> {
+      if (Secrets.isPlaceholder(value) && !settings.containsKey(key) && !value.equals(address)) {
+        terminal.note(
+            "%s is %s, which needs that config provider on the worker. To write the value itself, use --set %s=..."
+                .formatted(key, value, key));
+      }
+    });
     return 0;
   }
 
@@ -331,17 +328,16 @@ public final class InitCommand implements Callable<Integer> {
    * old queue. An empty value only removes a setting, so it is allowed.
    */
   private void refuseSettingsOfOtherBrokers(String own) {
-    settings.forEach(
-        (key, value) -> {
-          String ours = key.replaceFirst("^azure\\.", "").replaceFirst("^aws\\.", "sqs.");
-          if (!value.isEmpty()
-              && !ours.startsWith(own + ".")
-              && BrokerFacts.ALL.stream().anyMatch(other -> ours.startsWith(other + "."))) {
-            throw usage(
-                "--set %s is for another broker, and has no effect on %s. Remove it; --queue names the queue on every broker"
-                    .formatted(key, own));
-          }
-        });
+    settings.forEach((key, value) -> {
+      String ours = key.replaceFirst("^azure\\.", "").replaceFirst("^aws\\.", "sqs.");
+      if (!value.isEmpty()
+          && !ours.startsWith(own + ".")
+          && BrokerFacts.ALL.stream().anyMatch(other -> ours.startsWith(other + "."))) {
+        throw usage(
+            "--set %s is for another broker, and has no effect on %s. Remove it; --queue names the queue on every broker"
+                .formatted(key, own));
+      }
+    });
   }
 
   private String exampleQueue() {
@@ -406,12 +402,11 @@ public final class InitCommand implements Callable<Integer> {
    */
   private Map<String, String> config(String queueName, String topicName) throws IOException {
     Map<String, String> config = example();
-    config.replaceAll(
-        (key, value) ->
-            key.equals(Keys.CLASS)
-                    || (key.startsWith(broker + ".") && !key.equals(broker.subscriptionKey()))
-                ? value
-                : "");
+    config.replaceAll((key, value) ->
+        key.equals(Keys.CLASS)
+                || (key.startsWith(broker + ".") && !key.equals(broker.subscriptionKey()))
+            ? value
+            : "");
     if (chosenFormat() == ConfigFormat.strimzi) {
       // Strimzi mounts volumes only under /mnt.
       config.replaceAll((key, value) -> value.replace(":/etc/", ":/mnt/"));
@@ -475,14 +470,13 @@ public final class InitCommand implements Callable<Integer> {
       throws IOException {
     terminal.secrets().addSettings(config);
     Map<String, String> masked = new LinkedHashMap<>();
-    config.forEach(
-        (key, value) -> {
-          // Masks each setting separately, since a password may also occur as an ordinary word in
-          // another setting.
-          Secrets own = new Secrets();
-          own.addSettings(Map.of(key, value));
-          masked.put(key, own.mask(value));
-        });
+    config.forEach((key, value) -> {
+      // Masks each setting separately, since a password may also occur as an ordinary word in
+      // another setting.
+      Secrets own = new Secrets();
+      own.addSettings(Map.of(key, value));
+      masked.put(key, own.mask(value));
+    });
     if (output != null) {
       NewFile.write(output, layout.of(config), confidential || !masked.equals(config), terminal);
       terminal.note(List.of("Wrote " + output + ". Next: babelqueue-connect check " + output));

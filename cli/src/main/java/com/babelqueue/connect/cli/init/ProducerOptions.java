@@ -74,12 +74,11 @@ final class ProducerOptions {
     boolean source = new ConnectorSettings(config).isSource();
     String client = source ? "producer." : "consumer.";
     Map<String, String> effective = new HashMap<>(config);
-    worker.forEach(
-        (key, value) -> {
-          if (key.startsWith(client)) {
-            effective.putIfAbsent(client + OVERRIDE + key.substring(client.length()), value);
-          }
-        });
+    worker.forEach((key, value) -> {
+      if (key.startsWith(client)) {
+        effective.putIfAbsent(client + OVERRIDE + key.substring(client.length()), value);
+      }
+    });
     Map<String, String> fitted = new LinkedHashMap<>(config);
     Terminal terminal = context.terminal();
     try (KafkaSession kafka = KafkaOptions.of(servers, file).open(context, timeout)) {

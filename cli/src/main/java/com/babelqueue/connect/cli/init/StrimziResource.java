@@ -156,10 +156,8 @@ final class StrimziResource {
     String separator =
         (flow ? "," : "") + (text.contains("\r\n") ? "\r\n" : "\n") + " ".repeat(first.getColumn());
     StringJoiner entries = new StringJoiner(separator);
-    settings.forEach(
-        (key, value) ->
-            entries.add(
-                (flow || !key.matches("[\\w.-]+") ? quoted(key) : key) + ": " + quoted(value)));
+    settings.forEach((key, value) ->
+        entries.add((flow || !key.matches("[\\w.-]+") ? quoted(key) : key) + ": " + quoted(value)));
     edits.add(new Edit(offset(first), end(last), entries.toString()));
   }
 
@@ -201,9 +199,8 @@ final class StrimziResource {
       }
       node =
           mapping.getValue().stream()
-              .filter(
-                  entry ->
-                      entry.getKeyNode() instanceof ScalarNode key && key.getValue().equals(name))
+              .filter(entry ->
+                  entry.getKeyNode() instanceof ScalarNode key && key.getValue().equals(name))
               .map(NodeTuple::getValueNode)
               .findFirst()
               .orElse(null);

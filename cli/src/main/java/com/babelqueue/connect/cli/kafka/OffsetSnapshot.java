@@ -281,10 +281,9 @@ public final class OffsetSnapshot {
   /** Returns the members of a group that are assigned a partition of these topics. */
   public List<MemberDescription> readers(String group, Set<String> topics) {
     return members(group).stream()
-        .filter(
-            member ->
-                member.assignment().topicPartitions().stream()
-                    .anyMatch(partition -> topics.contains(partition.topic())))
+        .filter(member ->
+            member.assignment().topicPartitions().stream()
+                .anyMatch(partition -> topics.contains(partition.topic())))
         .toList();
   }
 

@@ -27,7 +27,8 @@ final class Confluent implements Vendor {
       """
       QueueUrl:string=text.%s
       MessageId:string=header.sqs.message.id
-      MessageGroupId:string=header.sqs.group.id""";
+      MessageGroupId:string=header.sqs.group.id\
+      """;
 
   private static final String SQS_VALUE =
       """
@@ -38,7 +39,8 @@ final class Confluent implements Vendor {
       MessageDeduplicationId:string=header.sqs.deduplication.id
       MessageGroupId:string=header.sqs.group.id
       SequenceNumber:string=header.sqs.sequence.number
-      Body:string=body""";
+      Body:string=body\
+      """;
 
   private static final String SERVICE_BUS_VALUE =
       """
@@ -55,7 +57,8 @@ final class Confluent implements Vendor {
       sequenceNumber:int64=header.servicebus.sequence.number
       sessionId:string=header.servicebus.session.id
       messageBody:bytes=body
-      getTo:string=header.servicebus.to""";
+      getTo:string=header.servicebus.to\
+      """;
 
   static final Pattern ENTITY_PATH = Pattern.compile("(?i);\\s*EntityPath=([^;]+)");
   private static final String AZURE = "azure.servicebus.";
@@ -306,11 +309,9 @@ final class Confluent implements Vendor {
     try {
       JsonNode map = new ObjectMapper().readTree(conversion.old.take(key, "{}"));
       map.properties()
-          .forEach(
-              entry ->
-                  names.put(
-                      entry.getKey(),
-                      entry.getValue().isTextual() ? entry.getValue().asText() : ""));
+          .forEach(entry ->
+              names.put(
+                  entry.getKey(), entry.getValue().isTextual() ? entry.getValue().asText() : ""));
       valid =
           map.isObject()
               && !names.containsValue("")

@@ -37,11 +37,10 @@ final class ConfluentCloud implements Vendor {
     old.ignoreIf("authentication.method", "Access Keys|SAS Key");
     old.ignoreIf("csfle.enabled", "false");
     old.ignoreIf("secret.manager.enabled", "false");
-    conversion.ours.replaceAll(
-        (key, value) ->
-            key.endsWith(".subject.name.strategy") && value.matches("\\w+")
-                ? "io.confluent.kafka.serializers.subject." + value
-                : value);
+    conversion.ours.replaceAll((key, value) ->
+        key.endsWith(".subject.name.strategy") && value.matches("\\w+")
+            ? "io.confluent.kafka.serializers.subject." + value
+            : value);
     if (conversion.broker() == Conversion.Broker.RABBITMQ) {
       old.ignoreIf(conversion.source ? "output.data.format" : "input.data.format", "BYTES");
       conversion.ours.putIfAbsent(Converter.VALUE, Converter.BYTES_CLASS);

@@ -36,20 +36,18 @@ enum Converter {
             .ours
             .keySet()
             .removeIf(key -> key.startsWith(setting) && !conversion.old.isFlag(key));
-        worker.forEach(
-            (key, value) -> {
-              if (key.startsWith(setting)) {
-                conversion.ours.putIfAbsent(key, value.strip());
-              }
-            });
+        worker.forEach((key, value) -> {
+          if (key.startsWith(setting)) {
+            conversion.ours.putIfAbsent(key, value.strip());
+          }
+        });
       } else if (conversion.old.isAdded(setting)) {
         conversion.ours.keySet().stream()
             .filter(key -> key.startsWith(setting + ".") && !conversion.old.isFlag(key))
-            .forEach(
-                key ->
-                    conversion.ask(
-                        "Connect ignored %1$s, since the file has no %2$s. Add --set %1$s=VALUE with the worker's value, or with an empty value."
-                            .formatted(key, setting)));
+            .forEach(key ->
+                conversion.ask(
+                    "Connect ignored %1$s, since the file has no %2$s. Add --set %1$s=VALUE with the worker's value, or with an empty value."
+                        .formatted(key, setting)));
       }
     }
   }

@@ -170,10 +170,8 @@ public record Migration(
     vendor.convert(conversion);
 
     old.unknown()
-        .forEach(
-            key ->
-                conversion.unsupported(
-                    key, "its effect on messages is unknown, or has no equivalent"));
+        .forEach(key ->
+            conversion.unsupported(key, "its effect on messages is unknown, or has no equivalent"));
     old.applyFlagsTo(conversion.ours);
     redirection.applyTo(conversion);
     askForMaskedSecrets(conversion);
@@ -200,10 +198,8 @@ public record Migration(
       String value = conversion.old.peek(key);
       if (value.matches("\\*{4,}|\\[hidden]")
           && conversion.ours.entrySet().stream()
-              .anyMatch(
-                  ours ->
-                      !ours.getKey().startsWith("transforms.")
-                          && ours.getValue().contains(value))) {
+              .anyMatch(ours ->
+                  !ours.getKey().startsWith("transforms.") && ours.getValue().contains(value))) {
         conversion.ask("%1$s is masked in the file. Add --set %1$s=VALUE.".formatted(key));
       }
     }
@@ -213,13 +209,12 @@ public record Migration(
     return VENDORS.stream()
         .filter(vendor -> type.matches(vendor.classes()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    "Cannot convert "
-                        + type
-                        + ". --from takes the SQS, RabbitMQ and Service Bus connectors of Confluent, Camel, Nordstrom, IBM and"
-                        + " jcustenborder; see docs/migration.md. If this is a short name, add --set connector.class=FULL.NAME."));
+        .orElseThrow(() ->
+            new CommandFailure(
+                "Cannot convert "
+                    + type
+                    + ". --from takes the SQS, RabbitMQ and Service Bus connectors of Confluent, Camel, Nordstrom, IBM and"
+                    + " jcustenborder; see docs/migration.md. If this is a short name, add --set connector.class=FULL.NAME."));
   }
 
   /** Whether a command-line option changes the sink's destination. */
@@ -252,16 +247,15 @@ public record Migration(
     List<String> notes = new ArrayList<>();
     // Differences depend on the answers, so they are shown only when no question is open.
     if (obstacles.isEmpty()) {
-      conversion.differences.forEach(
-          (difference, how) -> {
-            if (accepted.contains(difference)) {
-              notes.add("The %s differs, as accepted. %s".formatted(difference, how));
-            } else {
-              obstacles.add(
-                  "The %1$s would differ. %2$s To convert anyway, add --accept %1$s."
-                      .formatted(difference, how));
-            }
-          });
+      conversion.differences.forEach((difference, how) -> {
+        if (accepted.contains(difference)) {
+          notes.add("The %s differs, as accepted. %s".formatted(difference, how));
+        } else {
+          obstacles.add(
+              "The %1$s would differ. %2$s To convert anyway, add --accept %1$s."
+                  .formatted(difference, how));
+        }
+      });
     }
     notes.addAll(conversion.notes);
     return new Migration(

@@ -157,17 +157,15 @@ final class OldSettings {
    * removes a setting.
    */
   void applyFlagsTo(Map<String, String> ours) {
-    flags.forEach(
-        (key, value) -> {
-          // An empty --set for an old setting was applied in the constructor. It must not remove a
-          // new setting of the same name.
-          boolean onlyOld =
-              key.equals("transforms") || (file.containsKey(key) && !taken.contains(key));
-          if (value.isEmpty() && !onlyOld) {
-            ours.remove(key);
-          } else if (!value.isEmpty() && !taken.contains(key)) {
-            ours.put(key, value);
-          }
-        });
+    flags.forEach((key, value) -> {
+      // An empty --set for an old setting was applied in the constructor. It must not remove a
+      // new setting of the same name.
+      boolean onlyOld = key.equals("transforms") || (file.containsKey(key) && !taken.contains(key));
+      if (value.isEmpty() && !onlyOld) {
+        ours.remove(key);
+      } else if (!value.isEmpty() && !taken.contains(key)) {
+        ours.put(key, value);
+      }
+    });
   }
 }

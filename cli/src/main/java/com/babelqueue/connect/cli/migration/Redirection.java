@@ -57,10 +57,9 @@ public record Redirection(String queue, String topic) {
     conversion
         .ours
         .keySet()
-        .removeIf(
-            key ->
-                key.matches("rabbitmq\\.(exchange|routing\\.key|unroutable)(\\.allowed)?")
-                    || key.equals(setting + ".allowed"));
+        .removeIf(key ->
+            key.matches("rabbitmq\\.(exchange|routing\\.key|unroutable)(\\.allowed)?")
+                || key.equals(setting + ".allowed"));
     Matcher entity = Confluent.ENTITY_PATH.matcher(conversion.get("servicebus.connection.string"));
     if (entity.find()
         && Stream.of(queue, queue.replaceFirst("(?i)/subscriptions/.*", ""))

@@ -109,10 +109,8 @@ final class SourceRecords {
       }
       if (transforms.aliases().stream()
           .map(alias -> transforms.get(alias, "type"))
-          .allMatch(
-              type ->
-                  type.startsWith(Transforms.KAFKA_PACKAGE)
-                      && !type.endsWith("ExtractField$Value"))) {
+          .allMatch(type ->
+              type.startsWith(Transforms.KAFKA_PACKAGE) && !type.endsWith("ExtractField$Value"))) {
         conversion.ask(
             "value.converter would garble the Struct that the transforms leave. To write JSON, add --set value.converter="
                 + Converter.JSON_CLASS);

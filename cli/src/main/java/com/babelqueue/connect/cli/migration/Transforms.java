@@ -59,9 +59,8 @@ final class Transforms {
   boolean mentions(String text) {
     return conversion.ours.keySet().stream()
         .filter(key -> conversion.get(key).contains(text))
-        .anyMatch(
-            key ->
-                aliases().stream().anyMatch(alias -> key.startsWith("transforms." + alias + ".")));
+        .anyMatch(key ->
+            aliases().stream().anyMatch(alias -> key.startsWith("transforms." + alias + ".")));
   }
 
   /** Removes the transforms whose {@code type} setting was removed with {@code --set}. */
@@ -161,22 +160,20 @@ final class Transforms {
     for (String alias : aliases()) {
       String own = "transforms." + alias + ".";
       String predicate = "predicates." + get(alias, "predicate") + ".";
-      conversion.ours.forEach(
-          (key, value) -> {
-            if ((key.startsWith(own) || key.startsWith(predicate))
-                && !key.matches(".*\\.(regex|replacement|pattern|predicate|exclude|blacklist)")) {
-              gone.matcher(value)
-                  .results()
-                  .map(MatchResult::group)
-                  .filter(name -> !isCarried(name))
-                  .findFirst()
-                  .ifPresent(
-                      name ->
-                          conversion.ask(
-                              "The transform %s needs %s, which only the old connector has. Change the transform in the file, or drop the transform: --set %stype="
-                                  .formatted(alias, name, own)));
-            }
-          });
+      conversion.ours.forEach((key, value) -> {
+        if ((key.startsWith(own) || key.startsWith(predicate))
+            && !key.matches(".*\\.(regex|replacement|pattern|predicate|exclude|blacklist)")) {
+          gone.matcher(value)
+              .results()
+              .map(MatchResult::group)
+              .filter(name -> !isCarried(name))
+              .findFirst()
+              .ifPresent(name ->
+                  conversion.ask(
+                      "The transform %s needs %s, which only the old connector has. Change the transform in the file, or drop the transform: --set %stype="
+                          .formatted(alias, name, own)));
+        }
+      });
     }
   }
 

@@ -43,13 +43,12 @@ final class Trial {
       trial.note(
           "A config provider hides the old queue's region and account. If they are not the connector's defaults, give --queue the trial queue's URL.");
     }
-    trial.ours.replaceAll(
-        (key, value) ->
-            !value.isEmpty()
-                    && key.matches(
-                        "errors\\.deadletterqueue\\.topic\\.name|dead\\.letter\\.topic|transforms\\..+\\.route\\.topic")
-                ? TopicTemplate.legalized(name) + ".dlq"
-                : value);
+    trial.ours.replaceAll((key, value) ->
+        !value.isEmpty()
+                && key.matches(
+                    "errors\\.deadletterqueue\\.topic\\.name|dead\\.letter\\.topic|transforms\\..+\\.route\\.topic")
+            ? TopicTemplate.legalized(name) + ".dlq"
+            : value);
     trial.note("This trial runs beside the old connector. Delete the trial connector afterwards.");
     if (!trial.source) {
       isolateSink(name, trial, real);

@@ -30,12 +30,11 @@ public final class ConnectRules {
     StandIns standIns = new StandIns(posted);
     try (PluginPath none = new PluginPath("")) {
       return standIns
-          .settle(
-              settings -> {
-                List<Finding> found = atStart(none, settings, settings.isSource(), standIns.keys());
-                found.addAll(new TransformSteps(none, settings, null, standIns.keys()).refusals());
-                return found;
-              })
+          .settle(settings -> {
+            List<Finding> found = atStart(none, settings, settings.isSource(), standIns.keys());
+            found.addAll(new TransformSteps(none, settings, null, standIns.keys()).refusals());
+            return found;
+          })
           .stream()
           .filter(finding -> !standIns.mayCause(finding))
           .toList();

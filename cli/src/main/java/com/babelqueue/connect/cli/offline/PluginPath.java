@@ -114,9 +114,8 @@ public final class PluginPath implements AutoCloseable {
     return Stream.concat(Stream.of(PluginLoader.COMMAND_LINE), plugins.stream())
         .flatMap(loader -> Stream.of(kinds).flatMap(kind -> in(loader, name, kind).stream()))
         .max(
-            Comparator.comparing(
-                    (Class<?> type) ->
-                        !version.isEmpty() && KafkaDefinitions.allows(version, versionOf(type)))
+            Comparator.comparing((Class<?> type) ->
+                    !version.isEmpty() && KafkaDefinitions.allows(version, versionOf(type)))
                 .thenComparing(type -> type.getClassLoader().equals(preferred))
                 .thenComparing(type -> new DefaultArtifactVersion(versionOf(type))));
   }

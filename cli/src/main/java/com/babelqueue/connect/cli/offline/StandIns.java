@@ -57,14 +57,13 @@ final class StandIns {
 
   ConnectorSettings settings() {
     Map<String, String> settings = new HashMap<>(posted);
-    tried.forEach(
-        (key, index) ->
-            settings.computeIfPresent(
-                key,
-                (same, value) ->
-                    index < ONLY_WORD
-                        ? PLACEHOLDER.matcher(value).replaceAll(VALUES.get(index))
-                        : index == ONLY_WORD ? WORD : null));
+    tried.forEach((key, index) ->
+        settings.computeIfPresent(
+            key,
+            (same, value) ->
+                index < ONLY_WORD
+                    ? PLACEHOLDER.matcher(value).replaceAll(VALUES.get(index))
+                    : index == ONLY_WORD ? WORD : null));
     return new ConnectorSettings(settings);
   }
 
@@ -123,14 +122,13 @@ final class StandIns {
     return !isAboutKey(finding)
         && !isBesidePlaceholder(finding)
         && keys().stream()
-            .anyMatch(
-                key ->
-                    setting.equals(key)
-                        || (step.endsWith(".") && key.startsWith(step))
-                        || (key.matches("transforms|predicates")
-                            && setting.matches("(transforms|predicates)\\..*"))
-                        || Pattern.compile("(?<![\\w.])" + Pattern.quote(key) + "(?!\\.?\\w)")
-                            .matcher(finding.cause())
-                            .find());
+            .anyMatch(key ->
+                setting.equals(key)
+                    || (step.endsWith(".") && key.startsWith(step))
+                    || (key.matches("transforms|predicates")
+                        && setting.matches("(transforms|predicates)\\..*"))
+                    || Pattern.compile("(?<![\\w.])" + Pattern.quote(key) + "(?!\\.?\\w)")
+                        .matcher(finding.cause())
+                        .find());
   }
 }

@@ -54,14 +54,13 @@ public final class VersionRules {
       type.filter(plugin -> plugin.getName().startsWith("com.babelqueue."))
           .map(PluginPath::versionOf)
           .filter(version -> !KafkaDefinitions.allows(pin, version))
-          .ifPresent(
-              version ->
-                  found.add(
-                      Finding.problem(
-                          prefix + PIN,
-                          "--plugin-path has version %s of this plugin, but not %s"
-                              .formatted(version, pin),
-                          "Unpack that version there, or change this setting.")));
+          .ifPresent(version ->
+              found.add(
+                  Finding.problem(
+                      prefix + PIN,
+                      "--plugin-path has version %s of this plugin, but not %s"
+                          .formatted(version, pin),
+                      "Unpack that version there, or change this setting.")));
     }
     return found;
   }

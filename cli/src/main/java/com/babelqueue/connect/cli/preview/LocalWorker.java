@@ -115,11 +115,10 @@ final class LocalWorker {
     ClassLoader loader = type.getClassLoader();
     Class<?> shared =
         load(loader, connector.isSource() ? SOURCE : SINK)
-            .orElseThrow(
-                () ->
-                    new CommandFailure(
-                        "The plugin %s %s is too old for preview. Put the plugin of this command line's release on --plugin-path."
-                            .formatted(type.getSimpleName(), PluginPath.versionOf(type))));
+            .orElseThrow(() ->
+                new CommandFailure(
+                    "The plugin %s %s is too old for preview. Put the plugin of this command line's release on --plugin-path."
+                        .formatted(type.getSimpleName(), PluginPath.versionOf(type))));
     Object preview =
         load(loader, type.getName().replaceFirst("(Connector)?$", "Preview"))
             .filter(shared::isAssignableFrom)
@@ -291,9 +290,8 @@ final class LocalWorker {
     Map<String, @Nullable Object> all = new LinkedHashMap<>();
     sample
         .properties()
-        .forEach(
-            (name, text) ->
-                all.put(Objects.requireNonNull(MessageProperty.withKey(name)).header(), text));
+        .forEach((name, text) ->
+            all.put(Objects.requireNonNull(MessageProperty.withKey(name)).header(), text));
     all.putAll(sample.headers());
     ConnectHeaders converted = new ConnectHeaders();
     for (Map.Entry<String, @Nullable Object> header : all.entrySet()) {
@@ -323,11 +321,10 @@ final class LocalWorker {
     List<Map.Entry<String, @Nullable Object>> all = new ArrayList<>();
     record
         .headers()
-        .forEach(
-            header ->
-                all.add(
-                    new AbstractMap.SimpleEntry<>(
-                        header.key(), RecordPart.typed(header.schema(), header.value()))));
+        .forEach(header ->
+            all.add(
+                new AbstractMap.SimpleEntry<>(
+                    header.key(), RecordPart.typed(header.schema(), header.value()))));
     Map<String, Object> outcome = Preview.outcome("passed", null, null);
     outcome.put(
         "records",

@@ -38,9 +38,8 @@ final class OutcomeView {
 
   /** Copies an outcome's fields into JSON, masking secrets in text other than the message body. */
   ObjectNode json(ObjectNode object, Map<?, ?> fields) {
-    fields.forEach(
-        (name, value) ->
-            put(object, (String) name, value, !CONTENT.matcher((String) name).matches()));
+    fields.forEach((name, value) ->
+        put(object, (String) name, value, !CONTENT.matcher((String) name).matches()));
     return object;
   }
 
@@ -69,12 +68,11 @@ final class OutcomeView {
   private String withFixedTime(String content) {
     return FAILED_AT
         .matcher(content)
-        .replaceAll(
-            found -> {
-              long time = Long.parseLong(found.group());
-              boolean isNow = time >= started && time <= clock.millis();
-              return isNow ? Long.toString(Preview.TIME.toEpochMilli()) : found.group();
-            });
+        .replaceAll(found -> {
+          long time = Long.parseLong(found.group());
+          boolean isNow = time >= started && time <= clock.millis();
+          return isNow ? Long.toString(Preview.TIME.toEpochMilli()) : found.group();
+        });
   }
 
   private void add(ObjectNode object, Object item) {
@@ -113,10 +111,9 @@ final class OutcomeView {
         INDENT,
         object
             .propertyStream()
-            .filter(
-                field ->
-                    !CONTENT.matcher(field.getKey()).matches()
-                        && !field.getKey().matches("headers|properties|records"))
+            .filter(field ->
+                !CONTENT.matcher(field.getKey()).matches()
+                    && !field.getKey().matches("headers|properties|records"))
             .map(field -> Map.entry(field.getKey(), shown(field.getValue())))
             .toList());
     printSection(

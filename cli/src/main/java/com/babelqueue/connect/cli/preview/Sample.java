@@ -44,18 +44,17 @@ record Sample(
    * @throws IllegalArgumentException for an unknown or malformed property
    */
   Sample checked() {
-    properties.forEach(
-        (name, text) -> {
-          MessageProperty property = MessageProperty.withKey(name);
-          if (property == null) {
-            throw new IllegalArgumentException(
-                name + " is not a property; use one of " + MessageProperty.keys());
-          }
-          if (property.parse(text) == null) {
-            throw new IllegalArgumentException(
-                "the property " + name + " must be " + property.expected());
-          }
-        });
+    properties.forEach((name, text) -> {
+      MessageProperty property = MessageProperty.withKey(name);
+      if (property == null) {
+        throw new IllegalArgumentException(
+            name + " is not a property; use one of " + MessageProperty.keys());
+      }
+      if (property.parse(text) == null) {
+        throw new IllegalArgumentException(
+            "the property " + name + " must be " + property.expected());
+      }
+    });
     return this;
   }
 

@@ -75,15 +75,14 @@ final class SampleLine {
     MessageHead head = head(lastOfEach(letter.messageHeaders()), settings);
     List<NativeHeader> headers = new ArrayList<>(head.headers());
     head.properties()
-        .forEach(
-            (property, value) -> {
-              line.withObjectProperty("properties").put(property.key(), NativeText.of(value));
-              if (value instanceof byte[] bytes && HeaderText.of(bytes) == null) {
-                // A sample's properties must be text, so a binary value also goes into this header,
-                // from which a source restores it.
-                headers.add(new NativeHeader(property.header(), bytes));
-              }
-            });
+        .forEach((property, value) -> {
+          line.withObjectProperty("properties").put(property.key(), NativeText.of(value));
+          if (value instanceof byte[] bytes && HeaderText.of(bytes) == null) {
+            // A sample's properties must be text, so a binary value also goes into this header,
+            // from which a source restores it.
+            headers.add(new NativeHeader(property.header(), bytes));
+          }
+        });
     Object key = NativeHeader.valueOf(headers, "rabbitmq.routing.key");
     if (key == null) {
       key = NativeHeader.valueOf(headers, MessageProperty.GROUP.header());

@@ -225,23 +225,21 @@ public final class BridgeStatus {
       OffsetSnapshot offsets)
       throws BrokerException, InterruptedException {
     Map<ConnectorState, Set<String>> topicsOf = new HashMap<>();
-    used.forEach(
-        (connector, topics) -> {
-          if (connector.namedDeadLetterTopics(existing).stream().noneMatch(offsets::isHidden)) {
-            topicsOf.put(connector, connector.deadLetterTopics(existing, topics));
-          }
-        });
+    used.forEach((connector, topics) -> {
+      if (connector.namedDeadLetterTopics(existing).stream().noneMatch(offsets::isHidden)) {
+        topicsOf.put(connector, connector.deadLetterTopics(existing, topics));
+      }
+    });
     Set<String> topics = new TreeSet<>();
     topicsOf.values().forEach(topics::addAll);
     backlogs.putAll(DeadLetterBacklog.of(kafka, topics, e -> errors.add(kafka.explain(e))));
-    topicsOf.forEach(
-        (connector, own) -> {
-          if (backlogs.keySet().containsAll(own)
-              && (own.stream().map(backlogs::get).anyMatch(backlog -> backlog.count() > 0)
-                  || connector.knowsDeadLetterTopics(!untracked.contains(connector.name())))) {
-            deadLetterTopics.put(connector.name(), own);
-          }
-        });
+    topicsOf.forEach((connector, own) -> {
+      if (backlogs.keySet().containsAll(own)
+          && (own.stream().map(backlogs::get).anyMatch(backlog -> backlog.count() > 0)
+              || connector.knowsDeadLetterTopics(!untracked.contains(connector.name())))) {
+        deadLetterTopics.put(connector.name(), own);
+      }
+    });
   }
 
   /**

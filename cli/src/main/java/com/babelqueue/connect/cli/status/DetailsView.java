@@ -24,9 +24,8 @@ record DetailsView(ConnectorState connector, TaskDetails details) {
 
   List<String> skipped() {
     return details.skipped().stream()
-        .map(
-            matches ->
-                "its wildcard skips " + matches.list() + ": " + matches.reason().explanation())
+        .map(matches ->
+            "its wildcard skips " + matches.list() + ": " + matches.reason().explanation())
         .toList();
   }
 
@@ -37,9 +36,8 @@ record DetailsView(ConnectorState connector, TaskDetails details) {
   void addTo(ObjectNode entry, ArrayNode warnings, Secrets secrets) {
     details
         .losses()
-        .forEach(
-            (loss, count) ->
-                warnings.add(FindingJson.of(finding(loss, count), secrets).put("lost", count)));
+        .forEach((loss, count) ->
+            warnings.add(FindingJson.of(finding(loss, count), secrets).put("lost", count)));
     ArrayNode skipped = entry.putArray("skipped_queues");
     for (SkippedMatches matches : details.skipped()) {
       ArrayNode names =

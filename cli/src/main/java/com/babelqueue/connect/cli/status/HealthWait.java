@@ -69,23 +69,21 @@ public final class HealthWait {
   /** Prints what each failure leaves behind, and one warning for each obstacle to verification. */
   private static void printNotes(Terminal terminal, Map<String, Rollout> rollouts) {
     Map<String, String> unverified = new TreeMap<>();
-    rollouts.forEach(
-        (name, rollout) -> {
-          if (!rollout.aftermath.isEmpty()) {
-            terminal.note(
-                name
-                    + " "
-                    + rollout.aftermath
-                    + " Stop it with PUT "
-                    + Worker.connector(name)
-                    + "/stop.");
-          } else if (!rollout.unverified.isEmpty()) {
-            unverified.merge(rollout.unverified, name, (names, next) -> names + ", " + next);
-          }
-        });
-    unverified.forEach(
-        (reason, names) ->
-            terminal.note("warning: delivery was not verified for " + names + ": " + reason + "."));
+    rollouts.forEach((name, rollout) -> {
+      if (!rollout.aftermath.isEmpty()) {
+        terminal.note(
+            name
+                + " "
+                + rollout.aftermath
+                + " Stop it with PUT "
+                + Worker.connector(name)
+                + "/stop.");
+      } else if (!rollout.unverified.isEmpty()) {
+        unverified.merge(rollout.unverified, name, (names, next) -> names + ", " + next);
+      }
+    });
+    unverified.forEach((reason, names) ->
+        terminal.note("warning: delivery was not verified for " + names + ": " + reason + "."));
   }
 
   private static void print(

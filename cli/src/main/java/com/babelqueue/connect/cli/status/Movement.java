@@ -51,14 +51,13 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   void discountAborted(KafkaSession kafka, Map<ConnectorState, Set<String>> topicsOf)
       throws BrokerException, InterruptedException {
     List<Subscription> unmoved = new ArrayList<>();
-    topicsOf.forEach(
-        (sink, topics) -> {
-          if (sink.hasLag()
-              && mayReadCommitted(sink)
-              && after.read(sink.group(), topics) == before.read(sink.group(), topics)) {
-            unmoved.add(new Subscription(sink.group(), topics));
-          }
-        });
+    topicsOf.forEach((sink, topics) -> {
+      if (sink.hasLag()
+          && mayReadCommitted(sink)
+          && after.read(sink.group(), topics) == before.read(sink.group(), topics)) {
+        unmoved.add(new Subscription(sink.group(), topics));
+      }
+    });
     after.discountAborted(kafka, unmoved);
   }
 
@@ -131,10 +130,9 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
     return !hasProvidedTopics(sink)
         && hidden(topics).isEmpty()
         && after.unread(sink.group(), topics).keySet().stream()
-            .allMatch(
-                partition ->
-                    sink.view().is(Keys.OFFSET_RESET, "latest")
-                        && !after.hasOffsets(sink.group(), partition.topic()));
+            .allMatch(partition ->
+                sink.view().is(Keys.OFFSET_RESET, "latest")
+                    && !after.hasOffsets(sink.group(), partition.topic()));
   }
 
   /** Returns the flow of a sink that has read all committed records. */

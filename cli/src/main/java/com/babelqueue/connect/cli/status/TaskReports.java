@@ -179,12 +179,11 @@ final class TaskReports implements AutoCloseable {
         peers.computeIfAbsent(
             id,
             ignored ->
-                new FutureTask<>(
-                    () -> {
-                      Worker peer = given.peer(id, timeout.dividedBy(2));
-                      peer.fetchClusterId();
-                      return peer;
-                    }));
+                new FutureTask<>(() -> {
+                  Worker peer = given.peer(id, timeout.dividedBy(2));
+                  peer.fetchClusterId();
+                  return peer;
+                }));
     greeting.run();
     return greeting.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }

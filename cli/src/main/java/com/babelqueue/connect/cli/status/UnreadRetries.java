@@ -53,16 +53,15 @@ final class UnreadRetries {
     Set<String> groups = new HashSet<>(kafka.admin().groups());
     OffsetSnapshot offsets = OffsetSnapshot.take(kafka, topics, groups);
     Map<String, String> causes = new HashMap<>();
-    topicsOf.forEach(
-        (sink, own) -> {
-          // A sink whose topics.regex matches its own retry topics skips their records.
-          Set<String> others = new HashSet<>(groups);
-          others.remove(sink.group());
-          Map<TopicPartition, Long> unread = offsets.withoutReader(others, own);
-          if (!unread.isEmpty()) {
-            causes.put(sink.name(), cause(unread.keySet(), offsets.countFrom(unread)));
-          }
-        });
+    topicsOf.forEach((sink, own) -> {
+      // A sink whose topics.regex matches its own retry topics skips their records.
+      Set<String> others = new HashSet<>(groups);
+      others.remove(sink.group());
+      Map<TopicPartition, Long> unread = offsets.withoutReader(others, own);
+      if (!unread.isEmpty()) {
+        causes.put(sink.name(), cause(unread.keySet(), offsets.countFrom(unread)));
+      }
+    });
     return causes;
   }
 
@@ -74,9 +73,8 @@ final class UnreadRetries {
     Set<String> work = new HashSet<>(sink.list(Keys.WORK_TOPICS));
     sink.topicsRead(existing).forEach(topic -> work.add(RetryTopic.workTopicOf(topic)));
     Set<String> topics = new HashSet<>(existing);
-    topics.removeIf(
-        topic ->
-            RetryTopic.parse(topic).filter(retry -> work.contains(retry.workTopic())).isEmpty());
+    topics.removeIf(topic ->
+        RetryTopic.parse(topic).filter(retry -> work.contains(retry.workTopic())).isEmpty());
     sink.list(Keys.TOPICS).forEach(topics::remove);
     return topics;
   }

@@ -61,17 +61,16 @@ public final class Worker {
       return body.path("configs")
           .valueStream()
           .map(entry -> entry.path("value"))
-          .map(
-              value ->
-                  new ConfigValue(
-                      value.path("name").asText(),
-                      value.path("value").asText(null),
-                      value
-                          .path("recommended_values")
-                          .valueStream()
-                          .<Object>map(JsonNode::asText)
-                          .toList(),
-                      value.path("errors").valueStream().map(JsonNode::asText).toList()))
+          .map(value ->
+              new ConfigValue(
+                  value.path("name").asText(),
+                  value.path("value").asText(null),
+                  value
+                      .path("recommended_values")
+                      .valueStream()
+                      .<Object>map(JsonNode::asText)
+                      .toList(),
+                  value.path("errors").valueStream().map(JsonNode::asText).toList()))
           .toList();
     }
 

@@ -51,13 +51,12 @@ class CodeRulesTest {
     for (JavaClass type : Modules.all().shippedClasses()) {
       long others =
           type.getDirectDependenciesFromSelf().stream()
-              .map(
-                  dependency ->
-                      dependency
-                          .getTargetClass()
-                          .getBaseComponentType()
-                          .getName()
-                          .replaceFirst("\\$.*", ""))
+              .map(dependency ->
+                  dependency
+                      .getTargetClass()
+                      .getBaseComponentType()
+                      .getName()
+                      .replaceFirst("\\$.*", ""))
               .filter(name -> name.startsWith("com.babelqueue.") && !name.equals(type.getName()))
               .distinct()
               .count();

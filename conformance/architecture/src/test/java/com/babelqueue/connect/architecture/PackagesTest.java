@@ -108,10 +108,9 @@ class PackagesTest {
     assertThat(below).allMatch(type -> type.getPackageName().equals(runtime + "settings"));
     assertThat(below)
         .as("classes that %s uses and that lead back to it", name)
-        .noneMatch(
-            type ->
-                type.getTransitiveDependenciesFromSelf().stream()
-                    .anyMatch(dependency -> dependency.getTargetClass().equals(config)));
+        .noneMatch(type ->
+            type.getTransitiveDependenciesFromSelf().stream()
+                .anyMatch(dependency -> dependency.getTargetClass().equals(config)));
   }
 
   @ParameterizedTest

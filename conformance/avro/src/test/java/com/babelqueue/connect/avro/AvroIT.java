@@ -79,7 +79,8 @@ class AvroIT {
       new Schema.Parser()
           .parse(
               """
-              {"type": "record", "name": "Key", "fields": [{"name": "id", "type": "int"}]}""");
+              {"type": "record", "name": "Key", "fields": [{"name": "id", "type": "int"}]}\
+              """);
 
   /** As Debezium writes a column with a default: its own type first, then null. */
   private static final Schema CHANGE =
@@ -95,7 +96,8 @@ class AvroIT {
                   {"name": "due", "type": {"type": "int", "logicalType": "date"}},
                   {"name": "ref", "type": ["string", "long", "double"]}]}]},
                 {"name": "after", "default": null, "type": ["null", "Row"]},
-                {"name": "op", "type": "string"}]}""");
+                {"name": "op", "type": "string"}]}\
+              """);
 
   private static final String ROW =
       "{\"id\":7,\"status\":null,\"total\":1234567890.123456789,"
@@ -212,10 +214,12 @@ class AvroIT {
           {"name": "due", "type": ["null", {"type": "int", "logicalType": "date"}]},
           {"name": "pay", "type": [
             {"type": "record", "name": "Card", "fields": [{"name": "pan", "type": "long"}]},
-            {"type": "record", "name": "Bank", "fields": [{"name": "iban", "type": "string"}]}]}]}""";
+            {"type": "record", "name": "Bank", "fields": [{"name": "iban", "type": "string"}]}]}]}\
+        """;
     String paid =
         """
-        {"id":7,"status":"paid","total":19.9,"placed":"2026-01-31T08:00:00.123456Z","due":"2026-01-31","pay":{"iban":"x"}}""";
+        {"id":7,"status":"paid","total":19.9,"placed":"2026-01-31T08:00:00.123456Z","due":"2026-01-31","pay":{"iban":"x"}}\
+        """;
     String tooLarge = paid.replace(":7,", ":2147483648,");
     Schema schema = new Schema.Parser().parse(avsc);
     registry.register(name, "value", new Schema.Parser().parse(avsc.replace("weight", "width")));
@@ -337,11 +341,13 @@ class AvroIT {
           "points": {"type": "array", "items": {"type": "number"}},
           "count": {"type": "integer"},
           "status": {"type": ["string", "null"], "default": "new"},
-          "größe": {"type": "integer"}, "名前": {"type": "string"}}}""";
+          "größe": {"type": "integer"}, "名前": {"type": "string"}}}\
+        """;
     String body =
         """
         {"ref":"A1","rate":1234567890.123456789,"day":"2026-01-31","tags":{"a":"b"},\
-        "pay":{"iban":"x"},"points":[0.1,40.001],"count":1,"status":null,"größe":4,"名前":"n"}""";
+        "pay":{"iban":"x"},"points":[0.1,40.001],"count":1,"status":null,"größe":4,"名前":"n"}\
+        """;
     files.write(ORDER_SCHEMA, schema);
     String source = startTrip("trip");
     broker.send("trip", List.of(body, "{\"ref\":7}"));
@@ -390,7 +396,8 @@ class AvroIT {
   "pay": {"oneOf": [{"properties": {"iban": {"type": "string"}}}, {"type": "boolean"}]},
   "total": {"type": "number", "format": "decimal"},
   "placed": {"type": "string", "format": "date-time"},
-  "status": {"type": ["string", "null"], "default": "new"}}}""");
+  "status": {"type": ["string", "null"], "default": "new"}}}\
+""");
     createTopics(name, name + ".dlq");
     broker.createQueue(name);
     broker.createQueue(name + "-back");
@@ -634,13 +641,12 @@ class AvroIT {
   private static Map<String, String> recipe(String recipe) throws IOException {
     Map<String, String> settings = ConnectorExample.read("recipes/" + recipe + ".json").settings();
     Map<String, String> connection = broker.connection(broker.address());
-    settings.replaceAll(
-        (key, value) ->
-            value
-                .replace("/etc/connect-secrets", files.path().toString())
-                .replace("/etc/babelqueue", files.path().toString())
-                .replace("http://localhost:8080/apis/registry/v2", registry.url())
-                .replace("localhost:9092", kafka.bootstrapServers()));
+    settings.replaceAll((key, value) ->
+        value
+            .replace("/etc/connect-secrets", files.path().toString())
+            .replace("/etc/babelqueue", files.path().toString())
+            .replace("http://localhost:8080/apis/registry/v2", registry.url())
+            .replace("localhost:9092", kafka.bootstrapServers()));
     settings.put("artemis.uri", connection.get("artemis.uri"));
     settings.put("artemis.username", connection.get("artemis.username"));
     settings.put("name", recipe);
@@ -726,12 +732,11 @@ class AvroIT {
     try (TopicReader reader = kafka.reader(topic)) {
       List<ConsumerRecord<byte[], byte[]>> records = reader.read(count, LIMIT);
       assertThat(records)
-          .as(
-              () ->
-                  "topic %s, with %s"
-                      .formatted(
-                          topic,
-                          worker.rest().connectors().stream().map(worker.rest()::status).toList()))
+          .as(() ->
+              "topic %s, with %s"
+                  .formatted(
+                      topic,
+                      worker.rest().connectors().stream().map(worker.rest()::status).toList()))
           .hasSizeGreaterThanOrEqualTo(count);
       return records;
     }

@@ -66,11 +66,10 @@ class BenchmarksIT {
         .endsWith(
             "-Dbenchmarks='redis parts=source,sink,latency,once-latency rates=500 distances=0 rounds=1 warmup=0 messages=500 heap=256m'");
     assertThat(all.path("latency").findParents("subject"))
-        .allSatisfy(
-            row -> {
-              assertThat(row.path("value").asDouble()).isPositive();
-              assertThat(row.path("referenceValue").asDouble()).isPositive();
-            })
+        .allSatisfy(row -> {
+          assertThat(row.path("value").asDouble()).isPositive();
+          assertThat(row.path("referenceValue").asDouble()).isPositive();
+        })
         .extracting(row -> row.path("subject").asText())
         .containsExactly("redis-256m source", "redis-256m sink", "redis-256m source, exactly-once");
     List<JsonNode> results = new ArrayList<>(all.path("sources").findParents("subject"));
@@ -79,12 +78,11 @@ class BenchmarksIT {
         .extracting(result -> result.path("subject").asText())
         .containsExactly("redis-256m source", "redis-256m sink");
     assertThat(results)
-        .allSatisfy(
-            result -> {
-              assertThat(result.path("value").asDouble()).isPositive();
-              assertThat(result.path("referenceValue").asDouble()).isPositive();
-              assertThat(result.path("more").has("worker's CPU, µs a message")).isTrue();
-            });
+        .allSatisfy(result -> {
+          assertThat(result.path("value").asDouble()).isPositive();
+          assertThat(result.path("referenceValue").asDouble()).isPositive();
+          assertThat(result.path("more").has("worker's CPU, µs a message")).isTrue();
+        });
   }
 
   /** The run itself fails unless each circle ends with every message once. */
@@ -172,12 +170,11 @@ class BenchmarksIT {
         .containsExactlyInAnyOrder(
             "itself", "the example", "no TLS", "200 messages", "steady state");
     assertThat(results)
-        .allSatisfy(
-            result -> {
-              assertThat(result.path("subject").asText()).isEqualTo("redis source");
-              assertThat(result.path("value").asDouble()).isPositive();
-              assertThat(result.path("more").has(Question.CPU)).isTrue();
-            });
+        .allSatisfy(result -> {
+          assertThat(result.path("subject").asText()).isEqualTo("redis source");
+          assertThat(result.path("value").asDouble()).isPositive();
+          assertThat(result.path("more").has(Question.CPU)).isTrue();
+        });
     assertThat(results)
         .filteredOn(result -> !result.path("reference").asText().equals("itself"))
         .hasSize(4)

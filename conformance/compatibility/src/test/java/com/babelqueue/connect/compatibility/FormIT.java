@@ -198,13 +198,12 @@ class FormIT {
     Map<String, String> settings = json.convertValue(file.get("config"), new TypeReference<>() {});
     settings.put("name", "orders");
     settings.put("validate.connection", "false");
-    settings.replaceAll(
-        (key, value) ->
-            key.equals("rabbitmq.uri")
-                ? "amqp://broker"
-                : key.endsWith("connection.string")
-                    ? "Endpoint=sb://localhost/;SharedAccessKeyName=a;SharedAccessKey=b"
-                    : value.replaceAll("\\$\\{secrets:[^}]*}", "secret"));
+    settings.replaceAll((key, value) ->
+        key.equals("rabbitmq.uri")
+            ? "amqp://broker"
+            : key.endsWith("connection.string")
+                ? "Endpoint=sb://localhost/;SharedAccessKeyName=a;SharedAccessKey=b"
+                : value.replaceAll("\\$\\{secrets:[^}]*}", "secret"));
     return settings;
   }
 

@@ -73,10 +73,8 @@ class OldestKafkaIT {
     assertThat(tooNew)
         .as("the guarded use, which shows that this test finds one")
         .anyMatch(use -> use.endsWith("SourceTaskContext.pluginMetrics"))
-        .filteredOn(
-            use ->
-                !use.matches(
-                    ".*\\.(WorkerMetrics(\\$Registration)?|ConsumerGroups\\$Listing) uses .*"))
+        .filteredOn(use ->
+            !use.matches(".*\\.(WorkerMetrics(\\$Registration)?|ConsumerGroups\\$Listing) uses .*"))
         .as("unguarded uses of what is newer than kafka.oldest.version")
         .isEmpty();
   }

@@ -168,9 +168,8 @@ class UpgradeStepsIT {
   private static JsonNode withoutNewHeaders(JsonNode results) {
     for (JsonNode headers : results.findValues("headers")) {
       if (headers instanceof ArrayNode list) {
-        list.removeIf(
-            header ->
-                header.path("name").asText().matches("rabbitmq.exchange|rabbitmq.routing.key"));
+        list.removeIf(header ->
+            header.path("name").asText().matches("rabbitmq.exchange|rabbitmq.routing.key"));
       }
     }
     return results;

@@ -26,7 +26,8 @@ final class ArtemisField implements FieldBroker {
             """
             <address-setting match='%s'>
               <dead-letter-address>%s</dead-letter-address>
-            </address-setting>"""
+            </address-setting>\
+            """
                 .formatted(MATCHED, deadLetterQueue()));
     for (String queue : List.of(deadLetterQueue(), NAMED, MATCHED, SHIPPING)) {
       pair.active().createQueue(queue);

@@ -126,13 +126,12 @@ class CrossBrokerIT {
       Map<String, Object> headers = new TreeMap<>();
       message
           .properties()
-          .forEach(
-              (name, value) -> {
-                properties.put(name, fitted.properties().getOrDefault(name, value));
-                if (!fitted.properties().containsKey(name)) {
-                  headers.put(header(name), value.toString());
-                }
-              });
+          .forEach((name, value) -> {
+            properties.put(name, fitted.properties().getOrDefault(name, value));
+            if (!fitted.properties().containsKey(name)) {
+              headers.put(header(name), value.toString());
+            }
+          });
       written.add(new OrdinaryMessage(body, fitted.properties(), headers));
       meant.add(new OrdinaryMessage(body, properties, Map.of()));
     }
@@ -177,22 +176,21 @@ class CrossBrokerIT {
       Map<String, Object> fields = client.sendable(message).properties();
       message
           .properties()
-          .forEach(
-              (name, value) -> {
-                String what = name + " of \"" + text(message) + "\" on " + kind + " in " + copy;
-                if (fields.containsKey(name)) {
-                  softly
-                      .assertThat(copy.properties().get(name))
-                      .as("%s", what)
-                      .isEqualTo(fields.get(name));
-                }
-                if (!value.equals(fields.get(name))) {
-                  softly
-                      .assertThat(copy.headers().get(header(name)))
-                      .as("the header for %s", what)
-                      .isEqualTo(value.toString());
-                }
-              });
+          .forEach((name, value) -> {
+            String what = name + " of \"" + text(message) + "\" on " + kind + " in " + copy;
+            if (fields.containsKey(name)) {
+              softly
+                  .assertThat(copy.properties().get(name))
+                  .as("%s", what)
+                  .isEqualTo(fields.get(name));
+            }
+            if (!value.equals(fields.get(name))) {
+              softly
+                  .assertThat(copy.headers().get(header(name)))
+                  .as("the header for %s", what)
+                  .isEqualTo(value.toString());
+            }
+          });
     }
   }
 

@@ -69,7 +69,8 @@ class DescriptionsIT {
               Reads and removes
                shop-eu 12 waiting
                paymnts-* no match to read yet
-               shop-dead skipped: taken for a dead-letter queue""")
+               shop-dead skipped: taken for a dead-letter queue\
+              """)
           .contains("Writes\n orders 6 partitions, records without a key\n")
           .endsWith("no problems\n");
 
@@ -106,9 +107,9 @@ class DescriptionsIT {
       assertThat(site.describe(source))
           .startsWith(
               """
-          Reads and removes
-           shop-eu 120 waiting, no consumer
-          """)
+              Reads and removes
+               shop-eu 120 waiting, no consumer
+              """)
           .contains(
               " shop-eu_error skipped: taken for a dead-letter queue",
               " shop-log skipped: it is a stream, which needs rabbitmq.stream.offset\n",

@@ -51,7 +51,8 @@ class KafkaClientsIT {
       """
       {"job":"urn:babel:orders:created","trace_id":"7a0d5d6e-41c5-4c2f-9a35-000000000001",\
       "data":{"text":"%s"},"meta":{"id":"5d6e7a0d-41c5-4c2f-9a35-000000000002",\
-      "queue":"clients-missing","lang":"php","schema_version":1,"created_at":1764500000000},"attempts":1}"""
+      "queue":"clients-missing","lang":"php","schema_version":1,"created_at":1764500000000},"attempts":1}\
+      """
           .formatted("Köln ".repeat(TOPIC_BYTES / 2));
 
   private final InteropCluster cluster;
@@ -201,9 +202,8 @@ class KafkaClientsIT {
   void readsSourceRecordsRetriesRedrivesAndDeadLetters(KafkaClient client) {
     List<Read> read = client.read(kafka, Isolation.DEFAULT, new ArrayList<>(written.keySet()));
 
-    written.forEach(
-        (topic, records) ->
-            assertThat(read).filteredOn(record -> record.topic().equals(topic)).isEqualTo(records));
+    written.forEach((topic, records) ->
+        assertThat(read).filteredOn(record -> record.topic().equals(topic)).isEqualTo(records));
   }
 
   @ParameterizedTest

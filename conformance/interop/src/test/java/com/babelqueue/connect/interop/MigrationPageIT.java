@@ -257,10 +257,8 @@ class MigrationPageIT {
           null,
           topic.getBytes(UTF_8),
           headers.entrySet().stream()
-              .map(
-                  one ->
-                      TopicWriter.header(
-                          "CamelHeader." + one.getKey(), one.getValue().getBytes(UTF_8)))
+              .map(one ->
+                  TopicWriter.header("CamelHeader." + one.getKey(), one.getValue().getBytes(UTF_8)))
               .toList());
     }
   }

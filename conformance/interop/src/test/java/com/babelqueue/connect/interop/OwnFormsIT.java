@@ -140,14 +140,13 @@ class OwnFormsIT {
 
     assertThat(pulsar.takeMessages("keys-copy", 1, LIMIT))
         .singleElement()
-        .satisfies(
-            copy -> {
-              assertThat(copy.hasBase64EncodedKey()).isTrue();
-              assertThat(copy.getKeyBytes()).isEqualTo(key);
-              assertThat(copy.getOrderingKey()).isEqualTo(orderingKey);
-              assertThat(copy.getData()).isNull();
-              assertThat(copy.getProperties()).isEmpty();
-            });
+        .satisfies(copy -> {
+          assertThat(copy.hasBase64EncodedKey()).isTrue();
+          assertThat(copy.getKeyBytes()).isEqualTo(key);
+          assertThat(copy.getOrderingKey()).isEqualTo(orderingKey);
+          assertThat(copy.getData()).isNull();
+          assertThat(copy.getProperties()).isEmpty();
+        });
   }
 
   @Test

@@ -206,10 +206,9 @@ class PipelinesIT {
         LIMIT,
         () ->
             newSite.rest.offsets("mirror").stream()
-                .anyMatch(
-                    one ->
-                        one.partition().containsValue("orders")
-                            && ((Number) one.offset().get("offset")).longValue() == last));
+                .anyMatch(one ->
+                    one.partition().containsValue("orders")
+                        && ((Number) one.offset().get("offset")).longValue() == last));
     newSite.records("events", 250);
     newSite.rest.mayFail("mirror");
     runStep("DELETE", "mirror");

@@ -61,12 +61,11 @@ final class Postgres implements AutoCloseable {
         Objects.requireNonNullElse(new File("/usr/lib/postgresql").listFiles(), new File[0]);
     Optional<Path> initdb =
         ChildProcess.program("initdb")
-            .or(
-                () ->
-                    Stream.of(versions)
-                        .map(version -> version.toPath().resolve("bin/initdb"))
-                        .filter(Files::exists)
-                        .max(Comparator.naturalOrder()));
+            .or(() ->
+                Stream.of(versions)
+                    .map(version -> version.toPath().resolve("bin/initdb"))
+                    .filter(Files::exists)
+                    .max(Comparator.naturalOrder()));
     assumeTrue(initdb.isPresent(), "needs PostgreSQL: run .ci/install pipelines");
     return initdb.orElseThrow().toRealPath().getParent();
   }

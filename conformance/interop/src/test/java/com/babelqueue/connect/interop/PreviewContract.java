@@ -443,9 +443,8 @@ abstract class PreviewContract {
   }
 
   private static void assertSame(String what, Map<String, String> shown, Map<String, String> real) {
-    real.replaceAll(
-        (name, value) ->
-            FIXED.matcher(String.valueOf(shown.get(name))).matches() ? shown.get(name) : value);
+    real.replaceAll((name, value) ->
+        FIXED.matcher(String.valueOf(shown.get(name))).matches() ? shown.get(name) : value);
     Stream.of(shown, real).forEach(fields -> fields.keySet().removeAll(OF_BROKER));
     assertThat(shown).as(what).isEqualTo(real);
   }
@@ -521,22 +520,18 @@ abstract class PreviewContract {
           new ProducerRecord<>(topic, "k-1".getBytes(UTF_8), message.bytes());
       message
           .properties()
-          .forEach(
-              (name, value) ->
-                  record
-                      .headers()
-                      .add("mq_" + name.replace('.', '_'), value.toString().getBytes(UTF_8)));
+          .forEach((name, value) ->
+              record
+                  .headers()
+                  .add("mq_" + name.replace('.', '_'), value.toString().getBytes(UTF_8)));
       message
           .headers()
-          .forEach(
-              (name, value) ->
-                  record
-                      .headers()
-                      .add(
-                          name,
-                          value instanceof byte[] bytes
-                              ? bytes
-                              : value.toString().getBytes(UTF_8)));
+          .forEach((name, value) ->
+              record
+                  .headers()
+                  .add(
+                      name,
+                      value instanceof byte[] bytes ? bytes : value.toString().getBytes(UTF_8)));
       records.add(record);
     }
     stage.createTopic(topic);
@@ -622,12 +617,11 @@ abstract class PreviewContract {
     ObjectNode headers = sample.putObject("headers");
     message
         .headers()
-        .forEach(
-            (name, value) ->
-                headers.set(
-                    name,
-                    OfflineCommand.JSON.valueToTree(
-                        value instanceof byte[] ? Map.of("base64", value) : value)));
+        .forEach((name, value) ->
+            headers.set(
+                name,
+                OfflineCommand.JSON.valueToTree(
+                    value instanceof byte[] ? Map.of("base64", value) : value)));
     return sample;
   }
 

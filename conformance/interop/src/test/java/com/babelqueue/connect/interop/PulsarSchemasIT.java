@@ -130,9 +130,8 @@ class PulsarSchemasIT {
 
         assertThat(List.of(next(consumer), next(consumer), next(consumer)))
             .map(Message::getValue)
-            .map(
-                pair ->
-                    pair.getKey() + "=" + (pair.getValue() == null ? null : pair.getValue().price))
+            .map(pair ->
+                pair.getKey() + "=" + (pair.getValue() == null ? null : pair.getValue().price))
             .as(topic)
             .containsExactly("null=50", "-7=60", "7=null");
       }

@@ -83,7 +83,8 @@ class RecipesIT {
             Message.tree(
                 """
                 {"id": "%s", "order_id": 7, "currency": "€", "timelimit": [300, 240.5], "retries": 0,
-                 "tenant": {"id": 12, "active": true}}"""
+                 "tenant": {"id": 12, "active": true}}\
+                """
                     .formatted(id)));
   }
 
@@ -254,13 +255,12 @@ class RecipesIT {
               null,
               new Struct(change).put("after", order).put("op", "c"))
           .map(event -> event == null ? null : converter.fromConnectData(topic, change, event))
-          .forEach(
-              value ->
-                  writer.write(
-                      topic,
-                      converter.fromConnectData(topic, Schema.INT32_SCHEMA, 7),
-                      value,
-                      List.of()));
+          .forEach(value ->
+              writer.write(
+                  topic,
+                  converter.fromConnectData(topic, Schema.INT32_SCHEMA, 7),
+                  value,
+                  List.of()));
     }
 
     var records = cluster.records(topic, 3);
@@ -280,12 +280,11 @@ class RecipesIT {
             topic + "-0-2-" + records.get(2).timestamp());
     assertThat(events)
         .extracting(GetResponse::getProps)
-        .allSatisfy(
-            properties -> {
-              assertThat(properties.getContentType()).isEqualTo("application/json");
-              assertThat(properties.getType()).isEqualTo(topic);
-              assertThat(properties.getDeliveryMode()).isEqualTo(2);
-            });
+        .allSatisfy(properties -> {
+          assertThat(properties.getContentType()).isEqualTo("application/json");
+          assertThat(properties.getType()).isEqualTo(topic);
+          assertThat(properties.getDeliveryMode()).isEqualTo(2);
+        });
   }
 
   /** Without the exchange that the test broker would add, since Celery declares its own. */

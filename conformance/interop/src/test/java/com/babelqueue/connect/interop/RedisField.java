@@ -127,11 +127,10 @@ final class RedisField implements FieldBroker {
         (mode == Mode.SENTINEL ? sentinels : List.of(redis))
             .stream().map(server -> server.host() + ":" + server.port()).collect(joining(","));
     return FieldBroker.withOneDown(servers).stream()
-        .map(
-            hosts ->
-                mode == Mode.STANDALONE
-                    ? Map.of(HOSTS, hosts, "idempotency." + HOSTS, hosts)
-                    : Map.of(HOSTS, hosts))
+        .map(hosts ->
+            mode == Mode.STANDALONE
+                ? Map.of(HOSTS, hosts, "idempotency." + HOSTS, hosts)
+                : Map.of(HOSTS, hosts))
         .toList();
   }
 

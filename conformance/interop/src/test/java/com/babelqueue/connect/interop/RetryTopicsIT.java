@@ -49,11 +49,10 @@ class RetryTopicsIT {
         .extracting(record -> RecordText.header(record, "bq-attempts"))
         .containsExactly("0", "1", "2");
     assertThat(records)
-        .allSatisfy(
-            record ->
-                assertThat(RecordText.headers(record))
-                    .noneMatch(header -> header.startsWith("bq-delay="))
-                    .noneMatch(header -> header.startsWith("bq-original-topic=")));
+        .allSatisfy(record ->
+            assertThat(RecordText.headers(record))
+                .noneMatch(header -> header.startsWith("bq-delay="))
+                .noneMatch(header -> header.startsWith("bq-original-topic=")));
     cluster.rest().delete("park-back");
   }
 

@@ -88,14 +88,12 @@ final class Site implements AutoCloseable {
   void awaitDelivered(String sink, String topic, int atLeast) {
     Map<Integer, Long> last = new HashMap<>();
     records(topic, atLeast).forEach(record -> last.put(record.partition(), record.offset()));
-    last.forEach(
-        (partition, offset) ->
-            Await.until(
-                sink + " has committed",
-                LIMIT,
-                () ->
-                    kafka.committed("connect-" + sink, new TopicPartition(topic, partition))
-                        > offset));
+    last.forEach((partition, offset) ->
+        Await.until(
+            sink + " has committed",
+            LIMIT,
+            () ->
+                kafka.committed("connect-" + sink, new TopicPartition(topic, partition)) > offset));
   }
 
   /** What {@code kafka-consumer-groups --reset-offsets --to-latest} does to one partition. */

@@ -175,9 +175,8 @@ class SmallestJsonIT {
           group,
           IntStream.range(0, 60)
               .map(i -> sent.size() * 100 + i)
-              .mapToObj(
-                  i ->
-                      i % 3 == 0 ? envelope(i, Duration.ofDays(i % 2 * 8L)) : i + "x".repeat(1_000))
+              .mapToObj(i ->
+                  i % 3 == 0 ? envelope(i, Duration.ofDays(i % 2 * 8L)) : i + "x".repeat(1_000))
               .toList());
       if (ordered || name.equals("artemis")) {
         OrderedQueues.send(broker, queue, group, sent.get(group));
@@ -194,18 +193,17 @@ class SmallestJsonIT {
 
     List<ConsumerRecord<byte[], byte[]>> records = read(topic, 180);
     assertThat(records).hasSize(180);
-    sent.forEach(
-        (group, bodies) -> {
-          var own =
-              records.stream()
-                  .filter(record -> bodies.contains(RecordText.text(record.value())))
-                  .toList();
-          assertThat(own).map(record -> RecordText.text(record.value())).hasSameElementsAs(bodies);
-          if (ordered) {
-            assertThat(own).map(record -> RecordText.text(record.value())).isEqualTo(bodies);
-            assertThat(own.stream().map(ConsumerRecord::partition).distinct()).hasSize(1);
-          }
-        });
+    sent.forEach((group, bodies) -> {
+      var own =
+          records.stream()
+              .filter(record -> bodies.contains(RecordText.text(record.value())))
+              .toList();
+      assertThat(own).map(record -> RecordText.text(record.value())).hasSameElementsAs(bodies);
+      if (ordered) {
+        assertThat(own).map(record -> RecordText.text(record.value())).isEqualTo(bodies);
+        assertThat(own.stream().map(ConsumerRecord::partition).distinct()).hasSize(1);
+      }
+    });
   }
 
   @Test

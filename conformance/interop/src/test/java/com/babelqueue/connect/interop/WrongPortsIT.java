@@ -81,9 +81,8 @@ class WrongPortsIT {
 
     List<Path> jars = new ArrayList<>();
     for (BrokerKind kind : BrokerKind.values()) {
-      SOURCE.forEach(
-          source ->
-              jars.add(PluginJar.of((source ? "source" : "sink") + "-connectors/" + kind.label())));
+      SOURCE.forEach(source ->
+          jars.add(PluginJar.of((source ? "source" : "sink") + "-connectors/" + kind.label())));
     }
     Path logging = Files.writeString(folder.resolve("log4j.properties"), LOGGING);
     worker =
@@ -192,21 +191,20 @@ class WrongPortsIT {
       Map<String, List<String>> all = byConnector(log);
       Map<String, List<String>> minute = byConnector(log.subList(from, log.size()));
       SoftAssertions softly = new SoftAssertions();
-      causes.forEach(
-          (name, cause) -> {
-            List<String> lines = minute.getOrDefault(name, List.of());
-            System.out.println(name + ": " + lines.size() + " lines in a minute");
-            lines.stream().limit(MOST_LINES_A_MINUTE).forEach(System.out::println);
-            softly.assertThat(lines.size()).as(name).isLessThanOrEqualTo(MOST_LINES_A_MINUTE);
-            softly
-                .assertThat(
-                    all.getOrDefault(name, List.of()).stream()
-                        .filter(line -> line.matches(">WARN \\S+ com.babelqueue.*"))
-                        .toList()
-                        .toString())
-                .as(name)
-                .containsPattern(cause);
-          });
+      causes.forEach((name, cause) -> {
+        List<String> lines = minute.getOrDefault(name, List.of());
+        System.out.println(name + ": " + lines.size() + " lines in a minute");
+        lines.stream().limit(MOST_LINES_A_MINUTE).forEach(System.out::println);
+        softly.assertThat(lines.size()).as(name).isLessThanOrEqualTo(MOST_LINES_A_MINUTE);
+        softly
+            .assertThat(
+                all.getOrDefault(name, List.of()).stream()
+                    .filter(line -> line.matches(">WARN \\S+ com.babelqueue.*"))
+                    .toList()
+                    .toString())
+            .as(name)
+            .containsPattern(cause);
+      });
       softly.assertAll();
     } finally {
       causes.keySet().forEach(worker.rest()::delete);
@@ -245,9 +243,8 @@ class WrongPortsIT {
     Map<String, String> settings =
         new AddressSetting(BrokerKind.REDIS, "Redis", "redis.uri=redis://REDIS")
             .settings(source, name, 0, redis.port());
-    client.forEach(
-        (key, value) ->
-            settings.put((key.startsWith("bootstrap") ? "kafka." : "kafka.client.") + key, value));
+    client.forEach((key, value) ->
+        settings.put((key.startsWith("bootstrap") ? "kafka." : "kafka.client.") + key, value));
     run(name, settings, cause, writer);
   }
 

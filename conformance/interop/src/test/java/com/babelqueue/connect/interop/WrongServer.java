@@ -42,17 +42,16 @@ final class WrongServer implements AutoCloseable {
   }
 
   WrongServer(String kind) throws IOException {
-    daemon(
-        () -> {
-          try {
-            while (true) {
-              Socket client = server.accept();
-              daemon(() -> serve(client, kind));
-            }
-          } catch (IOException e) {
-            // The test is over.
-          }
-        });
+    daemon(() -> {
+      try {
+        while (true) {
+          Socket client = server.accept();
+          daemon(() -> serve(client, kind));
+        }
+      } catch (IOException e) {
+        // The test is over.
+      }
+    });
   }
 
   int port() {

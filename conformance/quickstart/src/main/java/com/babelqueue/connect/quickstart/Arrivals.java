@@ -106,19 +106,16 @@ final class Arrivals {
   /** Returns what is missing or different for a broker, a line for each message. */
   List<String> faults(String broker) {
     List<String> lines = new ArrayList<>();
-    seen.forEach(
-        (expectation, times) -> {
-          if (expectation.broker().equals(broker) && times == 0) {
-            lines.add("missing: " + expectation.message().what());
-          }
-        });
-    differences.forEach(
-        (expectation, found) -> {
-          if (expectation.broker().equals(broker)) {
-            lines.add(
-                "different: " + expectation.message().what() + "; " + String.join(", ", found));
-          }
-        });
+    seen.forEach((expectation, times) -> {
+      if (expectation.broker().equals(broker) && times == 0) {
+        lines.add("missing: " + expectation.message().what());
+      }
+    });
+    differences.forEach((expectation, found) -> {
+      if (expectation.broker().equals(broker)) {
+        lines.add("different: " + expectation.message().what() + "; " + String.join(", ", found));
+      }
+    });
     return lines;
   }
 

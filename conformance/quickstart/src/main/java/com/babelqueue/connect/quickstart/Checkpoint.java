@@ -98,13 +98,12 @@ record Checkpoint(
             Integer.toString(envelope.attempts()),
             "original_queue",
             headers.get(ORIGINAL_TOPIC));
-    wanted.forEach(
-        (name, value) -> {
-          String is = block.path(name).asText(Expectation.MISSING);
-          if (!value.equals(is)) {
-            found.add(BLOCK + "." + name + " is " + is + " instead of " + value);
-          }
-        });
+    wanted.forEach((name, value) -> {
+      String is = block.path(name).asText(Expectation.MISSING);
+      if (!value.equals(is)) {
+        found.add(BLOCK + "." + name + " is " + is + " instead of " + value);
+      }
+    });
     return found;
   }
 

@@ -38,11 +38,10 @@ final class ChosenBrokers {
     settings
         .connector()
         .map(ChosenBrokers::connectorClass)
-        .ifPresent(
-            own ->
-                known.stream()
-                    .filter(broker -> connectorClass(example(root, broker)).equals(own))
-                    .forEach(brokers::add));
+        .ifPresent(own ->
+            known.stream()
+                .filter(broker -> connectorClass(example(root, broker)).equals(own))
+                .forEach(brokers::add));
     return List.copyOf(brokers);
   }
 

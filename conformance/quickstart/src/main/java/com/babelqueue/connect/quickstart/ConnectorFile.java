@@ -80,11 +80,10 @@ record ConnectorFile(String file, String name, Map<String, String> config) {
   List<String> changesFrom(ConnectorFile original, Set<String> unshown) {
     return config.entrySet().stream()
         .filter(setting -> !setting.getValue().equals(original.config.get(setting.getKey())))
-        .map(
-            setting ->
-                unshown.contains(setting.getKey())
-                    ? setting.getKey()
-                    : setting.getKey() + "=" + setting.getValue())
+        .map(setting ->
+            unshown.contains(setting.getKey())
+                ? setting.getKey()
+                : setting.getKey() + "=" + setting.getValue())
         .toList();
   }
 

@@ -75,12 +75,10 @@ final class Connectors {
   private static void failIfFailed(ConnectorFile connector, ConnectorStatus status) {
     status
         .failure()
-        .ifPresent(
-            trace -> {
-              String head =
-                  String.join("\n", trace.lines().limit(TRACE_LINES).map(String::strip).toList());
-              throw new QuickstartException(
-                  "connector " + connector.name() + " has FAILED:\n" + head);
-            });
+        .ifPresent(trace -> {
+          String head =
+              String.join("\n", trace.lines().limit(TRACE_LINES).map(String::strip).toList());
+          throw new QuickstartException("connector " + connector.name() + " has FAILED:\n" + head);
+        });
   }
 }

@@ -89,18 +89,17 @@ public final class Launcher {
   private static void endWithMaven() {
     ProcessHandle.current()
         .parent()
-        .ifPresent(
-            mvn -> {
-              Thread thread =
-                  new Thread(
-                      () -> {
-                        mvn.onExit().join();
-                        System.exit(1);
-                      },
-                      "end of mvn");
-              thread.setDaemon(true);
-              thread.start();
-            });
+        .ifPresent(mvn -> {
+          Thread thread =
+              new Thread(
+                  () -> {
+                    mvn.onExit().join();
+                    System.exit(1);
+                  },
+                  "end of mvn");
+          thread.setDaemon(true);
+          thread.start();
+        });
   }
 
   /** Starts a process that ends with this one. */
@@ -108,11 +107,10 @@ public final class Launcher {
     Process process = builder.start();
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
-                () -> {
-                  process.descendants().forEach(ProcessHandle::destroy);
-                  process.destroy();
-                }));
+            new Thread(() -> {
+              process.descendants().forEach(ProcessHandle::destroy);
+              process.destroy();
+            }));
     return process;
   }
 }

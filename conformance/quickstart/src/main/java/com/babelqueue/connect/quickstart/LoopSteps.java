@@ -144,17 +144,14 @@ final class LoopSteps {
 
   /** The plain client receives the message that filled the queue. */
   Sight makeRoom(int order) {
-    return receive(
-        message -> {
-          String found = Checkpoint.json(message.body()).path("data").path("order_id").asText();
-          return Sight.of(
-              inQueue(),
-              "",
-              "order " + found + " is received by its consumer, so there is room",
-              found.equals(Integer.toString(order))
-                  ? List.of()
-                  : List.of("it is not order " + order));
-        });
+    return receive(message -> {
+      String found = Checkpoint.json(message.body()).path("data").path("order_id").asText();
+      return Sight.of(
+          inQueue(),
+          "",
+          "order " + found + " is received by its consumer, so there is room",
+          found.equals(Integer.toString(order)) ? List.of() : List.of("it is not order " + order));
+    });
   }
 
   /**
@@ -163,27 +160,25 @@ final class LoopSteps {
    * @param envelope with the attempts that body and native property must say
    */
   Sight deliver(int order, PlainEnvelope envelope) {
-    return receive(
-        message -> {
-          String property = message.properties().getOrDefault(queue.attemptsProperty(), "");
-          List<String> faults = new ArrayList<>();
-          if (!message.body().equals(envelope.body())) {
-            faults.add("the body is not the one sent with attempts " + envelope.attempts());
-          }
-          // The type stands behind the number.
-          if (!property.startsWith(envelope.attempts() + " ")) {
-            faults.add(
-                "%s is %s instead of %d"
-                    .formatted(queue.attemptsProperty(), property, envelope.attempts()));
-          }
-          JsonNode body = Checkpoint.json(message.body());
-          return Sight.of(
-              inQueue(),
-              body.path("attempts").asText(),
-              "order %d is received with %s=%s"
-                  .formatted(order, queue.attemptsProperty(), property),
-              faults);
-        });
+    return receive(message -> {
+      String property = message.properties().getOrDefault(queue.attemptsProperty(), "");
+      List<String> faults = new ArrayList<>();
+      if (!message.body().equals(envelope.body())) {
+        faults.add("the body is not the one sent with attempts " + envelope.attempts());
+      }
+      // The type stands behind the number.
+      if (!property.startsWith(envelope.attempts() + " ")) {
+        faults.add(
+            "%s is %s instead of %d"
+                .formatted(queue.attemptsProperty(), property, envelope.attempts()));
+      }
+      JsonNode body = Checkpoint.json(message.body());
+      return Sight.of(
+          inQueue(),
+          body.path("attempts").asText(),
+          "order %d is received with %s=%s".formatted(order, queue.attemptsProperty(), property),
+          faults);
+    });
   }
 
   private Sight receive(Function<SeenMessage, Sight> seen) {

@@ -67,11 +67,10 @@ final class MavenBuild {
         PrintWriter file = new PrintWriter(Files.newBufferedWriter(log))) {
       lines
           .lines()
-          .forEach(
-              line -> {
-                file.println(line);
-                read(line);
-              });
+          .forEach(line -> {
+            file.println(line);
+            read(line);
+          });
     }
     if (process.waitFor() != 0) {
       throw new QuickstartException(

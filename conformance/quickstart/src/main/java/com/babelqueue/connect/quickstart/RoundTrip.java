@@ -76,11 +76,9 @@ final class RoundTrip {
     List<Header> headers = new ArrayList<>();
     message
         .headers()
-        .forEach(
-            (name, value) ->
-                headers.add(
-                    TopicWriter.header(
-                        name, (name.equals(ATTEMPTS) ? "0" : value).getBytes(UTF_8))));
+        .forEach((name, value) ->
+            headers.add(
+                TopicWriter.header(name, (name.equals(ATTEMPTS) ? "0" : value).getBytes(UTF_8))));
     return headers;
   }
 

@@ -71,14 +71,13 @@ enum Scenario {
     return Arrays.stream(values())
         .filter(scenario -> scenario.name().equalsIgnoreCase(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new QuickstartException(
-                    "quickstart.scenario is '%s'; known are: %s"
-                        .formatted(
-                            name,
-                            Arrays.stream(values())
-                                .map(known -> known.name().toLowerCase(Locale.ROOT))
-                                .collect(Collectors.joining(", ")))));
+        .orElseThrow(() ->
+            new QuickstartException(
+                "quickstart.scenario is '%s'; known are: %s"
+                    .formatted(
+                        name,
+                        Arrays.stream(values())
+                            .map(known -> known.name().toLowerCase(Locale.ROOT))
+                            .collect(Collectors.joining(", ")))));
   }
 }

@@ -65,11 +65,10 @@ public abstract class FlowContract {
   @TestFactory
   Stream<DynamicTest> manyMessagesOfABacklogAreInFlight() {
     return kinds.stream()
-        .flatMap(
-            kind ->
-                Stream.of(
-                    test(kind, "a lone queue", false, 1, Run::drainBacklog),
-                    test(kind, "one queue of 20", false, 20, Run::drainBacklog)));
+        .flatMap(kind ->
+            Stream.of(
+                test(kind, "a lone queue", false, 1, Run::drainBacklog),
+                test(kind, "one queue of 20", false, 20, Run::drainBacklog)));
   }
 
   @TestFactory

@@ -108,10 +108,9 @@ public abstract class ReceiverContract {
     client.send(
         queue,
         bodies.stream()
-            .map(
-                body ->
-                    new OrdinaryMessage(
-                        body.getBytes(UTF_8), Map.of("group", group.apply(body)), Map.of()))
+            .map(body ->
+                new OrdinaryMessage(
+                    body.getBytes(UTF_8), Map.of("group", group.apply(body)), Map.of()))
             .map(client::sendable)
             .toList());
   }
@@ -156,9 +155,8 @@ public abstract class ReceiverContract {
     if (source.broker().isListed()) {
       assertThat(all)
           .as("numbered, as the table of brokers says")
-          .map(
-              one ->
-                  one.position() != null || (one.identity() != null && !one.isIdentityFromSender()))
+          .map(one ->
+              one.position() != null || (one.identity() != null && !one.isIdentityFromSender()))
           .containsOnly(source.broker().numbersMessages(source));
     }
     awaitEmpty();

@@ -13,7 +13,8 @@ public final class StoredDigests {
       digests of a message's body, headers and metadata, whatever headers.metadata says. After an \
       upgrade, a task would not recognize the messages in flight, and would write them twice. \
       Leave a new metadata field out of the digest in MessageContent, or add a version to \
-      MessageIdentity. The delivery's metadata: %s""";
+      MessageIdentity. The delivery's metadata: %s\
+      """;
 
   private StoredDigests() {}
 

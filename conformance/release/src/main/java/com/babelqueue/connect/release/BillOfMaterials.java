@@ -60,11 +60,10 @@ final class BillOfMaterials {
   byte[] json() throws IOException {
     whole.putArray("components").addAll(components.values());
     var list = whole.putArray("dependencies");
-    dependencies.forEach(
-        (component, parts) -> {
-          ObjectNode dependency = list.addObject().put("ref", component);
-          parts.forEach(dependency.putArray("dependsOn")::add);
-        });
+    dependencies.forEach((component, parts) -> {
+      ObjectNode dependency = list.addObject().put("ref", component);
+      parts.forEach(dependency.putArray("dependsOn")::add);
+    });
     return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(whole);
   }
 }

@@ -185,10 +185,9 @@ class CommittedReadsIT {
                 .get()
                 .entrySet()
                 .stream()
-                .anyMatch(
-                    offset ->
-                        offset.getKey().equals(new TopicPartition(topic, 0))
-                            && offset.getValue().metadata().contains("open+transaction")));
+                .anyMatch(offset ->
+                    offset.getKey().equals(new TopicPartition(topic, 0))
+                        && offset.getValue().metadata().contains("open+transaction")));
     assertThat(each.worker.logged("blocks partition " + topic + "-0 from offset 4")).hasSize(1);
   }
 

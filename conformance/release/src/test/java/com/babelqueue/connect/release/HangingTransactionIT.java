@@ -136,10 +136,8 @@ class HangingTransactionIT {
     try (TopicReader reader = TopicReader.committed(kafka.bootstrapServers(), topic)) {
       reader.read(count, LIMIT);
       assertThat(reader.readToEnd(LIMIT))
-          .allSatisfy(
-              record ->
-                  assertThat(RecordText.text(record.key()))
-                      .isEqualTo(key(Envelopes.number(record))))
+          .allSatisfy(record ->
+              assertThat(RecordText.text(record.key())).isEqualTo(key(Envelopes.number(record))))
           .extracting(record -> RecordText.text(record.value()))
           .isEqualTo(Envelopes.range(0, count));
     }

@@ -201,7 +201,8 @@ final class StockKafka implements AutoCloseable {
             config.storage.replication.factor=1
             status.storage.topic=connect-status
             status.storage.replication.factor=1
-            %s"""
+            %s\
+            """
                 .formatted(brokerPort, restPort, plugins, more));
     worker =
         java(

@@ -68,11 +68,10 @@ record ChainExample(String file, String name, Map<String, String> config) {
     Map<String, String> here = new HashMap<>(config);
     here.replaceAll(
         (key, value) -> key.endsWith(SCHEMAS) ? DIRECTORY.resolve("schemas").toString() : value);
-    here.replaceAll(
-        (key, value) ->
-            key.endsWith(".schema.file")
-                ? DIRECTORY.resolve(Path.of(value).getFileName()).toString()
-                : value);
+    here.replaceAll((key, value) ->
+        key.endsWith(".schema.file")
+            ? DIRECTORY.resolve(Path.of(value).getFileName()).toString()
+            : value);
     return here;
   }
 }

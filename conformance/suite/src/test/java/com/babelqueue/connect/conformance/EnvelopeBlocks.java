@@ -128,10 +128,8 @@ final class EnvelopeBlocks {
     if (fields.has("meta_entries")) {
       fields
           .value("meta_entries")
-          .forEach(
-              entry ->
-                  draft.meta(
-                      entry.get(0).asText(), MAPPER.convertValue(entry.get(1), Object.class)));
+          .forEach(entry ->
+              draft.meta(entry.get(0).asText(), MAPPER.convertValue(entry.get(1), Object.class)));
     } else {
       asMap(fields.object(fields.has("meta") ? "meta" : "extras_meta")).forEach(draft::meta);
     }

@@ -67,13 +67,12 @@ class KafkaConformanceIT {
   @TestFactory
   Stream<DynamicContainer> suites() {
     return SuiteDirectories.load().stream()
-        .map(
-            suite ->
-                dynamicContainer(
-                    suite.toString(),
-                    Stream.of(
-                        dynamicContainer("bytes headers", Stream.of(withBytes(suite))),
-                        dynamicContainer("string headers", Stream.of(withStrings(suite))))));
+        .map(suite ->
+            dynamicContainer(
+                suite.toString(),
+                Stream.of(
+                    dynamicContainer("bytes headers", Stream.of(withBytes(suite))),
+                    dynamicContainer("string headers", Stream.of(withStrings(suite))))));
   }
 
   private static DynamicContainer withBytes(Suite suite) {

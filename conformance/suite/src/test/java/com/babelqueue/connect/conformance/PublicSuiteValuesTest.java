@@ -45,11 +45,10 @@ class PublicSuiteValuesTest {
     ours(file).fieldNames().forEachRemaining(parts::add);
     theirs(file).fieldNames().forEachRemaining(parts::add);
     return parts.stream()
-        .map(
-            part ->
-                dynamicTest(
-                    file + " / " + part,
-                    () -> assertSame(part, ours(file).path(part), theirs(file).path(part))));
+        .map(part ->
+            dynamicTest(
+                file + " / " + part,
+                () -> assertSame(part, ours(file).path(part), theirs(file).path(part))));
   }
 
   private static void assertSame(String what, JsonNode ours, JsonNode theirs) {

@@ -39,8 +39,9 @@ class SdkJudgeTest {
           .split(" ", -1);
   private static final String[] VALUES =
       """
-    null|true|0|1|2|-1|-0|1.0|1e999|4294967296|9223372036854775808|NaN|""|" "|"1"|"urn:shop:é"|" urn:shop:b\\t"|\
-    "\\ud800"|[]|{}|{"n":2,"n":3}|{"n":1e999}|{"reason":7}|{"schema_version":1}"""
+      null|true|0|1|2|-1|-0|1.0|1e999|4294967296|9223372036854775808|NaN|""|" "|"1"|"urn:shop:é"|" urn:shop:b\\t"|\
+      "\\ud800"|[]|{}|{"n":2,"n":3}|{"n":1e999}|{"reason":7}|{"schema_version":1}\
+      """
           .split("\\|", -1);
 
   private final Random random = new Random(62);

@@ -115,9 +115,8 @@ class SuiteTestsTest {
 
   @Test
   void refusesAListingThatIsOutOfDate() {
-    assertThatThrownBy(
-            () ->
-                new SuiteTests(Map.of("other", READS_ALL), Map.of("other", "elsewhere"), results()))
+    assertThatThrownBy(() ->
+            new SuiteTests(Map.of("other", READS_ALL), Map.of("other", "elsewhere"), results()))
         .hasMessageContaining("other");
   }
 
@@ -145,13 +144,12 @@ class SuiteTestsTest {
     assertThat(execute(tests(none))).isEqualTo(3);
 
     assertThat(ResultFile.read(directory.resolve("kept/cluster.jsonl")))
-        .allSatisfy(
-            result -> {
-              assertThat(result.suite()).isEqualTo(suite.toString());
-              assertThat(result.module()).isEqualTo("some/module");
-              assertThat(result.level()).isEqualTo(CaseResult.Level.CLUSTER);
-              assertThat(result.run()).isPositive();
-            })
+        .allSatisfy(result -> {
+          assertThat(result.suite()).isEqualTo(suite.toString());
+          assertThat(result.module()).isEqualTo("some/module");
+          assertThat(result.level()).isEqualTo(CaseResult.Level.CLUSTER);
+          assertThat(result.run()).isPositive();
+        })
         .extracting(result -> result.block() + "/" + result.name() + " " + result.outcome())
         .containsExactly(
             "broker.gate/a PASSED",

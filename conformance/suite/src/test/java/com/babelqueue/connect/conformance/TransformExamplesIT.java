@@ -65,9 +65,8 @@ class TransformExamplesIT {
   @TestFactory
   Stream<DynamicTest> examples() {
     return ChainExample.all().stream()
-        .map(
-            example ->
-                dynamicTest(example.file(), () -> run(example, ChainCases.of(example.file()))));
+        .map(example ->
+            dynamicTest(example.file(), () -> run(example, ChainCases.of(example.file()))));
   }
 
   /** The chain is added to the README's sink, whose dead-letter queue gets another version. */
@@ -180,12 +179,11 @@ class TransformExamplesIT {
       received(example.name(), delivered)
           .forEach(o -> actual.computeIfAbsent(o.topic(), t -> new ArrayList<>()).add(o));
     }
-    expected.forEach(
-        (topic, outputs) -> {
-          if (!example.isSink() || topic.equals(deadLetters)) {
-            actual.put(topic, inTopic(topic, outputs.size()));
-          }
-        });
+    expected.forEach((topic, outputs) -> {
+      if (!example.isSink() || topic.equals(deadLetters)) {
+        actual.put(topic, inTopic(topic, outputs.size()));
+      }
+    });
     expected.replaceAll((topic, outputs) -> dated(outputs, actual.get(topic), since));
     assertThat(actual).isEqualTo(expected);
   }

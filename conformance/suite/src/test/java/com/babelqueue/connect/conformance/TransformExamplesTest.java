@@ -94,12 +94,11 @@ class TransformExamplesTest {
     for (ChainExample example : ChainExample.all()) {
       example
           .config()
-          .forEach(
-              (key, value) -> {
-                if (key.endsWith(".type")) {
-                  used.add(value);
-                }
-              });
+          .forEach((key, value) -> {
+            if (key.endsWith(".type")) {
+              used.add(value);
+            }
+          });
     }
     List<String> all = new ArrayList<>(services(Transformation.class));
     all.addAll(services(Predicate.class));

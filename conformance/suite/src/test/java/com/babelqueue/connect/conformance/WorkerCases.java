@@ -140,10 +140,8 @@ final class WorkerCases {
     for (Map<String, String> transform : chain) {
       String alias = "t" + names.size();
       names.add(alias);
-      transform.forEach(
-          (key, value) ->
-              config.put(
-                  key.startsWith(PREDICATES) ? key : "transforms." + alias + "." + key, value));
+      transform.forEach((key, value) ->
+          config.put(key.startsWith(PREDICATES) ? key : "transforms." + alias + "." + key, value));
     }
     config.put("transforms", String.join(",", names));
     return config;

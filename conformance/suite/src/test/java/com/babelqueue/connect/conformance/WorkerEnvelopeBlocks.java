@@ -79,9 +79,8 @@ final class WorkerEnvelopeBlocks {
         case "dead_letter" ->
             value
                 .properties()
-                .forEach(
-                    member ->
-                        assertSame(body.at("/dead_letter/" + member.getKey()), member.getValue()));
+                .forEach(member ->
+                    assertSame(body.at("/dead_letter/" + member.getKey()), member.getValue()));
         default -> fail("expect has the unknown key " + expected.getKey());
       }
     }
@@ -229,15 +228,13 @@ final class WorkerEnvelopeBlocks {
   static void assertWrittenAgain(Fields fields, byte[] body) {
     JsonNode written = Suite.parseBody(body);
     Map.of("expect_preserved", "", "expect_envelope", "", "expect_dead_letter", "/dead_letter/")
-        .forEach(
-            (key, prefix) -> {
-              if (fields.has(key)) {
-                fields
-                    .object(key)
-                    .forEachEntry(
-                        (pointer, value) -> assertSame(written.at(prefix + pointer), value));
-              }
-            });
+        .forEach((key, prefix) -> {
+          if (fields.has(key)) {
+            fields
+                .object(key)
+                .forEachEntry((pointer, value) -> assertSame(written.at(prefix + pointer), value));
+          }
+        });
     if (fields.has("expect_absent_after_reencode")) {
       assertThat(fields.value("expect_absent_after_reencode"))
           .allMatch(pointer -> written.at(pointer.asText()).isMissingNode());

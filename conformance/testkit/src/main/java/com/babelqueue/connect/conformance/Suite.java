@@ -162,12 +162,11 @@ public final class Suite {
           .map(file -> file.getFileName().toString())
           .filter(file -> file.endsWith(".json"))
           .sorted()
-          .forEach(
-              file ->
-                  mesh.withArray("cases")
-                      .addObject()
-                      .put("name", file.substring(0, file.length() - ".json".length()))
-                      .put("file", MESH + "/" + file));
+          .forEach(file ->
+              mesh.withArray("cases")
+                  .addObject()
+                  .put("name", file.substring(0, file.length() - ".json".length()))
+                  .put("file", MESH + "/" + file));
     } catch (IOException e) {
       throw new SuiteException("folder " + MESH + " cannot be read", e);
     }

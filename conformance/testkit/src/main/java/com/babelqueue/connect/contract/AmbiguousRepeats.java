@@ -102,9 +102,8 @@ final class AmbiguousRepeats {
           return !offsets.isEmpty()
               && (mayNameContent
                   || offsets.stream()
-                      .noneMatch(
-                          stored ->
-                              String.valueOf(stored.offset().get("messages")).startsWith("~")));
+                      .noneMatch(stored ->
+                          String.valueOf(stored.offset().get("messages")).startsWith("~")));
         });
     source.hold();
   }

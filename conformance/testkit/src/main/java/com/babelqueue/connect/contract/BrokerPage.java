@@ -41,13 +41,12 @@ final class BrokerPage {
   List<Row> rowsOf(String direction) throws IOException {
     List<Row> rows = new ArrayList<>();
     ReferencePages.rows(path())
-        .forEach(
-            (heading, texts) -> {
-              Matcher parts = HEADING.matcher(heading);
-              if (parts.matches() && parts.group(2).contains(direction)) {
-                texts.forEach(text -> rows.add(new Row(parts.group(1), text)));
-              }
-            });
+        .forEach((heading, texts) -> {
+          Matcher parts = HEADING.matcher(heading);
+          if (parts.matches() && parts.group(2).contains(direction)) {
+            texts.forEach(text -> rows.add(new Row(parts.group(1), text)));
+          }
+        });
     return rows;
   }
 
@@ -81,8 +80,7 @@ final class BrokerPage {
     rows.collect(
             Collectors.groupingBy(
                 Row::group, LinkedHashMap::new, Collectors.mapping(Row::text, Collectors.toList())))
-        .forEach(
-            (group, texts) ->
-                sections.put(group + " (" + directions + ")", SettingsReference.table(texts)));
+        .forEach((group, texts) ->
+            sections.put(group + " (" + directions + ")", SettingsReference.table(texts)));
   }
 }

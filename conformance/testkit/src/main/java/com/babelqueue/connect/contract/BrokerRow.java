@@ -59,12 +59,11 @@ final class BrokerRow {
   private void verifySource(Map<String, String> example) throws ReflectiveOperationException {
     assertThat(call(configure(example), "queuesSetting")).isEqualTo(call(row, "queuesKey"));
     Map<String, String> facts = facts();
-    facts.forEach(
-        (fact, key) -> {
-          if (fact.endsWith("_KEY") && !SINK_FACTS.contains(fact)) {
-            assertThat(definition.names()).as(fact).contains(key);
-          }
-        });
+    facts.forEach((fact, key) -> {
+      if (fact.endsWith("_KEY") && !SINK_FACTS.contains(fact)) {
+        assertThat(definition.names()).as(fact).contains(key);
+      }
+    });
     if (facts.containsKey("STREAM_VALUE")) {
       String stream = facts.get("STREAM_KEY");
       definition.configKeys().get(stream).validator.ensureValid(stream, facts.get("STREAM_VALUE"));
@@ -118,13 +117,12 @@ final class BrokerRow {
     List<Object> listed = new ArrayList<>();
     ((Set<?>) call(row, "fields")).forEach(property -> listed.add(call(property, "key")));
     ((Map<?, ?>) call(row, "fieldKeys"))
-        .forEach(
-            (property, key) -> {
-              listed.add(call(property, "key"));
-              if (!key.toString().startsWith("rabbitmq.property.")) {
-                assertThat(definition.names()).contains(key.toString());
-              }
-            });
+        .forEach((property, key) -> {
+          listed.add(call(property, "key"));
+          if (!key.toString().startsWith("rabbitmq.property.")) {
+            assertThat(definition.names()).contains(key.toString());
+          }
+        });
     assertThat(listed).containsExactlyInAnyOrderElementsOf(settable);
   }
 

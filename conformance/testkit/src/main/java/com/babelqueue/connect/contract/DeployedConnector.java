@@ -109,12 +109,11 @@ abstract class DeployedConnector implements AutoCloseable {
 
   /** Notes what has arrived where messages are missing, or if asked everywhere. */
   void collect(boolean everywhere) throws Exception {
-    topics.forEach(
-        (ledger, reader) -> {
-          if (everywhere || ledger.missing() > 0) {
-            reader.drain(Stage.LIMIT).forEach(record -> note(ledger, record));
-          }
-        });
+    topics.forEach((ledger, reader) -> {
+      if (everywhere || ledger.missing() > 0) {
+        reader.drain(Stage.LIMIT).forEach(record -> note(ledger, record));
+      }
+    });
   }
 
   void note(Ledger ledger, ConsumerRecord<byte[], byte[]> record) {

@@ -110,12 +110,11 @@ final class DeployedSource extends DeployedConnector {
       throws Exception {
     if ((name + "-" + part).matches(PICKED)) {
       Ledger ledger = queue(part, false);
-      feeders.add(
-          load -> {
-            if (!load.envelopesOnly()) {
-              sendOrdinary(ledger, kind.sendable(bodies.apply(load.messages())), withIds);
-            }
-          });
+      feeders.add(load -> {
+        if (!load.envelopesOnly()) {
+          sendOrdinary(ledger, kind.sendable(bodies.apply(load.messages())), withIds);
+        }
+      });
     }
   }
 

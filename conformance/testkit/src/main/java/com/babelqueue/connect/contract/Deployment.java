@@ -177,24 +177,23 @@ final class Deployment implements AutoCloseable {
     workers
         .rest()
         .statuses()
-        .forEach(
-            (name, status) -> {
-              assertThat(status.trace()).as("failure of %s", name).isEmpty();
-              for (ConnectorStatus.Task task : status.tasks()) {
-                if (task.state().equals("RUNNING")) {
-                  busy.add(task.worker());
-                } else if (task.state().equals("FAILED")) {
-                  assertThat(fault.isOrderly() && !task.trace().contains(LATE_OFFSET))
-                      .as("%s fails %s: %s", fault, name, task.trace())
-                      .isFalse();
-                  assertThat(task.trace())
-                      .as("why %s failed", name)
-                      .containsPattern(FENCED + "|" + LATE_OFFSET);
-                  System.out.println("[deployment] restarting " + name + " after " + task.trace());
-                  workers.rest().restartTask(name, task.id());
-                }
-              }
-            });
+        .forEach((name, status) -> {
+          assertThat(status.trace()).as("failure of %s", name).isEmpty();
+          for (ConnectorStatus.Task task : status.tasks()) {
+            if (task.state().equals("RUNNING")) {
+              busy.add(task.worker());
+            } else if (task.state().equals("FAILED")) {
+              assertThat(fault.isOrderly() && !task.trace().contains(LATE_OFFSET))
+                  .as("%s fails %s: %s", fault, name, task.trace())
+                  .isFalse();
+              assertThat(task.trace())
+                  .as("why %s failed", name)
+                  .containsPattern(FENCED + "|" + LATE_OFFSET);
+              System.out.println("[deployment] restarting " + name + " after " + task.trace());
+              workers.rest().restartTask(name, task.id());
+            }
+          }
+        });
     return busy;
   }
 

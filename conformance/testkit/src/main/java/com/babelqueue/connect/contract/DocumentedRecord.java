@@ -72,15 +72,13 @@ public final class DocumentedRecord {
     }
     message
         .headers()
-        .forEach(
-            (own, value) -> {
-              String name =
-                  own.startsWith("mq_") || own.equals("bq-delay") ? "mq_header_" + own : own;
-              headers.put(name, value);
-              if (value != null && !(value instanceof String)) {
-                types.put(name, type(value));
-              }
-            });
+        .forEach((own, value) -> {
+          String name = own.startsWith("mq_") || own.equals("bq-delay") ? "mq_header_" + own : own;
+          headers.put(name, value);
+          if (value != null && !(value instanceof String)) {
+            types.put(name, type(value));
+          }
+        });
     if (!types.isEmpty()) {
       headers.put(TYPES, types);
     }

@@ -76,12 +76,11 @@ final class FaultScript {
   Stream<DynamicTest> tests() {
     return faults().stream()
         .takeWhile(fault -> recovered)
-        .flatMap(
-            fault ->
-                Stream.concat(
-                    Stream.of(dynamicTest(fault + " strikes", () -> play(fault))),
-                    deployment.connectors().stream()
-                        .map(one -> dynamicTest(fault + " " + one.name, () -> check(one, fault)))));
+        .flatMap(fault ->
+            Stream.concat(
+                Stream.of(dynamicTest(fault + " strikes", () -> play(fault))),
+                deployment.connectors().stream()
+                    .map(one -> dynamicTest(fault + " " + one.name, () -> check(one, fault)))));
   }
 
   private void check(DeployedConnector connector, Fault fault) {
@@ -339,11 +338,10 @@ final class FaultScript {
   }
 
   private void cut() throws Exception {
-    inTurn(
-        connector -> {
-          connector.link.refuse();
-          connector.link.cutAfterBytes(200 + random.nextInt(2_000));
-        });
+    inTurn(connector -> {
+      connector.link.refuse();
+      connector.link.cutAfterBytes(200 + random.nextInt(2_000));
+    });
     Thread.sleep(OUTAGE.toMillis());
     deployment.each(connector -> connector.link.dropConnections());
   }

@@ -97,10 +97,9 @@ final class OrdinaryRoundTrip {
             // Such a dead letter has an empty value for no body, and bq- headers under their own
             // names.
             .filter(message -> message.body() != null && !message.headers().containsKey("bq-delay"))
-            .filter(
-                message ->
-                    !(message.body() instanceof byte[] bytes
-                        && new String(bytes, UTF_8).contains("schema_version")))
+            .filter(message ->
+                !(message.body() instanceof byte[] bytes
+                    && new String(bytes, UTF_8).contains("schema_version")))
             .toList();
     broker.createQueue("refused");
     client.send("refused", sent);
@@ -151,18 +150,13 @@ final class OrdinaryRoundTrip {
     try (TopicReader reader = stage.kafka().reader("odd-refused")) {
       List<String> reasons =
           reader.readToEnd(LIMIT).stream()
-              .map(
-                  letter ->
-                      RecordText.text(
-                          letter
-                              .headers()
-                              .lastHeader("__connect.errors.exception.message")
-                              .value()))
+              .map(letter ->
+                  RecordText.text(
+                      letter.headers().lastHeader("__connect.errors.exception.message").value()))
               .toList();
       assertThat(reasons)
-          .noneMatch(
-              reason ->
-                  reason.matches("(?s).*(internal_error|ends_connection|invalid_property).*"));
+          .noneMatch(reason ->
+              reason.matches("(?s).*(internal_error|ends_connection|invalid_property).*"));
       assertThat(broker.ready("odd-out"))
           .as("messages beside %s", reasons)
           .isEqualTo(count - reasons.size());

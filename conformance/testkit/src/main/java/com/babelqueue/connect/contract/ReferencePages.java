@@ -54,10 +54,9 @@ public final class ReferencePages {
                 "With idempotency.store=redis, every [connection setting of Redis](../brokers/redis.md#settings) with this prefix in place of redis., such as idempotency.redis.uri."));
     Map<String, String> sections = new LinkedHashMap<>();
     SettingsReference.rows(common)
-        .forEach(
-            (group, rows) ->
-                sections.put(
-                    group.equals("Settings") ? "Prefixes" : group, SettingsReference.table(rows)));
+        .forEach((group, rows) ->
+            sections.put(
+                group.equals("Settings") ? "Prefixes" : group, SettingsReference.table(rows)));
     assertPublished(
         direction,
         SettingsReference.page(

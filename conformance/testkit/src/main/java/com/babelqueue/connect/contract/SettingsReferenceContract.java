@@ -75,29 +75,25 @@ public abstract class SettingsReferenceContract {
     rows.add(
         new Row(
             first, "| `connector.class` | `" + connector.getName() + "` | It " + overview + " |"));
-    groups.forEach(
-        (group, texts) -> {
-          for (String text : texts) {
-            String key = ReferencePages.key(text);
-            String same =
-                common.stream()
-                    .filter(row -> ReferencePages.covers(row, key))
-                    .findFirst()
-                    .orElse(null);
-            String start = text.replaceFirst("^((\\| .*? ){2}\\| ).*", "$1");
-            if (same == null) {
-              rows.add(new Row(group, text));
-            } else if (ReferencePages.key(same).equals(key) && !same.startsWith(start)) {
-              rows.add(
-                  new Row(
-                      first,
-                      start
-                          + "The [common setting](../reference/"
-                          + direction
-                          + ".md), with another default. |"));
-            }
-          }
-        });
+    groups.forEach((group, texts) -> {
+      for (String text : texts) {
+        String key = ReferencePages.key(text);
+        String same =
+            common.stream().filter(row -> ReferencePages.covers(row, key)).findFirst().orElse(null);
+        String start = text.replaceFirst("^((\\| .*? ){2}\\| ).*", "$1");
+        if (same == null) {
+          rows.add(new Row(group, text));
+        } else if (ReferencePages.key(same).equals(key) && !same.startsWith(start)) {
+          rows.add(
+              new Row(
+                  first,
+                  start
+                      + "The [common setting](../reference/"
+                      + direction
+                      + ".md), with another default. |"));
+        }
+      }
+    });
     SettingsReference.rows(prefixes())
         .values()
         .forEach(texts -> texts.forEach(text -> rows.add(new Row("Prefixes", text))));

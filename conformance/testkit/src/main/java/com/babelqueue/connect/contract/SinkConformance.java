@@ -86,12 +86,11 @@ public abstract class SinkConformance extends SinkTest {
     JsonNode block = Suite.parse(c.file("manifest.json")).at("/" + c.block().replace('.', '/'));
     block
         .fieldNames()
-        .forEachRemaining(
-            member -> {
-              if (!member.equals(FIXTURE) && !Suite.EXPLAINING.contains(member)) {
-                expected.set(member, c.fields().value(member).deepCopy());
-              }
-            });
+        .forEachRemaining(member -> {
+          if (!member.equals(FIXTURE) && !Suite.EXPLAINING.contains(member)) {
+            expected.set(member, c.fields().value(member).deepCopy());
+          }
+        });
     NativeValues.object(beyondSuite(envelope))
         .properties()
         .forEach(more -> add(expected, more.getKey(), more.getValue()));

@@ -51,13 +51,12 @@ final class SinkDelivery {
         .stage()
         .feed(
             bodies.stream()
-                .map(
-                    body ->
-                        Stage.record(
-                            name,
-                            group.apply(body).getBytes(UTF_8),
-                            body,
-                            Map.of("mq_group", group.apply(body))))
+                .map(body ->
+                    Stage.record(
+                        name,
+                        group.apply(body).getBytes(UTF_8),
+                        body,
+                        Map.of("mq_group", group.apply(body))))
                 .toList());
     Map<String, String> settings = contract.settings(name, contract.broker().address());
     settings.put("message.format", "raw");
@@ -69,12 +68,11 @@ final class SinkDelivery {
         Stage.LIMIT,
         () ->
             IntStream.range(0, 6)
-                    .mapToLong(
-                        i ->
-                            contract
-                                .stage()
-                                .kafka()
-                                .committed("connect-" + name, new TopicPartition(name, i)))
+                    .mapToLong(i ->
+                        contract
+                            .stage()
+                            .kafka()
+                            .committed("connect-" + name, new TopicPartition(name, i)))
                     .filter(offset -> offset > 0)
                     .sum()
                 == bodies.size());

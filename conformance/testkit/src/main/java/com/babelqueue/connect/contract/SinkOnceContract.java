@@ -104,13 +104,12 @@ public abstract class SinkOnceContract extends SinkTest {
     stage()
         .feed(
             IntStream.range(from, to)
-                .mapToObj(
-                    number ->
-                        new ProducerRecord<byte[], byte[]>(
-                            "moved",
-                            partitions[number % partitions.length],
-                            null,
-                            Envelopes.of(number).getBytes(UTF_8)))
+                .mapToObj(number ->
+                    new ProducerRecord<byte[], byte[]>(
+                        "moved",
+                        partitions[number % partitions.length],
+                        null,
+                        Envelopes.of(number).getBytes(UTF_8)))
                 .toList());
   }
 

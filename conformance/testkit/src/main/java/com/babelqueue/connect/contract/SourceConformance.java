@@ -89,14 +89,13 @@ public abstract class SourceConformance extends SourceTest {
   @TestFactory
   final Stream<DynamicContainer> suites() {
     return SuiteDirectories.load().stream()
-        .map(
-            suite -> {
-              Map<String, BlockRunner> runners = new HashMap<>();
-              runners.put(block("attempts_reconciliation"), c -> assertAttempts(suite, c));
-              runners.put(block("schema_version_gate"), c -> assertVerdict(suite, c));
-              runners.put(block("payload_identity"), c -> assertIdentity(suite, c));
-              return new SuiteTests(runners, notCoveredHere()).onlyGroup(group()).of(suite);
-            });
+        .map(suite -> {
+          Map<String, BlockRunner> runners = new HashMap<>();
+          runners.put(block("attempts_reconciliation"), c -> assertAttempts(suite, c));
+          runners.put(block("schema_version_gate"), c -> assertVerdict(suite, c));
+          runners.put(block("payload_identity"), c -> assertIdentity(suite, c));
+          return new SuiteTests(runners, notCoveredHere()).onlyGroup(group()).of(suite);
+        });
   }
 
   /** The blocks about poison, which are the same for every broker that takes any bytes. */

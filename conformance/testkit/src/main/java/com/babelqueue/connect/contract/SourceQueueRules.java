@@ -149,13 +149,12 @@ final class SourceQueueRules {
     Map<String, List<ConsumerRecord<byte[], byte[]>>> byKey =
         contract.read("spread", 120).stream().collect(groupingBy(record -> text(record.key())));
     assertThat(byKey).containsOnlyKeys(sent.keySet());
-    byKey.forEach(
-        (key, records) -> {
-          assertThat(records).extracting(record -> text(record.value())).isEqualTo(sent.get(key));
-          assertThat(records)
-              .extracting(ConsumerRecord::partition)
-              .containsOnly(records.get(0).partition());
-        });
+    byKey.forEach((key, records) -> {
+      assertThat(records).extracting(record -> text(record.value())).isEqualTo(sent.get(key));
+      assertThat(records)
+          .extracting(ConsumerRecord::partition)
+          .containsOnly(records.get(0).partition());
+    });
     contract.rest().delete("spread");
   }
 

@@ -71,19 +71,18 @@ public final class FailedTasks implements InvocationInterceptor {
 
     @Override
     public void run() {
-      ConnectRest.MUST_RUN.forEach(
-          (name, worker) -> {
-            try {
-              Optional<String> trace = worker.status(name).failure();
-              if (trace.isEmpty() || !ConnectRest.MUST_RUN.containsKey(name)) {
-                failedLastTime.remove(name);
-              } else if (!failedLastTime.add(name)) {
-                interrupt("Connector " + name + " has failed: " + trace.get());
-              }
-            } catch (HarnessException e) {
-              // The test has stopped that worker.
-            }
-          });
+      ConnectRest.MUST_RUN.forEach((name, worker) -> {
+        try {
+          Optional<String> trace = worker.status(name).failure();
+          if (trace.isEmpty() || !ConnectRest.MUST_RUN.containsKey(name)) {
+            failedLastTime.remove(name);
+          } else if (!failedLastTime.add(name)) {
+            interrupt("Connector " + name + " has failed: " + trace.get());
+          }
+        } catch (HarnessException e) {
+          // The test has stopped that worker.
+        }
+      });
     }
 
     private synchronized void interrupt(String why) {

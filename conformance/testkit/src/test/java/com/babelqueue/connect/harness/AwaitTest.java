@@ -32,14 +32,13 @@ class AwaitTest {
 
   @Test
   void saysWhatItWaitedForAndWhatItSawLast() {
-    assertThatThrownBy(
-            () ->
-                Await.until(
-                    "the port answers",
-                    Duration.ZERO,
-                    () -> {
-                      throw new IOException("refused");
-                    }))
+    assertThatThrownBy(() ->
+            Await.until(
+                "the port answers",
+                Duration.ZERO,
+                () -> {
+                  throw new IOException("refused");
+                }))
         .isInstanceOf(HarnessException.class)
         .hasMessageContaining("the port answers")
         .hasMessageContaining("refused")

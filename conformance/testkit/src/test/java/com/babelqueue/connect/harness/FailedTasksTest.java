@@ -47,15 +47,14 @@ class FailedTasksTest {
 
   @Test
   void aFailedTaskEndsAWaitWithItsTrace() {
-    assertThatThrownBy(
-            () ->
-                FailedTasks.watch(
-                    () -> {
-                      rest.put("broken", Map.of());
-                      Await.until("a message arrives", Duration.ofMinutes(1), () -> false);
-                      return null;
-                    },
-                    INTERVAL))
+    assertThatThrownBy(() ->
+            FailedTasks.watch(
+                () -> {
+                  rest.put("broken", Map.of());
+                  Await.until("a message arrives", Duration.ofMinutes(1), () -> false);
+                  return null;
+                },
+                INTERVAL))
         .hasMessage("Connector broken has failed: the cause")
         .cause()
         .hasMessageStartingWith("interrupted");

@@ -85,10 +85,9 @@ final class DeliveryRules {
         KafkaAdmin.open(
             config.kafka(), config.connectorName() + "-offsets", Duration.ofSeconds(10))) {
       return kafka.committed(group).entrySet().stream()
-          .anyMatch(
-              entry ->
-                  Objects.requireNonNullElse(offsets.get(entry.getKey()), Long.MAX_VALUE)
-                      < entry.getValue().offset());
+          .anyMatch(entry ->
+              Objects.requireNonNullElse(offsets.get(entry.getKey()), Long.MAX_VALUE)
+                  < entry.getValue().offset());
     } catch (BrokerException e) {
       // If the committed offsets cannot be read, allow the change, so that skipping ahead stays
       // possible.

@@ -93,17 +93,15 @@ public final class OffsetTracker {
   Map<TopicPartition, OffsetAndMetadata> committable(
       Map<TopicPartition, OffsetAndMetadata> current) {
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>(current);
-    offsets.replaceAll(
-        (name, position) -> {
-          Partition partition = partitions.get(name);
-          if (partition != null) {
-            partition.uncommitted = 0;
-          }
-          return new OffsetAndMetadata(
-              Math.min(
-                  position.offset(), partition == null ? Long.MAX_VALUE : partition.firstOpen()),
-              PluginVersion.get());
-        });
+    offsets.replaceAll((name, position) -> {
+      Partition partition = partitions.get(name);
+      if (partition != null) {
+        partition.uncommitted = 0;
+      }
+      return new OffsetAndMetadata(
+          Math.min(position.offset(), partition == null ? Long.MAX_VALUE : partition.firstOpen()),
+          PluginVersion.get());
+    });
     return offsets;
   }
 
@@ -152,18 +150,17 @@ public final class OffsetTracker {
     Map<TopicPartition, Duration> stalled = new HashMap<>();
     long now = metrics.now();
     long oldestDone = takeOldestDone();
-    partitions.forEach(
-        (name, partition) -> {
-          long first = partition.open.isEmpty() ? -1 : partition.firstOpen();
-          Entry head = partition.open.peekFirst();
-          boolean movedUp = head != null && head.waitsItsTurn && oldestDone < head.number;
-          if (first != partition.watched || movedUp) {
-            partition.watched = first;
-            partition.watchedSince = now;
-          } else if (first >= 0 && now - partition.watchedSince >= atLeast.toNanos()) {
-            stalled.put(name, Duration.ofNanos(now - partition.watchedSince));
-          }
-        });
+    partitions.forEach((name, partition) -> {
+      long first = partition.open.isEmpty() ? -1 : partition.firstOpen();
+      Entry head = partition.open.peekFirst();
+      boolean movedUp = head != null && head.waitsItsTurn && oldestDone < head.number;
+      if (first != partition.watched || movedUp) {
+        partition.watched = first;
+        partition.watchedSince = now;
+      } else if (first >= 0 && now - partition.watchedSince >= atLeast.toNanos()) {
+        stalled.put(name, Duration.ofNanos(now - partition.watchedSince));
+      }
+    });
     return stalled;
   }
 

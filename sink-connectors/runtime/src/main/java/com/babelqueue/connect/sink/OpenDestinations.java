@@ -24,12 +24,11 @@ public final class OpenDestinations {
       return List.of();
     }
     List<K> idle = new ArrayList<>();
-    open.forEach(
-        (key, value) -> {
-          if (isIdle.test(value)) {
-            idle.add(key);
-          }
-        });
+    open.forEach((key, value) -> {
+      if (isIdle.test(value)) {
+        idle.add(key);
+      }
+    });
     Collections.shuffle(idle);
     return idle.stream().limit(open.size() - keep).map(open::remove).toList();
   }

@@ -22,10 +22,9 @@ final class ReturnTopics {
   static void check(SinkConfig config, ConfigErrors problems) {
     if (config.hasTransforms()
         && config.topics().stream()
-            .anyMatch(
-                topic ->
-                    topic.contains(ReturnAddress.INFIX)
-                        && !isRenamedFirst(topic, ConnectorSettings.of(config)))) {
+            .anyMatch(topic ->
+                topic.contains(ReturnAddress.INFIX)
+                    && !isRenamedFirst(topic, ConnectorSettings.of(config)))) {
       problems.add(
           "transforms",
           "would see the return topic instead of a record's original topic. Add a RegexRouter with the alias 'back' as the first transform, with"

@@ -292,18 +292,17 @@ final class SinkEngine {
       Thread.currentThread().interrupt();
       throw ConnectErrors.fatal("The task was interrupted while checking its broker", e);
     }
-    lost.forEach(
-        (partition, offset) -> {
-          dropRecords(List.of(partition));
-          partitionPauser.restore(partition);
-          long from = offsets.rewind(partition, offset);
-          context.offset(partition, from);
-          LOG.warn(
-              "Task {}: the broker has lost confirmed messages of {}, probably in a failover; the messages are sent again from offset {}",
-              task,
-              partition,
-              from);
-        });
+    lost.forEach((partition, offset) -> {
+      dropRecords(List.of(partition));
+      partitionPauser.restore(partition);
+      long from = offsets.rewind(partition, offset);
+      context.offset(partition, from);
+      LOG.warn(
+          "Task {}: the broker has lost confirmed messages of {}, probably in a failover; the messages are sent again from offset {}",
+          task,
+          partition,
+          from);
+    });
   }
 
   /** Whether the next put throws. */

@@ -76,10 +76,9 @@ final class StallReports {
    */
   void addTo(Map<TopicPartition, OffsetAndMetadata> committable, String obstacle) {
     stalled()
-        .forEach(
-            (partition, lasting) ->
-                new StallReport(clock.instant(), lasting, cause(lasting, obstacle))
-                    .addTo(committable, partition));
+        .forEach((partition, lasting) ->
+            new StallReport(clock.instant(), lasting, cause(lasting, obstacle))
+                .addTo(committable, partition));
     transactions.addTo(committable);
   }
 

@@ -292,14 +292,13 @@ class BridgeSinkTaskTest {
 
   @Test
   void clientSettingsThatKafkaRefusesFailTheStartAndAreNamed() {
-    assertThatThrownBy(
-            () ->
-                start(
-                    "bad",
-                    "kafka.bootstrap.servers",
-                    "127.0.0.1:1",
-                    "kafka.client.linger.ms",
-                    "secret"))
+    assertThatThrownBy(() ->
+            start(
+                "bad",
+                "kafka.bootstrap.servers",
+                "127.0.0.1:1",
+                "kafka.client.linger.ms",
+                "secret"))
         .isInstanceOf(ConnectException.class)
         .hasMessageContaining("kafka.client.*")
         .hasMessageNotContaining("secret");

@@ -128,12 +128,11 @@ class LostDeadLettersTest {
 
     assertThat(letters)
         .hasSize(2)
-        .allSatisfy(
-            letter -> {
-              assertThat(letter.timestamp()).isEqualTo(SinkWalk.CLOCK.millis());
-              assertThat(letter.key()).isEqualTo(consumed.key());
-              assertThat(letter.value()).isEqualTo(consumed.value());
-            });
+        .allSatisfy(letter -> {
+          assertThat(letter.timestamp()).isEqualTo(SinkWalk.CLOCK.millis());
+          assertThat(letter.key()).isEqualTo(consumed.key());
+          assertThat(letter.value()).isEqualTo(consumed.value());
+        });
     assertThat(letters.get(0).headers())
         .containsExactly(
             new RecordHeader("tenant", null),

@@ -318,7 +318,8 @@ class RawMessageMapperTest {
         .isEqualTo(
             """
             {"n":[1.56,-0.000000001,7E-2000000000],\
-            "t":["08:00:00.000005","24:00:00","-00:00:01.5","838:59:59"]}""");
+            "t":["08:00:00.000005","24:00:00","-00:00:01.5","838:59:59"]}\
+            """);
   }
 
   @Test
@@ -361,7 +362,8 @@ class RawMessageMapperTest {
             """
             {"at":"2026-01-31T08:00:00.123Z","days":["2026-01-31"],"time":"08:00:00.123","ref":7,\
             "status":null,"born":"2026-01-31","seen":"2026-01-31T08:00:00.123456",\
-            "forged":"1,\\"a\\":2"}""");
+            "forged":"1,\\"a\\":2"}\
+            """);
     assertThat(message.key()).isEqualTo(message.body());
     assertThat(headers(message)).contains("ref=7", "mq_content_type=application/json");
     assertThat(raw(record).body())

@@ -39,10 +39,9 @@ class RecordIdentityTest {
       List<String> topics =
           NAMES.stream()
               .filter(name -> random.nextInt(3) == 0)
-              .flatMap(
-                  name ->
-                      Stream.of(name, name + ".return-to.x", name + ".return-to.y")
-                          .limit(1L + random.nextInt(3)))
+              .flatMap(name ->
+                  Stream.of(name, name + ".return-to.x", name + ".return-to.y")
+                      .limit(1L + random.nextInt(3)))
               .toList();
       List<String> routers =
           random.ints(random.nextInt(3), 0, ROUTERS.size()).mapToObj(ROUTERS::get).toList();
@@ -76,10 +75,9 @@ class RecordIdentityTest {
     MessageMapper mapper = mapper("orders," + back, List.of());
     List<OutboundMessage> messages =
         Stream.of("orders", back)
-            .flatMap(
-                topic ->
-                    IntStream.range(0, 10)
-                        .mapToObj(i -> map(mapper, new TopicPartition(topic, 0), i, topic, 0)))
+            .flatMap(topic ->
+                IntStream.range(0, 10)
+                    .mapToObj(i -> map(mapper, new TopicPartition(topic, 0), i, topic, 0)))
             .toList();
 
     assertThat(messages)

@@ -182,11 +182,10 @@ class RetryTopicsTest {
 
     walk.put(Records.of(ORDERS_0, 0, "a"));
     IntStream.range(0, 5)
-        .forEach(
-            i -> {
-              walk.pass(Duration.ofMinutes(1));
-              walk.putAgain();
-            });
+        .forEach(i -> {
+          walk.pass(Duration.ofMinutes(1));
+          walk.putAgain();
+        });
 
     assertThat(walk.sender.holds).containsExactly("orders:a");
     assertThat(kafka.begun).isZero();

@@ -148,15 +148,12 @@ class SinkEngineFaultsTest {
     walk.sender.breakWith = BrokerException.misconfigured("scripted.queue", "gone", null);
     walk.sender.breakAfter = 0;
 
-    assertThatThrownBy(
-            () ->
-                walk.putAndCallAgain(
-                    List.of(
-                        Records.envelope(ORDERS_0, 0, "a"), Records.raw(ORDERS_0, 1, "no json"))))
+    assertThatThrownBy(() ->
+            walk.putAndCallAgain(
+                List.of(Records.envelope(ORDERS_0, 0, "a"), Records.raw(ORDERS_0, 1, "no json"))))
         .hasMessageContaining("malformed_json")
-        .satisfies(
-            failure ->
-                assertThat(failure.getSuppressed()[0]).hasMessageContaining("scripted.queue"));
+        .satisfies(failure ->
+            assertThat(failure.getSuppressed()[0]).hasMessageContaining("scripted.queue"));
     assertThat(walk.committable(ORDERS_0)).isZero();
   }
 

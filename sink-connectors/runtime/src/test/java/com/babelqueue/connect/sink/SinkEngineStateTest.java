@@ -123,11 +123,10 @@ class SinkEngineStateTest {
     walk.sender.reaction = walk.sender.open::add;
     walk.put(
         IntStream.range(0, 200)
-            .mapToObj(
-                n ->
-                    n % 10 == 9
-                        ? Records.raw(ORDERS_0, n, "no envelope")
-                        : Records.envelope(ORDERS_0, n, "m" + n))
+            .mapToObj(n ->
+                n % 10 == 9
+                    ? Records.raw(ORDERS_0, n, "no envelope")
+                    : Records.envelope(ORDERS_0, n, "m" + n))
             .toList());
 
     do {

@@ -137,12 +137,10 @@ class SinkNeighboursTest {
   void aResetThatWouldReplayNothingIsRefused() {
     Map<TopicPartition, Long> reset = Collections.singletonMap(Records.ORDERS_0, null);
     DeliveryRules.replay(new TestSinkConfig(TestSinkConfig.settings()), reset);
-    assertThatThrownBy(
-            () ->
-                DeliveryRules.replay(
-                    new TestSinkConfig(
-                        TestSinkConfig.settings("delivery.guarantee", "exactly-once")),
-                    reset))
+    assertThatThrownBy(() ->
+            DeliveryRules.replay(
+                new TestSinkConfig(TestSinkConfig.settings("delivery.guarantee", "exactly-once")),
+                reset))
         .hasMessageContaining("delivery.guarantee=at-least-once");
   }
 

@@ -230,15 +230,13 @@ public abstract class BridgeSourceConnector extends SourceConnector {
       Map<String, String> props, Map<Map<String, ?>, Map<String, ?>> offsets) {
     QueuePatterns patterns = QueuePatterns.of(props, listing());
     SourceConfig parsed = configure(patterns.withExamples(props));
-    offsets.forEach(
-        (partition, offset) -> {
-          if (offset != null && parsed.readsLogs()) {
-            StoredPosition.check(
-                partition, offset, patterns.any() ? List.of() : parsed.queueNames());
-          } else if (offset != null) {
-            StoredOffset.check(partition, offset);
-          }
-        });
+    offsets.forEach((partition, offset) -> {
+      if (offset != null && parsed.readsLogs()) {
+        StoredPosition.check(partition, offset, patterns.any() ? List.of() : parsed.queueNames());
+      } else if (offset != null) {
+        StoredOffset.check(partition, offset);
+      }
+    });
     return true;
   }
 

@@ -18,16 +18,14 @@ public final class Callers {
    * none.
    */
   public static String transform() {
-    return STACK.walk(
-        frames ->
-            frames
-                .map(StackWalker.StackFrame::getDeclaringClass)
-                .filter(
-                    type ->
-                        Transformation.class.isAssignableFrom(type)
-                            || Predicate.class.isAssignableFrom(type))
-                .findFirst()
-                .map(Class::getName)
-                .orElse(""));
+    return STACK.walk(frames ->
+        frames
+            .map(StackWalker.StackFrame::getDeclaringClass)
+            .filter(type ->
+                Transformation.class.isAssignableFrom(type)
+                    || Predicate.class.isAssignableFrom(type))
+            .findFirst()
+            .map(Class::getName)
+            .orElse(""));
   }
 }

@@ -197,19 +197,17 @@ final class PullThreads {
     Duration wait = pullWait(takesTurns ? MAX_WAIT_DOUBLINGS + 1 : emptyPulls);
     Future<?> unused =
         poll.begin(pulls.queue(), Math.max(1, slots), wait)
-            .whenComplete(
-                (got, failure) ->
-                    reporting(
-                        () -> {
-                          credit.complete(slots, failure == null ? got : List.of());
-                          if (failure != null) {
-                            throw Causes.find(failure, BrokerException.class)
-                                .orElseThrow(() -> new IllegalStateException(failure));
-                          }
-                          if (adaptParallelism(pulls, slots, got.size())) {
-                            beginNext(pulls, emptyPulls, got.size());
-                          }
-                        }));
+            .whenComplete((got, failure) ->
+                reporting(() -> {
+                  credit.complete(slots, failure == null ? got : List.of());
+                  if (failure != null) {
+                    throw Causes.find(failure, BrokerException.class)
+                        .orElseThrow(() -> new IllegalStateException(failure));
+                  }
+                  if (adaptParallelism(pulls, slots, got.size())) {
+                    beginNext(pulls, emptyPulls, got.size());
+                  }
+                }));
   }
 
   /**

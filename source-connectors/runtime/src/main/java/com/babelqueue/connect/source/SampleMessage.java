@@ -33,11 +33,10 @@ public record SampleMessage(
   public SampleMessage withTextHeaders() {
     List<NativeHeader> texts =
         headers.stream()
-            .map(
-                header ->
-                    header.value() == null || header.value() instanceof byte[]
-                        ? header
-                        : new NativeHeader(header.name(), NativeText.of(header.value())))
+            .map(header ->
+                header.value() == null || header.value() instanceof byte[]
+                    ? header
+                    : new NativeHeader(header.name(), NativeText.of(header.value())))
             .toList();
     return new SampleMessage(queue, body, key, properties, texts);
   }

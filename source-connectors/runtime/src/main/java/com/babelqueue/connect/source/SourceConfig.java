@@ -332,16 +332,15 @@ public abstract class SourceConfig extends BridgeConfig {
   /** Returns the settings with each {@link #TASK_SHARE} value copied to its plain key. */
   private static Map<String, String> withOwnQueues(Map<String, String> props) {
     Map<String, String> own = new HashMap<>(props);
-    props.forEach(
-        (key, value) -> {
-          if (key.startsWith(TASK_SHARE)) {
-            // A stored share with a reader for each comma has no escapes, only final backslashes.
-            List<String> plain = List.of(value.split(",", -1));
-            boolean unescaped =
-                plain.size() == props.getOrDefault(TASK_READERS, "").split(",", -1).length;
-            own.put(key.substring(TASK_SHARE.length()), unescaped ? NameList.join(plain) : value);
-          }
-        });
+    props.forEach((key, value) -> {
+      if (key.startsWith(TASK_SHARE)) {
+        // A stored share with a reader for each comma has no escapes, only final backslashes.
+        List<String> plain = List.of(value.split(",", -1));
+        boolean unescaped =
+            plain.size() == props.getOrDefault(TASK_READERS, "").split(",", -1).length;
+        own.put(key.substring(TASK_SHARE.length()), unescaped ? NameList.join(plain) : value);
+      }
+    });
     return own;
   }
 

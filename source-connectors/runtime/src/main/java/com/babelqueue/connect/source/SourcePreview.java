@@ -113,29 +113,26 @@ public class SourcePreview {
             MessageProperties.builder().set(MessageProperty.GROUP, key).build(), List.of());
     binding.fields().write(grouped).properties().forEach(properties::set);
     entries(sample, "properties")
-        .forEach(
-            (name, text) -> {
-              MessageProperty property = MessageProperty.withKey((String) name);
-              if (property == null) {
-                throw new IllegalArgumentException(
-                    "this plugin does not know the property " + name);
-              }
-              properties.set(property, property.parse((String) text));
-            });
+        .forEach((name, text) -> {
+          MessageProperty property = MessageProperty.withKey((String) name);
+          if (property == null) {
+            throw new IllegalArgumentException("this plugin does not know the property " + name);
+          }
+          properties.set(property, property.parse((String) text));
+        });
     // A property for which the broker has no field travels in a header, as a sink writes it.
     MessageHead head = binding.fields().write(new MessageHead(properties.build(), List.of()));
     List<NativeHeader> headers = new ArrayList<>(head.headers());
     Map<String, NativeHeader> metadata = new LinkedHashMap<>();
     entries(sample, "headers")
-        .forEach(
-            (name, value) -> {
-              NativeHeader header = new NativeHeader((String) name, value);
-              if (MetadataHeaders.NAMES.contains(header.name())) {
-                metadata.put(header.name(), header);
-              } else {
-                headers.add(header);
-              }
-            });
+        .forEach((name, value) -> {
+          NativeHeader header = new NativeHeader((String) name, value);
+          if (MetadataHeaders.NAMES.contains(header.name())) {
+            metadata.put(header.name(), header);
+          } else {
+            headers.add(header);
+          }
+        });
     headers.sort(Comparator.comparing(NativeHeader::name));
     DeliveryBuilder reading = new DeliveryBuilder(queue, sample, 0);
     read(

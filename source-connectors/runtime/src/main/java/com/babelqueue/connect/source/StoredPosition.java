@@ -41,22 +41,21 @@ public final class StoredPosition {
     Map<String, Long> next = new HashMap<>();
     reader
         .offsets(queues.stream().map(StoredPosition::partition).toList())
-        .forEach(
-            (partition, offset) -> {
-              if (offset == null) {
-                return;
-              }
-              String what = "The offset of stream " + partition.get(QUEUE);
-              StoredOffset.requireKnownVersion(what, offset);
-              if (offset.get(NEXT) instanceof Number number) {
-                next.put(partition.get(QUEUE), number.longValue());
-              } else if (!offset.containsKey(ORDINARY_QUEUE_KEY)) {
-                throw ConnectErrors.fatal(
-                    what
-                        + " has no number under \"next\". Stop the connector and set its offset,"
-                        + " such as {\"next\": 5000}, or reset it");
-              }
-            });
+        .forEach((partition, offset) -> {
+          if (offset == null) {
+            return;
+          }
+          String what = "The offset of stream " + partition.get(QUEUE);
+          StoredOffset.requireKnownVersion(what, offset);
+          if (offset.get(NEXT) instanceof Number number) {
+            next.put(partition.get(QUEUE), number.longValue());
+          } else if (!offset.containsKey(ORDINARY_QUEUE_KEY)) {
+            throw ConnectErrors.fatal(
+                what
+                    + " has no number under \"next\". Stop the connector and set its offset,"
+                    + " such as {\"next\": 5000}, or reset it");
+          }
+        });
     return next;
   }
 

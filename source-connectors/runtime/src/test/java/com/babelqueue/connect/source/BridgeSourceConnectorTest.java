@@ -136,10 +136,8 @@ class BridgeSourceConnectorTest {
 
   @Test
   void aConfigurationFromBeforeTheBoundsDoesNotStartWithoutThem() {
-    assertThatThrownBy(
-            () ->
-                connector.start(
-                    TestSourceConfig.settings(SourceConfig.TOPIC.key(), "${meta.queue}")))
+    assertThatThrownBy(() ->
+            connector.start(TestSourceConfig.settings(SourceConfig.TOPIC.key(), "${meta.queue}")))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(SourceConfig.TOPIC_ALLOWED);
     connector.start(TestSourceConfig.settings(SourceConfig.TOPIC.key(), "from.${queue}"));
@@ -372,11 +370,9 @@ class BridgeSourceConnectorTest {
     Map<String, Object> offset = new StoredOffset(7, 7, Instant.EPOCH, List.of("a")).toMap();
     offset.put(field, field.equals("messages") ? 7 : "yesterday");
 
-    assertThatThrownBy(
-            () ->
-                connector.alterOffsets(
-                    TestSourceConfig.settings(),
-                    Map.of(StoredOffset.partition("orders", 7), offset)))
+    assertThatThrownBy(() ->
+            connector.alterOffsets(
+                TestSourceConfig.settings(), Map.of(StoredOffset.partition("orders", 7), offset)))
         .isInstanceOf(ConnectException.class);
   }
 

@@ -108,14 +108,13 @@ class ExactlyOnceTaskTest {
 
     assertThat(aborts).hasValue(1);
     assertThat(updates).hasSize(1);
-    updates.forEach(
-        update -> {
-          assertThat(update.sourceOffset().get("messages")).isEqualTo("");
-          assertThat(update.topic()).isEqualTo(record.topic());
-          assertThat(update.key()).isEqualTo(record.key());
-          assertThat(update.value()).isEqualTo(empty ? null : record.value());
-          task.commitRecord(update, IN_KAFKA);
-        });
+    updates.forEach(update -> {
+      assertThat(update.sourceOffset().get("messages")).isEqualTo("");
+      assertThat(update.topic()).isEqualTo(record.topic());
+      assertThat(update.key()).isEqualTo(record.key());
+      assertThat(update.value()).isEqualTo(empty ? null : record.value());
+      task.commitRecord(update, IN_KAFKA);
+    });
   }
 
   /** Where it takes all the capacity, an equal message may wait behind it unseen. */

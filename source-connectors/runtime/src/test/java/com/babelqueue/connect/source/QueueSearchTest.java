@@ -90,17 +90,17 @@ class QueueSearchTest {
       delimiter = '|',
       textBlock =
           """
-      orders*          |       | orders orders-dlq orders.DLQ orders-dead-letter | orders
-      orders*          |       | orders.fifo orders-dlq.fifo                     | orders.fifo
-      orders-*         |       | orders-eu orders-dlq                            | orders-eu
-      bills*           |       | bills bills_error bills_skipped                 | bills
-      bills,bills_*    |       | bills bills_error bills_eu                      | bills_eu
-      bills*,bills_error |     | bills bills_error                               | bills
-      bills*           | bills | bills bills-dlq bills_error                     | bills-dlq bills_error
-      *-dlq,*_error    |       | bills bills-dlq bills_error                     | bills-dlq bills_error
-      orders,*-dlq     |       | orders orders-dlq                               | orders-dlq
-      logs*            |       | logs_error logs_info                            | logs_error logs_info
-      """)
+          orders*          |       | orders orders-dlq orders.DLQ orders-dead-letter | orders
+          orders*          |       | orders.fifo orders-dlq.fifo                     | orders.fifo
+          orders-*         |       | orders-eu orders-dlq                            | orders-eu
+          bills*           |       | bills bills_error bills_skipped                 | bills
+          bills,bills_*    |       | bills bills_error bills_eu                      | bills_eu
+          bills*,bills_error |     | bills bills_error                               | bills
+          bills*           | bills | bills bills-dlq bills_error                     | bills-dlq bills_error
+          *-dlq,*_error    |       | bills bills-dlq bills_error                     | bills-dlq bills_error
+          orders,*-dlq     |       | orders orders-dlq                               | orders-dlq
+          logs*            |       | logs_error logs_info                            | logs_error logs_info
+          """)
   void skipsParkedFailuresUnlessTheyAreAskedFor(
       String queues, String exclude, String existing, String matched) throws Exception {
     listing.queues = List.of(existing.split(" "));
@@ -109,11 +109,9 @@ class QueueSearchTest {
     assertThat(matches(queues, skipped, "queues.exclude", exclude == null ? "" : exclude))
         .containsExactly(matched.split(" "));
     assertThat(skipped)
-        .allSatisfy(
-            (queue, reason) ->
-                assertThat(reason)
-                    .isEqualTo(
-                        queue.equals(exclude) ? SkipReason.EXCLUDED : SkipReason.DEAD_LETTERS));
+        .allSatisfy((queue, reason) ->
+            assertThat(reason)
+                .isEqualTo(queue.equals(exclude) ? SkipReason.EXCLUDED : SkipReason.DEAD_LETTERS));
   }
 
   @Test
@@ -214,10 +212,9 @@ class QueueSearchTest {
     broker.nameEnd = "-stays";
     broker.send(TestEnvelopes.numbered(1));
     walk.acknowledge(walk.poll());
-    broker.whileReceiving(
-        () -> {
-          throw BrokerException.outage("queue q-gone does not exist", null);
-        });
+    broker.whileReceiving(() -> {
+      throw BrokerException.outage("queue q-gone does not exist", null);
+    });
     walk.poll();
     assertThat(broker.settled).as("it waits for its batch to fill").isEmpty();
 

@@ -133,10 +133,9 @@ class StoredPositionTest {
             Map.of("queue", 7),
             Map.of("queue", "orders", "next", 5),
             Map.of("topic", "orders/7"))) {
-      assertThatThrownBy(
-              () ->
-                  new ScriptedConnector()
-                      .alterOffsets(TestSourceConfig.settings(), Map.of(partition, offset)))
+      assertThatThrownBy(() ->
+              new ScriptedConnector()
+                  .alterOffsets(TestSourceConfig.settings(), Map.of(partition, offset)))
           .isInstanceOf(ConnectException.class)
           .hasMessageContaining("orders/7");
     }

@@ -248,21 +248,20 @@ public final class ArtemisProperties {
    * @param fitted the properties as written by {@link #FIELDS}
    */
   static void write(Properties fields, MessageProperties fitted) {
-    fitted.forEach(
-        (property, value) -> {
-          switch (property) {
-            case CONTENT_TYPE -> fields.setContentType(Symbol.valueOf((String) value));
-            case CONTENT_ENCODING -> fields.setContentEncoding(Symbol.valueOf((String) value));
-            case ID -> fields.setMessageId(VALUES.amqp(value));
-            case CORRELATION_ID -> fields.setCorrelationId(VALUES.amqp(value));
-            case TYPE -> fields.setSubject((String) value);
-            case TIMESTAMP -> fields.setCreationTime(VALUES.date((Instant) value));
+    fitted.forEach((property, value) -> {
+      switch (property) {
+        case CONTENT_TYPE -> fields.setContentType(Symbol.valueOf((String) value));
+        case CONTENT_ENCODING -> fields.setContentEncoding(Symbol.valueOf((String) value));
+        case ID -> fields.setMessageId(VALUES.amqp(value));
+        case CORRELATION_ID -> fields.setCorrelationId(VALUES.amqp(value));
+        case TYPE -> fields.setSubject((String) value);
+        case TIMESTAMP -> fields.setCreationTime(VALUES.date((Instant) value));
 
-            case REPLY_TO_GROUP -> fields.setReplyToGroupId((String) value);
-            default -> {
-              // The other properties are set through JMS, or belong to another section.
-            }
-          }
-        });
+        case REPLY_TO_GROUP -> fields.setReplyToGroupId((String) value);
+        default -> {
+          // The other properties are set through JMS, or belong to another section.
+        }
+      }
+    });
   }
 }

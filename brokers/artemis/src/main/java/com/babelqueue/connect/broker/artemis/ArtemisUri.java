@@ -126,10 +126,9 @@ final class ArtemisUri {
       }
       String name = pair.substring(0, equals);
       ClientOptions.refusal(name)
-          .ifPresent(
-              why -> {
-                throw new ConfigException(setting + ": the option " + name + " " + why);
-              });
+          .ifPresent(why -> {
+            throw new ConfigException(setting + ": the option " + name + " " + why);
+          });
       options.put(name, pair.substring(equals + 1));
     }
     return options;
@@ -167,12 +166,11 @@ final class ArtemisUri {
    */
   String render(boolean tls, Map<String, String> defaults) {
     Map<String, String> all = new LinkedHashMap<>();
-    defaults.forEach(
-        (name, value) -> {
-          if (failover || !name.startsWith("failover.")) {
-            all.put(nested(name), value);
-          }
-        });
+    defaults.forEach((name, value) -> {
+      if (failover || !name.startsWith("failover.")) {
+        all.put(nested(name), value);
+      }
+    });
     all.putAll(options);
     String query = query(all);
     if (!failover) {
@@ -193,9 +191,8 @@ final class ArtemisUri {
 
   private static String query(Map<String, String> options) {
     StringBuilder query = new StringBuilder();
-    options.forEach(
-        (name, value) ->
-            query.append(query.isEmpty() ? '?' : '&').append(name).append('=').append(value));
+    options.forEach((name, value) ->
+        query.append(query.isEmpty() ? '?' : '&').append(name).append('=').append(value));
     return query.toString();
   }
 

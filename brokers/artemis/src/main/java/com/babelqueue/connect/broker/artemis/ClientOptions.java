@@ -74,9 +74,8 @@ final class ClientOptions {
     Map<String, String> encoded = new TreeMap<>();
     config
         .originalsWithPrefix(PREFIX)
-        .forEach(
-            (name, value) ->
-                encoded.put(name, URLEncoder.encode(String.valueOf(value).strip(), UTF_8)));
+        .forEach((name, value) ->
+            encoded.put(name, URLEncoder.encode(String.valueOf(value).strip(), UTF_8)));
     return encoded;
   }
 }

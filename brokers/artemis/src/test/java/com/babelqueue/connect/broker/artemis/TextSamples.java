@@ -38,12 +38,11 @@ public final class TextSamples {
     Random random = new Random(113);
     List<byte[]> samples = new ArrayList<>();
     IntStream.concat(IntStream.rangeClosed(0, 1_100), IntStream.of(20_000, 65_535, 65_536, 200_000))
-        .forEach(
-            length -> {
-              samples.add(text(random, length, 3));
-              samples.add(text(random, length, CHARACTERS.length));
-              samples.add(flawed(random, length));
-            });
+        .forEach(length -> {
+          samples.add(text(random, length, 3));
+          samples.add(text(random, length, CHARACTERS.length));
+          samples.add(flawed(random, length));
+        });
     for (int ascii = 508; ascii <= 513; ascii++) {
       // A surrogate pair across the end of a buffer of characters.
       samples.add(("a".repeat(ascii) + "😀").getBytes(UTF_8));

@@ -99,10 +99,9 @@ public final class IdempotencyKeys {
     String former =
         ESCAPE
             .matcher(scope + parts[parts.length - 1])
-            .replaceAll(
-                escape ->
-                    Matcher.quoteReplacement(
-                        Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
+            .replaceAll(escape ->
+                Matcher.quoteReplacement(
+                    Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
     return ExactText.isWellFormed(former)
             && !former.startsWith(VERSION)
             && !former.startsWith(TIMESTAMP)

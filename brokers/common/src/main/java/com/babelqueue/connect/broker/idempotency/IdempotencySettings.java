@@ -100,12 +100,11 @@ public final class IdempotencySettings {
         .addWith(Map.of(STORE, "memory|redis"), TTL)
         .addWith(Map.of(STORE, "memory"), MAX_ENTRIES)
         .addWith(Map.of(STORE, "redis"), NAMESPACE);
-    REDIS.ifPresent(
-        stores -> {
-          ConfigDef redis = new ConfigDef();
-          stores.define(redis, PREFIX);
-          section.embed(Map.of(STORE, "redis"), redis);
-        });
+    REDIS.ifPresent(stores -> {
+      ConfigDef redis = new ConfigDef();
+      stores.define(redis, PREFIX);
+      section.embed(Map.of(STORE, "redis"), redis);
+    });
     return def;
   }
 

@@ -28,14 +28,12 @@ final class ConsumerGroups {
       return admin
           .listGroups()
           .valid()
-          .thenApply(
-              groups ->
-                  groups.stream()
-                      .filter(
-                          group ->
-                              group.protocol().isEmpty() || group.protocol().equals("consumer"))
-                      .map(GroupListing::groupId)
-                      .toList());
+          .thenApply(groups ->
+              groups.stream()
+                  .filter(
+                      group -> group.protocol().isEmpty() || group.protocol().equals("consumer"))
+                  .map(GroupListing::groupId)
+                  .toList());
     }
   }
 }

@@ -315,9 +315,8 @@ public final class KafkaAdmin implements AutoCloseable {
     Map<String, TopicFacts> facts = new TreeMap<>();
     topics.forEach(name -> facts.put(name, TopicFacts.unseen(TopicState.MISSING)));
     topicSettings(topics)
-        .forEach(
-            (name, values) ->
-                facts.put(name, values.isEmpty() ? TopicFacts.UNKNOWN : factsIn(values)));
+        .forEach((name, values) ->
+            facts.put(name, values.isEmpty() ? TopicFacts.UNKNOWN : factsIn(values)));
     return facts;
   }
 
@@ -625,14 +624,13 @@ public final class KafkaAdmin implements AutoCloseable {
   /** Waits for a response. A failure that the fallback handles does not cause a reconnect. */
   private <T> T await(String attempted, KafkaFuture<T> sent, Fallback<T> fallback)
       throws BrokerException, InterruptedException {
-    return clients.run(
-        client -> {
-          try {
-            return KafkaFailures.await(attempted, sent, timeout);
-          } catch (BrokerException e) {
-            return fallback.of(e);
-          }
-        });
+    return clients.run(client -> {
+      try {
+        return KafkaFailures.await(attempted, sent, timeout);
+      } catch (BrokerException e) {
+        return fallback.of(e);
+      }
+    });
   }
 
   /**

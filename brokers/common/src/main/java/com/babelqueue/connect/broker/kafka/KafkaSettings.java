@@ -207,14 +207,13 @@ public final class KafkaSettings {
       clientSettings().keySet().stream()
           .filter(name -> name.startsWith("ssl."))
           .findFirst()
-          .ifPresent(
-              name ->
-                  problems.accept(
-                      CLIENT_PREFIX + CommonClientConfigs.SECURITY_PROTOCOL_CONFIG,
-                      "must be SSL or SASL_SSL: otherwise "
-                          + CLIENT_PREFIX
-                          + name
-                          + " is not used and nothing is encrypted"));
+          .ifPresent(name ->
+              problems.accept(
+                  CLIENT_PREFIX + CommonClientConfigs.SECURITY_PROTOCOL_CONFIG,
+                  "must be SSL or SASL_SSL: otherwise "
+                      + CLIENT_PREFIX
+                      + name
+                      + " is not used and nothing is encrypted"));
     }
   }
 

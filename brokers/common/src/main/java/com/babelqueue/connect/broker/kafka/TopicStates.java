@@ -103,13 +103,12 @@ public final class TopicStates implements AutoCloseable {
       return;
     }
     lookUp(topics)
-        .forEach(
-            (topic, facts) -> {
-              Cached last = cache.remove(topic);
-              if (!facts.equals(TopicFacts.UNKNOWN)) {
-                cache.put(topic, new Cached(facts, now, last == null ? now : last.usedAt));
-              }
-            });
+        .forEach((topic, facts) -> {
+          Cached last = cache.remove(topic);
+          if (!facts.equals(TopicFacts.UNKNOWN)) {
+            cache.put(topic, new Cached(facts, now, last == null ? now : last.usedAt));
+          }
+        });
   }
 
   private Map<String, TopicFacts> lookUp(Collection<String> topics) {

@@ -125,13 +125,12 @@ public final class HeaderRenames {
       return value;
     }
     Map<String, @Nullable Object> renamed = new LinkedHashMap<>();
-    types.forEach(
-        (old, type) -> {
-          String name = of(String.valueOf(old));
-          if (oldNames.getOrDefault(name, name).equals(old)) {
-            renamed.put(name, type);
-          }
-        });
+    types.forEach((old, type) -> {
+      String name = of(String.valueOf(old));
+      if (oldNames.getOrDefault(name, name).equals(old)) {
+        renamed.put(name, type);
+      }
+    });
     return NativeText.of(renamed);
   }
 

@@ -43,14 +43,13 @@ public final class KafkaHeaders {
           }
         };
     head.properties()
-        .forEach(
-            (property, value) -> {
-              if (property.isIdentifier()) {
-                typed.accept(property.header(), value);
-              } else {
-                written.add(new NativeHeader(property.header(), NativeText.of(value)));
-              }
-            });
+        .forEach((property, value) -> {
+          if (property.isIdentifier()) {
+            typed.accept(property.header(), value);
+          } else {
+            written.add(new NativeHeader(property.header(), NativeText.of(value)));
+          }
+        });
     for (NativeHeader header : head.headers()) {
       String name = header.name();
       boolean reserved =

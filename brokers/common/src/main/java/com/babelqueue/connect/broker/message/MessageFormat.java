@@ -58,16 +58,15 @@ public enum MessageFormat {
   public void checkTemplates(AbstractConfig config, BiConsumer<String, String> problems) {
     config
         .values()
-        .forEach(
-            (setting, value) -> {
-              Matcher found = VARIABLE.matcher(value instanceof String text ? text : "");
-              while (found.find()) {
-                String fault = faultOf(found.group(1));
-                if (fault != null) {
-                  problems.accept(setting, found.group() + fault);
-                }
-              }
-            });
+        .forEach((setting, value) -> {
+          Matcher found = VARIABLE.matcher(value instanceof String text ? text : "");
+          while (found.find()) {
+            String fault = faultOf(found.group(1));
+            if (fault != null) {
+              problems.accept(setting, found.group() + fault);
+            }
+          }
+        });
   }
 
   private @Nullable String faultOf(String variable) {

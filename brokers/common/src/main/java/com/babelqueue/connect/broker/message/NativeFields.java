@@ -47,15 +47,13 @@ public final class NativeFields {
     MessageProperties.Builder inFields = MessageProperties.builder();
     Map<String, @Nullable Object> headers = new LinkedHashMap<>();
     head.properties()
-        .forEach(
-            (property, value) -> {
-              Object fitted = fit(property, value);
-              inFields.set(property, fitted);
-              if (!Objects.deepEquals(fitted, value)) {
-                headers.put(
-                    property.header(), property.isIdentifier() ? value : NativeText.of(value));
-              }
-            });
+        .forEach((property, value) -> {
+          Object fitted = fit(property, value);
+          inFields.set(property, fitted);
+          if (!Objects.deepEquals(fitted, value)) {
+            headers.put(property.header(), property.isIdentifier() ? value : NativeText.of(value));
+          }
+        });
     MessageProperties properties = inFields.build();
     boolean notesTypes =
         !headers.values().stream().allMatch(holds)
@@ -76,17 +74,15 @@ public final class NativeFields {
   private List<NativeHeader> held(Map<String, @Nullable Object> headers) {
     List<NativeHeader> held = new ArrayList<>(headers.size() + 1);
     Map<String, Object> types = new LinkedHashMap<>();
-    headers.forEach(
-        (name, value) -> {
-          if (holds.test(value)) {
-            held.add(new NativeHeader(name, value));
-          } else {
-            Object substitute = value == null ? "null" : substitute(value);
-            held.add(new NativeHeader(name, substitute));
-            types.put(
-                name, ValueTypes.of(value, isBytes(substitute) ? Bytes.UNCHANGED : Bytes.TEXT));
-          }
-        });
+    headers.forEach((name, value) -> {
+      if (holds.test(value)) {
+        held.add(new NativeHeader(name, value));
+      } else {
+        Object substitute = value == null ? "null" : substitute(value);
+        held.add(new NativeHeader(name, substitute));
+        types.put(name, ValueTypes.of(value, isBytes(substitute) ? Bytes.UNCHANGED : Bytes.TEXT));
+      }
+    });
     if (!types.isEmpty()) {
       held.add(new NativeHeader(CarrierHeaders.TYPES, NativeText.of(types)));
     }

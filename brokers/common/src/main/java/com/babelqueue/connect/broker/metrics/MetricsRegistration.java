@@ -84,12 +84,11 @@ public final class MetricsRegistration implements AutoCloseable {
   public static <T> SortedMap<Integer, T> shown(String connector, Class<T> type) {
     String wanted = quoted(PrintableText.of(connector));
     SortedMap<Integer, T> found = new TreeMap<>();
-    REGISTERED.forEach(
-        (name, metrics) -> {
-          if (type.isInstance(metrics) && wanted.equals(name.getKeyProperty("connector"))) {
-            found.put(Integer.valueOf(name.getKeyProperty("task")), type.cast(metrics));
-          }
-        });
+    REGISTERED.forEach((name, metrics) -> {
+      if (type.isInstance(metrics) && wanted.equals(name.getKeyProperty("connector"))) {
+        found.put(Integer.valueOf(name.getKeyProperty("task")), type.cast(metrics));
+      }
+    });
     return found;
   }
 

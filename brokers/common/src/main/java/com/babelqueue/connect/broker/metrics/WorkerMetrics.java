@@ -122,13 +122,12 @@ public final class WorkerMetrics {
             metrics.removeMetric(named(DEPTH, Map.of("queue", queue)));
           }
         }
-        measured.forEach(
-            (queue, depth) -> {
-              if (depths.put(queue, depth) == null) {
-                Gauge<Long> gauge = (config, now) -> depths.getOrDefault(queue, -1L);
-                metrics.addMetric(named(DEPTH, Map.of("queue", queue)), gauge);
-              }
-            });
+        measured.forEach((queue, depth) -> {
+          if (depths.put(queue, depth) == null) {
+            Gauge<Long> gauge = (config, now) -> depths.getOrDefault(queue, -1L);
+            metrics.addMetric(named(DEPTH, Map.of("queue", queue)), gauge);
+          }
+        });
       } catch (IllegalArgumentException | IllegalStateException e) {
         LOG.debug(
             "Cannot update the queue-depth metrics while this task or its previous instance is stopping",

@@ -405,10 +405,9 @@ public final class ConverterRules {
         .flatMap(List::stream)
         .filter(name -> isOne(converter, name))
         .findFirst()
-        .ifPresent(
-            name ->
-                problems.add(
-                    refusal(setting, name + " would " + damage(setting, name), "use " + BYTES)));
+        .ifPresent(name ->
+            problems.add(
+                refusal(setting, name + " would " + damage(setting, name), "use " + BYTES)));
   }
 
   private static String damage(String setting, String converter) {
@@ -450,13 +449,11 @@ public final class ConverterRules {
     needed.stream()
         .filter(setting -> !settings.has(setting))
         .findFirst()
-        .ifPresent(
-            setting ->
-                problems.add(
-                    refusal(
-                        setting,
-                        setting
-                            + " is not set, and the worker's default converter may change the data",
-                        "")));
+        .ifPresent(setting ->
+            problems.add(
+                refusal(
+                    setting,
+                    setting + " is not set, and the worker's default converter may change the data",
+                    "")));
   }
 }

@@ -144,14 +144,13 @@ public final class DemandRules {
     }
     return envelopeFeatures(settings)
         .findFirst()
-        .map(
-            feature ->
-                new Demand(
-                    FORMAT,
-                    feature
-                        + " may presume BabelQueue envelopes. babelqueue handles all other messages according to poison.policy."
-                        + " auto delivers them, although they may bypass the envelope settings and transforms."
-                        + " raw treats every message as ordinary"));
+        .map(feature ->
+            new Demand(
+                FORMAT,
+                feature
+                    + " may presume BabelQueue envelopes. babelqueue handles all other messages according to poison.policy."
+                    + " auto delivers them, although they may bypass the envelope settings and transforms."
+                    + " raw treats every message as ordinary"));
   }
 
   /** Names the transforms, predicates and settings that presume envelopes. */
@@ -233,13 +232,12 @@ public final class DemandRules {
   private static List<Finding> ofDiscarding(ConnectorSettings source) {
     return withSchema(source)
         .filter(step -> step.is(UNKNOWN_MEMBERS, "", "fail") && step.is("behavior", "", "drop"))
-        .map(
-            step ->
-                Finding.refusal(
-                    step.prefix() + UNKNOWN_MEMBERS,
-                    "With behavior=drop, unknown.members=fail would discard each message that has a new member",
-                    "Set %1$sbehavior=route or fail, or %1$sunknown.members=drop."
-                        .formatted(step.prefix())))
+        .map(step ->
+            Finding.refusal(
+                step.prefix() + UNKNOWN_MEMBERS,
+                "With behavior=drop, unknown.members=fail would discard each message that has a new member",
+                "Set %1$sbehavior=route or fail, or %1$sunknown.members=drop."
+                    .formatted(step.prefix())))
         .toList();
   }
 
@@ -253,13 +251,12 @@ public final class DemandRules {
     return source.transforms().steps().stream()
         .filter(step -> step.has(Trait.ADDS_OUR_HEADERS) && step.is("header.type", "", "bytes"))
         .findFirst()
-        .map(
-            step ->
-                Finding.refusal(
-                    Keys.HEADER_CONVERTER,
-                    "header.converter must be set beside %sheader.type=bytes, since Connect's default converter writes such headers in Base64"
-                        .formatted(step.prefix()),
-                    "Set header.converter=" + ConverterRules.BYTES + "."));
+        .map(step ->
+            Finding.refusal(
+                Keys.HEADER_CONVERTER,
+                "header.converter must be set beside %sheader.type=bytes, since Connect's default converter writes such headers in Base64"
+                    .formatted(step.prefix()),
+                "Set header.converter=" + ConverterRules.BYTES + "."));
   }
 
   private static Demand poisonPolicy(Step masking) {

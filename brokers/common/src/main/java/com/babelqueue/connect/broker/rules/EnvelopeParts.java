@@ -39,9 +39,8 @@ final class EnvelopeParts {
         chain.steps().stream()
             .filter(step -> step.name().contains("Flatten"))
             .map(step -> Pattern.quote(step.get("delimiter", ".")))
-            .map(
-                delimiter ->
-                    "|" + (hoisted ? "(?<![a-zA-Z0-9])" : start) + "(data|meta)" + delimiter)
+            .map(delimiter ->
+                "|" + (hoisted ? "(?<![a-zA-Z0-9])" : start) + "(data|meta)" + delimiter)
             .collect(Collectors.joining());
     inSetting =
         Pattern.compile(

@@ -80,10 +80,8 @@ final class FilterRules {
             .flatMap(variable -> parts.whyOnlyInEnvelopes(variable).stream())
             .findFirst()
             .filter(why -> fails || drops)
-            .map(
-                why ->
-                    outcome((fails ? "fail on" : "drop") + NO_ENVELOPE, alias, why)
-                        .warningIf(true));
+            .map(why ->
+                outcome((fails ? "fail on" : "drop") + NO_ENVELOPE, alias, why).warningIf(true));
     return variables.stream()
         .flatMap(variable -> parts.whyNoValue(variable).stream())
         .findFirst()

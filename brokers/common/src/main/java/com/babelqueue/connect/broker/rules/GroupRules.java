@@ -102,11 +102,10 @@ public final class GroupRules {
           return Optional.empty();
         }
         return ofSingleGroup(sink)
-            .map(
-                note ->
-                    binary == 0
-                        ? note
-                        : Finding.note(setting, note.cause(), note.remedy() + " " + decode));
+            .map(note ->
+                binary == 0
+                    ? note
+                    : Finding.note(setting, note.cause(), note.remedy() + " " + decode));
       }
       String cause = "%d of %d recent records would share one message group of %s";
       return binary == 0

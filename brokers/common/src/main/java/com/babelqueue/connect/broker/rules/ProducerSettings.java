@@ -318,24 +318,18 @@ public final class ProducerSettings {
     long own = number(BATCH_SIZE, 0);
     return topics.stream()
         .min(Comparator.comparingInt(TopicLimits::maxBytes))
-        .filter(
-            topic ->
-                own > (ownCodec().equals(NONE) ? topic.maxBytes() : topic.maxBytes() * 9L / 10))
-        .map(
-            topic ->
-                Finding.warning(
-                    BATCH_SIZE,
-                    (own > topic.maxBytes() ? "A full batch is" : "A compressed batch can be")
-                        + " above max.message.bytes="
-                        + topic.maxBytes()
-                        + " of topic "
-                        + topic.topic()
-                        + ", which stalls a worker before Kafka 4.2 and slows a newer worker",
-                    "Set "
-                        + BATCH_SIZE
-                        + "="
-                        + batch()
-                        + ", or raise the topic's max.message.bytes."));
+        .filter(topic ->
+            own > (ownCodec().equals(NONE) ? topic.maxBytes() : topic.maxBytes() * 9L / 10))
+        .map(topic ->
+            Finding.warning(
+                BATCH_SIZE,
+                (own > topic.maxBytes() ? "A full batch is" : "A compressed batch can be")
+                    + " above max.message.bytes="
+                    + topic.maxBytes()
+                    + " of topic "
+                    + topic.topic()
+                    + ", which stalls a worker before Kafka 4.2 and slows a newer worker",
+                "Set " + BATCH_SIZE + "=" + batch() + ", or raise the topic's max.message.bytes."));
   }
 
   /** Whether a topic refuses every full batch of the source's configured size. */

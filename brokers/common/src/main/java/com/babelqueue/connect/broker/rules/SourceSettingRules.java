@@ -134,15 +134,14 @@ public final class SourceSettingRules {
     return settings
         .transforms()
         .firstMasking()
-        .map(
-            step ->
-                Finding.warning(
-                    Keys.POISON_POLICY,
-                    "Dead letters hold the original message, including what "
-                        + step.name()
-                        + " masks or removes",
-                    "Restrict who may read the dead-letter topic, or keep dead letters out of Kafka with "
-                        + String.join(" and ", remedies)));
+        .map(step ->
+            Finding.warning(
+                Keys.POISON_POLICY,
+                "Dead letters hold the original message, including what "
+                    + step.name()
+                    + " masks or removes",
+                "Restrict who may read the dead-letter topic, or keep dead letters out of Kafka with "
+                    + String.join(" and ", remedies)));
   }
 
   /**

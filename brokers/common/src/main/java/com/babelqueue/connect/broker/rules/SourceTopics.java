@@ -90,10 +90,9 @@ public final class SourceTopics {
     return settings.transforms().steps().stream().noneMatch(Step::isForeign)
         && (queues.isEmpty() ? Stream.of(QUEUE) : queues.stream())
             .map(queue -> ofQueue(queue, false))
-            .allMatch(
-                topics ->
-                    topics.containsValue(Keys.KAFKA_TOPIC)
-                        && (!deadLettersPoison() || topics.containsValue(Keys.DEAD_LETTER_TOPIC)));
+            .allMatch(topics ->
+                topics.containsValue(Keys.KAFKA_TOPIC)
+                    && (!deadLettersPoison() || topics.containsValue(Keys.DEAD_LETTER_TOPIC)));
   }
 
   /** Returns the {@link #named} topics that receive only dead letters. */
@@ -195,11 +194,9 @@ public final class SourceTopics {
   private static Map<String, String> renamed(
       Map<String, String> letters, Step router, String ordinary) {
     Map<String, String> renamed = new TreeMap<>();
-    letters.forEach(
-        (name, setting) ->
-            renamed.put(
-                router.renamed(name, 0).filter(next -> !next.equals(ordinary)).orElse(name),
-                setting));
+    letters.forEach((name, setting) ->
+        renamed.put(
+            router.renamed(name, 0).filter(next -> !next.equals(ordinary)).orElse(name), setting));
     return renamed;
   }
 
@@ -251,11 +248,10 @@ public final class SourceTopics {
   String createdWith(String topic, String key) {
     String group =
         settings.list(CREATION + "groups").stream()
-            .filter(
-                name ->
-                    !name.equals("default")
-                        && matches(topic, name + ".include")
-                        && !matches(topic, name + ".exclude"))
+            .filter(name ->
+                !name.equals("default")
+                    && matches(topic, name + ".include")
+                    && !matches(topic, name + ".exclude"))
             .findFirst()
             .orElse("default");
     String value = settings.text(CREATION + group + "." + key);

@@ -59,11 +59,10 @@ public final class TopicRules {
     List<WrittenTopic> written = new ArrayList<>();
     source
         .named(queues)
-        .forEach(
-            (topic, setting) -> {
-              boolean needed = fixed.containsKey(topic) && !setting.startsWith("transforms.");
-              written.add(new WrittenTopic(topic, setting, needed ? ofFixed : Severity.WARNING));
-            });
+        .forEach((topic, setting) -> {
+          boolean needed = fixed.containsKey(topic) && !setting.startsWith("transforms.");
+          written.add(new WrittenTopic(topic, setting, needed ? ofFixed : Severity.WARNING));
+        });
     return new TopicRules(settings, written, source);
   }
 

@@ -72,11 +72,10 @@ public final class TransformChain {
   public boolean endsInText() {
     return steps.stream()
         .skip(Math.max(0, steps.size() - 1))
-        .anyMatch(
-            step ->
-                step.name().equals("Cast$Value")
-                    && step.is("spec", "", "string")
-                    && !step.has("predicate"));
+        .anyMatch(step ->
+            step.name().equals("Cast$Value")
+                && step.is("spec", "", "string")
+                && !step.has("predicate"));
   }
 
   /**
@@ -191,11 +190,10 @@ public final class TransformChain {
    */
   List<String> unionsNotForGlue() {
     return steps.stream()
-        .filter(
-            step ->
-                step.name().equals("ParseJson")
-                    && step.is("schema.types", "", "full")
-                    && !step.is("schema.unions", "", "glue"))
+        .filter(step ->
+            step.name().equals("ParseJson")
+                && step.is("schema.types", "", "full")
+                && !step.is("schema.unions", "", "glue"))
         .map(step -> step.prefix + "schema.unions")
         .toList();
   }
@@ -208,11 +206,10 @@ public final class TransformChain {
     return steps.stream()
         .filter(step -> step.name().equals("ParseJson"))
         .filter(step -> step.get("schema.json", "").matches("(?s)|.*(decimal|multipleOf|\\$\\{).*"))
-        .anyMatch(
-            step ->
-                step.is("schema.types", "", "full")
-                    || step.get("schema.file", "").endsWith(".avsc")
-                    || step.get("schema.json", "").contains("logicalType"));
+        .anyMatch(step ->
+            step.is("schema.types", "", "full")
+                || step.get("schema.file", "").endsWith(".avsc")
+                || step.get("schema.json", "").contains("logicalType"));
   }
 
   /** Whether a transform's name suggests that it changes every record's topic. */

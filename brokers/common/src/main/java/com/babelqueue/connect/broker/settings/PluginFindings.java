@@ -49,13 +49,12 @@ public final class PluginFindings {
   public static ConfigValue answer(Collection<Finding> findings) {
     return CheckKey.WARNINGS.answer(
         findings.stream()
-            .map(
-                finding ->
-                    new Finding(
-                        PrintableText.of(finding.setting()),
-                        PrintableText.of(finding.cause()),
-                        PrintableText.of(finding.remedy()),
-                        finding.severity()))
+            .map(finding ->
+                new Finding(
+                    PrintableText.of(finding.setting()),
+                    PrintableText.of(finding.cause()),
+                    PrintableText.of(finding.remedy()),
+                    finding.severity()))
             .toList());
   }
 

@@ -49,11 +49,10 @@ public final class QueueSurvey {
   /** Sorts subscriptions that may cause a warning first, so that truncating the list keeps them. */
   private static final Comparator<Subscription> NOTABLE_FIRST =
       Comparator.<Subscription, Boolean>comparing(subscription -> !subscription.ours)
-          .thenComparing(
-              subscription ->
-                  subscription.ofSource == null
-                      && !subscription.hasSessions()
-                      && !"Key_Shared".equals(subscription.type))
+          .thenComparing(subscription ->
+              subscription.ofSource == null
+                  && !subscription.hasSessions()
+                  && !"Key_Shared".equals(subscription.type))
           .thenComparing(subscription -> subscription.name);
 
   private static final EscapingLogger LOG = EscapingLogger.of(QueueSurvey.class);
@@ -162,10 +161,9 @@ public final class QueueSurvey {
       own = Set.copyOf(queues.keySet());
       missing =
           queues.values().stream()
-              .filter(
-                  queue ->
-                      (queue.state == State.MISSING || queue.state == State.CREATED)
-                          && !QueueFacts.PATTERN.equals(queue.kind))
+              .filter(queue ->
+                  (queue.state == State.MISSING || queue.state == State.CREATED)
+                      && !QueueFacts.PATTERN.equals(queue.kind))
               .map(queue -> queue.name)
               .toList();
     }
@@ -202,11 +200,10 @@ public final class QueueSurvey {
     List<QueueFacts> skipped = bySkip.getOrDefault(true, List.of());
     return new SurveyResult(
         Stream.of(used, skipped)
-            .flatMap(
-                part ->
-                    part.stream()
-                        .filter(queue -> queue.name.length() <= MAX_NAME_LENGTH)
-                        .limit(MOST_LISTED))
+            .flatMap(part ->
+                part.stream()
+                    .filter(queue -> queue.name.length() <= MAX_NAME_LENGTH)
+                    .limit(MOST_LISTED))
             .toList(),
         used.stream().filter(queue -> !QueueFacts.PATTERN.equals(queue.kind)).count(),
         skipped.size(),

@@ -20,10 +20,9 @@ public final class PemText {
     return BLOCK
         .matcher(BREAKS.matcher(pasted).replaceAll(" "))
         .results()
-        .map(
-            block ->
-                "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
-                    .formatted(block.group(1), block.group(2).replaceAll("[ \\\\]", "")))
+        .map(block ->
+            "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
+                .formatted(block.group(1), block.group(2).replaceAll("[ \\\\]", "")))
         .distinct()
         .collect(Collectors.joining());
   }

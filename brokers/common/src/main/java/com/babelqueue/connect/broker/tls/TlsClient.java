@@ -129,13 +129,12 @@ public final class TlsClient {
    * @throws BrokerException naming the setting of a store that cannot be used
    */
   public SSLContext context() throws BrokerException {
-    return context(
-        session -> {
-          if (session != null && session.getPeerHost() != null) {
-            certificateRequester =
-                InetSocketAddress.createUnresolved(session.getPeerHost(), session.getPeerPort());
-          }
-        });
+    return context(session -> {
+      if (session != null && session.getPeerHost() != null) {
+        certificateRequester =
+            InetSocketAddress.createUnresolved(session.getPeerHost(), session.getPeerPort());
+      }
+    });
   }
 
   private SSLContext context(Consumer<SSLSession> asked) throws BrokerException {

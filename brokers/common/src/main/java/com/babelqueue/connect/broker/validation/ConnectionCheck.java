@@ -172,15 +172,14 @@ public final class ConnectionCheck {
     // Written by the attempt's thread, which may outlive this call.
     AtomicReference<String> trying = new AtomicReference<>(addressSetting);
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              attempt.run();
-              for (OtherServer server : others) {
-                trying.set(server.setting());
-                server.attempt().run();
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          attempt.run();
+          for (OtherServer server : others) {
+            trying.set(server.setting());
+            server.attempt().run();
+          }
+          return null;
+        });
     LogContext.thread(task, "babelqueue-validate-connection").start();
     try {
       // Keep waiting while classes load: an interrupt in a static initializer could break a class

@@ -45,15 +45,14 @@ public final class MisreadValues {
    */
   static Map<String, String> in(Map<String, String> props, ConfigDef def, List<String> prefixes) {
     Map<String, String> found = new TreeMap<>();
-    props.forEach(
-        (key, value) -> {
-          if (value != null
-              && (def.names().contains(key)
-                  || shellVariable(value).isPresent()
-                  || prefixes.stream().anyMatch(key::startsWith))) {
-            mistake(key, value.strip()).ifPresent(text -> found.put(key, key + " " + text));
-          }
-        });
+    props.forEach((key, value) -> {
+      if (value != null
+          && (def.names().contains(key)
+              || shellVariable(value).isPresent()
+              || prefixes.stream().anyMatch(key::startsWith))) {
+        mistake(key, value.strip()).ifPresent(text -> found.put(key, key + " " + text));
+      }
+    });
     return found;
   }
 
@@ -77,12 +76,11 @@ public final class MisreadValues {
       } else if (def.names().contains(key) || prefixes.stream().anyMatch(key::startsWith)) {
         settings
             .provider(key)
-            .ifPresent(
-                provider ->
-                    found.put(
-                        key,
-                        "%s has a placeholder ${%s:...} that the worker did not resolve; add %2$s to config.providers of every worker, and check the placeholder's path and key"
-                            .formatted(key, provider)));
+            .ifPresent(provider ->
+                found.put(
+                    key,
+                    "%s has a placeholder ${%s:...} that the worker did not resolve; add %2$s to config.providers of every worker, and check the placeholder's path and key"
+                        .formatted(key, provider)));
       }
     }
     return found;
@@ -117,16 +115,14 @@ public final class MisreadValues {
     wrong.stream()
         .filter(value -> PemText.hasKey(String.valueOf(value.value())))
         .forEach(value -> value.value(null));
-    misread.forEach(
-        (key, message) -> {
-          String client = key.substring(0, key.indexOf('.') + 1);
-          wrong.stream()
-              .filter(value -> value.name().equals(key))
-              .findFirst()
-              .or(() -> wrong.stream().filter(v -> v.name().startsWith(client)).findFirst())
-              .map(ConfigValue::errorMessages)
-              .ifPresent(
-                  errors -> errors.set(0, errors.get(0).replaceFirst("\\.?$", ". ") + message));
-        });
+    misread.forEach((key, message) -> {
+      String client = key.substring(0, key.indexOf('.') + 1);
+      wrong.stream()
+          .filter(value -> value.name().equals(key))
+          .findFirst()
+          .or(() -> wrong.stream().filter(v -> v.name().startsWith(client)).findFirst())
+          .map(ConfigValue::errorMessages)
+          .ifPresent(errors -> errors.set(0, errors.get(0).replaceFirst("\\.?$", ". ") + message));
+    });
   }
 }

@@ -85,10 +85,9 @@ final class MissingLines {
     lines.putAll(starter.lines());
     List<String> needed = new ArrayList<>();
     List<String> optional = new ArrayList<>();
-    lines.forEach(
-        (key, value) ->
-            (key.contains(".override.") ? optional : needed)
-                .add(NativeText.json(key) + ": " + NativeText.json(value)));
+    lines.forEach((key, value) ->
+        (key.contains(".override.") ? optional : needed)
+            .add(NativeText.json(key) + ": " + NativeText.json(value)));
     List<String> sentences = new ArrayList<>();
     addList(sentences, "For a new connector, add these lines: ", needed);
     addList(sentences, "Optional, if the worker allows client overrides: ", optional);

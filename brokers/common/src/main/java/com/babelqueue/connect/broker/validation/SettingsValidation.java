@@ -150,23 +150,22 @@ public final class SettingsValidation {
             rules.otherServers(parsed),
             rules.address(parsed),
             ConnectionKeys.validateTimeout(parsed))
-        .ifPresent(
-            failure -> {
-              // Log the failure too, since newer workers hide a setting's error if its value comes
-              // from a config provider.
-              LOG.info(
-                  "The connection check of {} failed: {}",
-                  settings.text("name", "a connector"),
-                  failure.message());
-              // Skipping the check is no remedy for a refused setting, or for a running connector
-              // that the status command is checking.
-              problems.add(
-                  failure.setting(),
-                  failure.refused() || CheckKey.TASKS.isAskedIn(settings.asMap())
-                      ? failure.message()
-                      : RestErrors.joined(failure.message(), SKIP_CHECK));
-              failure.addCode(settings.asMap(), result);
-            });
+        .ifPresent(failure -> {
+          // Log the failure too, since newer workers hide a setting's error if its value comes
+          // from a config provider.
+          LOG.info(
+              "The connection check of {} failed: {}",
+              settings.text("name", "a connector"),
+              failure.message());
+          // Skipping the check is no remedy for a refused setting, or for a running connector
+          // that the status command is checking.
+          problems.add(
+              failure.setting(),
+              failure.refused() || CheckKey.TASKS.isAskedIn(settings.asMap())
+                  ? failure.message()
+                  : RestErrors.joined(failure.message(), SKIP_CHECK));
+          failure.addCode(settings.asMap(), result);
+        });
     if (!problems.any()) {
       ClusterCheck.addTo(result, parsed);
       if (PluginFindings.areWanted(parsed)) {

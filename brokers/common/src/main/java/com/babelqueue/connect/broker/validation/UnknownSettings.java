@@ -113,29 +113,27 @@ public final class UnknownSettings {
         found.add(
             ForeignSettings.ours(key, known.contains(Keys.KAFKA_TOPIC))
                 .filter(known::contains)
-                .map(
-                    ours ->
-                        new Unknown(
-                            key,
-                            unknown.isMistake(),
-                            (unknown.advice().contains(ours) && !unknown.advice().endsWith("?")
-                                    ? unknown.advice()
-                                    : "use " + ours)
-                                + ". babelqueue-connect init --from converts another connector's file"))
+                .map(ours ->
+                    new Unknown(
+                        key,
+                        unknown.isMistake(),
+                        (unknown.advice().contains(ours) && !unknown.advice().endsWith("?")
+                                ? unknown.advice()
+                                : "use " + ours)
+                            + ". babelqueue-connect init --from converts another connector's file"))
                 .orElse(unknown));
       } else {
         unlisted(key, props)
-            .ifPresent(
-                step ->
-                    found.add(
-                        new Unknown(
-                            key,
-                            false,
-                            "add "
-                                + step.alias()
-                                + " to "
-                                + step.chain()
-                                + ", or this setting is ignored")));
+            .ifPresent(step ->
+                found.add(
+                    new Unknown(
+                        key,
+                        false,
+                        "add "
+                            + step.alias()
+                            + " to "
+                            + step.chain()
+                            + ", or this setting is ignored")));
       }
     }
     return found;
@@ -203,11 +201,10 @@ public final class UnknownSettings {
         key,
         likeOurs,
         ours.stream()
-            .filter(
-                own ->
-                    likeOurs
-                        && (own.startsWith(plain + ".")
-                            || (own.matches(queueKey) && plain.matches(queueKey))))
+            .filter(own ->
+                likeOurs
+                    && (own.startsWith(plain + ".")
+                        || (own.matches(queueKey) && plain.matches(queueKey))))
             .findFirst()
             .map(own -> "did you mean " + own + "?")
             .orElse("remove it, or look up its name in docs/reference"));
@@ -224,9 +221,8 @@ public final class UnknownSettings {
     String broker = Pattern.quote(segment(key, 0)) + "\\.";
     return SYNONYMS.entrySet().stream()
         .filter(synonym -> key.matches(broker + "(" + synonym.getKey() + ")"))
-        .flatMap(
-            synonym ->
-                ours.stream().filter(own -> own.matches(broker + "(" + synonym.getValue() + ")")))
+        .flatMap(synonym ->
+            ours.stream().filter(own -> own.matches(broker + "(" + synonym.getValue() + ")")))
         .toList();
   }
 

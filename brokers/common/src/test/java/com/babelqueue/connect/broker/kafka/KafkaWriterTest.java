@@ -251,10 +251,9 @@ class KafkaWriterTest {
         }
         assertThatThrownBy(() -> KafkaClients.probed(Map.of("bootstrap.servers", address), LIMIT))
             .hasMessageContainingAll("kafka.client.security.protocol", "SASL_SSL");
-        assertThatThrownBy(
-                () ->
-                    KafkaClients.probed(
-                        Map.of("bootstrap.servers", address, "security.protocol", "SSL"), LIMIT))
+        assertThatThrownBy(() ->
+                KafkaClients.probed(
+                    Map.of("bootstrap.servers", address, "security.protocol", "SSL"), LIMIT))
             .hasMessageStartingWith("kafka.client.ssl.truststore.location");
         secure.stop();
       }

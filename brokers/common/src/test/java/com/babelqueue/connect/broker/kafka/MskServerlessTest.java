@@ -80,11 +80,9 @@ class MskServerlessTest {
       assertThat(topics.factsForWriter("orders").state()).isEqualTo(TopicState.OPEN);
       assertThat(topics.facts("orders").maxBytes()).isEqualTo(8_388_608);
       assertThat(topics.brokerSettings()).isEmpty();
-      assertThatThrownBy(
-              () ->
-                  TopicRules.ofSource(
-                          new ConnectorSettings(Map.of("kafka.topic", "orders")), List.of())
-                      .validate(topics::factsForWriter))
+      assertThatThrownBy(() ->
+              TopicRules.ofSource(new ConnectorSettings(Map.of("kafka.topic", "orders")), List.of())
+                  .validate(topics::factsForWriter))
           .hasMessageContainingAll("dead.letter.topic", "no topic orders.dlq", "Create it");
     }
   }
@@ -149,10 +147,9 @@ class MskServerlessTest {
             LIMIT,
             () ->
                 producer.metrics().values().stream()
-                    .anyMatch(
-                        metric ->
-                            metric.metricName().name().equals("record-send-total")
-                                && metric.metricValue().equals(3.0)));
+                    .anyMatch(metric ->
+                        metric.metricName().name().equals("record-send-total")
+                            && metric.metricValue().equals(3.0)));
       }
 
       assertThat(reader.read(2, LIMIT).subList(0, 2))

@@ -40,9 +40,8 @@ class NativeFieldsTest {
           .fields(MessageProperty.TYPE)
           .headers(
               value -> value instanceof LabeledValue labeled && labeled.label().equals("Number"))
-          .substitutes(
-              value ->
-                  value instanceof Integer ? new LabeledValue("Number", value.toString()) : null)
+          .substitutes(value ->
+              value instanceof Integer ? new LabeledValue("Number", value.toString()) : null)
           .build();
 
   private static final List<NativeFields> BROKERS = List.of(TEXT_ONLY, COARSE, LABELED);
@@ -213,11 +212,10 @@ class NativeFieldsTest {
 
   private static List<String> describe(MessageHead head) {
     return head.headers().stream()
-        .map(
-            header ->
-                header.name()
-                    + " "
-                    + NativeText.json(Arrays.asList(header.value(), ValueTypes.of(header.value()))))
+        .map(header ->
+            header.name()
+                + " "
+                + NativeText.json(Arrays.asList(header.value(), ValueTypes.of(header.value()))))
         .sorted()
         .toList();
   }

@@ -96,16 +96,15 @@ class TaskProgressTest {
     TreeSet<Long> open = new TreeSet<>(reported.keySet());
     open.add(pending == null ? Long.MAX_VALUE : pending);
 
-    reported.forEach(
-        (number, kind) -> {
-          if (kind == 'D') {
-            task.run.delivered(number);
-          } else {
-            task.run.add(kinds.get(kind), number);
-          }
-          open.remove(number);
-          task.run.update(open::first);
-        });
+    reported.forEach((number, kind) -> {
+      if (kind == 'D') {
+        task.run.delivered(number);
+      } else {
+        task.run.add(kinds.get(kind), number);
+      }
+      open.remove(number);
+      task.run.update(open::first);
+    });
 
     assertThat(task.stall().code())
         .isEqualTo(stalls ? TaskReport.Code.DELIVERS_NOTHING : TaskReport.Code.OK);

@@ -29,12 +29,11 @@ class WorkerMetricsTest {
       Map<String, Object> shown = new TreeMap<>();
       metrics
           .metrics()
-          .forEach(
-              (name, metric) -> {
-                if (name.group().equals("plugins")) {
-                  shown.put(name.name(), metric.metricValue());
-                }
-              });
+          .forEach((name, metric) -> {
+            if (name.group().equals("plugins")) {
+              shown.put(name.name(), metric.metricValue());
+            }
+          });
       assertThat(shown)
           .containsEntry("connected", 1)
           .containsEntry("max-in-flight-messages", 50L)
@@ -67,9 +66,8 @@ class WorkerMetricsTest {
 
       assertThat(metrics.metrics().values())
           .filteredOn(metric -> metric.metricName().group().equals("plugins"))
-          .map(
-              metric ->
-                  metric.metricName().name() + metric.metricName().tags() + metric.metricValue())
+          .map(metric ->
+              metric.metricName().name() + metric.metricName().tags() + metric.metricValue())
           .containsExactlyInAnyOrder(
               "deduplicated{}5", "queue-depth{queue=orders}7", "queue-depth{queue=new}0");
     }
@@ -78,10 +76,9 @@ class WorkerMetricsTest {
   @Test
   void anOlderWorkerIsLeftAlone() {
     WorkerMetrics.add(
-        worker(
-            (self, method, arguments) -> {
-              throw new NoSuchMethodError(method.getName());
-            }),
+        worker((self, method, arguments) -> {
+          throw new NoSuchMethodError(method.getName());
+        }),
         TaskStateMXBean.class,
         state);
   }

@@ -102,10 +102,9 @@ class BackoffTest {
 
   @Test
   void refusesBoundsTheWrongWayRound() {
-    assertThatThrownBy(
-            () ->
-                new Backoff(
-                    Duration.ofMillis(2), Duration.ofMillis(1), Duration.ZERO, () -> 0, () -> 0))
+    assertThatThrownBy(() ->
+            new Backoff(
+                Duration.ofMillis(2), Duration.ofMillis(1), Duration.ZERO, () -> 0, () -> 0))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

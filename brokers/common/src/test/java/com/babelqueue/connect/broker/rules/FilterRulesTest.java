@@ -21,43 +21,42 @@ class FilterRulesTest {
       delimiter = '|',
       textBlock =
           """
-      p.content=${header.rabbitmq.user.id} | headers.metadata
-      p.content=${header.rabbitmq.user.id} p.missing=fail | headers.metadata
-      p.content=${header.rabbitmq.user.id} p.missing=match p.invert=false | headers.metadata
-      p.content=${body.a}/${header.rabbitmq.user.id} p.values=* | headers.metadata
-      p.content=${header.sns.subject} connector.class=SqsSource | headers.metadata
-      p.content=${header.sns.subject} connector.class=SqsSource headers.metadata=true sqs.unwrap.sns=false | sqs.unwrap.sns
-      p.content=${header.servicebus.subject} connector.class=ServiceBusSource | headers.metadata
-      p.content=${header.pulsar.key} connector.class=PulsarSource | headers.metadata
-      p.content=${header.artemis.type} connector.class=ArtemisSource | headers.metadata
-      p.content=${header.redis.stream.id} connector.class=RedisSource | headers.metadata
-      p.content=${header.rabbitmq.exchange} headers.metadata=true headers.exclude=rabbitmq.* | headers.exclude
-      headers.exclude=x,reg* | headers.exclude
-      headers.include=tenant | headers.include
-      p.content=${header.rabbitmq.routing.key} headers.include=tenant | headers.include
-      p.content=${header.sns.topic.arn} connector.class=SqsSource sqs.unwrap.sns=false | sqs.unwrap.sns
-      headers.rename=region=zone | headers.rename
-      headers.rename=zone=region headers.exclude=zone,region | headers.exclude
-      p.content=${property.priority} headers.exclude=mq_* | headers.exclude
-      p.content=${property.group} message.format=babelqueue | message.format
-      p.content=${key.id} | kafka.key
-      a.type=DropHeaders a.headers=region connector.class=SqsSink | transforms.a.headers
-      a.type=ParseJson headers.exclude=region | headers.exclude
-      p.content=${header.region}/${body.status} p.values=paid,eu | predicates.p.values
-      p.content=x${header.region} p.values=e*,us | predicates.p.values
-      p.values=* p.invert=false p.missing=match | predicates.p.values
-      f.predicate= predicates=p | transforms.f.predicate
-      p.type=~HasHeaderKey p.name=rabbitmq.user.id f.negate=true | headers.metadata
-      p.type=~TopicNameMatches p.pattern=order f.negate=true connector.class=RedisSink topics=orders | predicates.p.pattern
-      """)
+          p.content=${header.rabbitmq.user.id} | headers.metadata
+          p.content=${header.rabbitmq.user.id} p.missing=fail | headers.metadata
+          p.content=${header.rabbitmq.user.id} p.missing=match p.invert=false | headers.metadata
+          p.content=${body.a}/${header.rabbitmq.user.id} p.values=* | headers.metadata
+          p.content=${header.sns.subject} connector.class=SqsSource | headers.metadata
+          p.content=${header.sns.subject} connector.class=SqsSource headers.metadata=true sqs.unwrap.sns=false | sqs.unwrap.sns
+          p.content=${header.servicebus.subject} connector.class=ServiceBusSource | headers.metadata
+          p.content=${header.pulsar.key} connector.class=PulsarSource | headers.metadata
+          p.content=${header.artemis.type} connector.class=ArtemisSource | headers.metadata
+          p.content=${header.redis.stream.id} connector.class=RedisSource | headers.metadata
+          p.content=${header.rabbitmq.exchange} headers.metadata=true headers.exclude=rabbitmq.* | headers.exclude
+          headers.exclude=x,reg* | headers.exclude
+          headers.include=tenant | headers.include
+          p.content=${header.rabbitmq.routing.key} headers.include=tenant | headers.include
+          p.content=${header.sns.topic.arn} connector.class=SqsSource sqs.unwrap.sns=false | sqs.unwrap.sns
+          headers.rename=region=zone | headers.rename
+          headers.rename=zone=region headers.exclude=zone,region | headers.exclude
+          p.content=${property.priority} headers.exclude=mq_* | headers.exclude
+          p.content=${property.group} message.format=babelqueue | message.format
+          p.content=${key.id} | kafka.key
+          a.type=DropHeaders a.headers=region connector.class=SqsSink | transforms.a.headers
+          a.type=ParseJson headers.exclude=region | headers.exclude
+          p.content=${header.region}/${body.status} p.values=paid,eu | predicates.p.values
+          p.content=x${header.region} p.values=e*,us | predicates.p.values
+          p.values=* p.invert=false p.missing=match | predicates.p.values
+          f.predicate= predicates=p | transforms.f.predicate
+          p.type=~HasHeaderKey p.name=rabbitmq.user.id f.negate=true | headers.metadata
+          p.type=~TopicNameMatches p.pattern=order f.negate=true connector.class=RedisSink topics=orders | predicates.p.pattern
+          """)
   void refusesAFilterThatPassesNothing(String changes, String setting) {
     assertThat(findings(changes))
         .singleElement()
-        .satisfies(
-            found -> {
-              assertThat(found.severity() + " " + found.setting()).isEqualTo("REFUSAL " + setting);
-              assertThat(found.cause()).endsWith(" every message");
-            });
+        .satisfies(found -> {
+          assertThat(found.severity() + " " + found.setting()).isEqualTo("REFUSAL " + setting);
+          assertThat(found.cause()).endsWith(" every message");
+        });
   }
 
   @ParameterizedTest
@@ -65,23 +64,22 @@ class FilterRulesTest {
       delimiter = '|',
       textBlock =
           """
-      p.content=${header.rabbitmq.user.id} p.invert=false | headers.metadata | no
-      p.content=${header.rabbitmq.user.id} p.missing=match | headers.metadata | no
-      p.content=${key} p.invert=false | kafka.key | no
-      p.content=x${header.region} p.invert=false | predicates.p.values | no
-      p.values=* p.missing=match | predicates.p.values | no
-      p.type=~HasHeaderKey p.name=region headers.exclude=region | headers.exclude | no
-      p.type=~TopicNameMatches p.pattern=orders | predicates.p.pattern | every
-      f.predicate= | transforms.f.predicate | every
-      """)
+          p.content=${header.rabbitmq.user.id} p.invert=false | headers.metadata | no
+          p.content=${header.rabbitmq.user.id} p.missing=match | headers.metadata | no
+          p.content=${key} p.invert=false | kafka.key | no
+          p.content=x${header.region} p.invert=false | predicates.p.values | no
+          p.values=* p.missing=match | predicates.p.values | no
+          p.type=~HasHeaderKey p.name=region headers.exclude=region | headers.exclude | no
+          p.type=~TopicNameMatches p.pattern=orders | predicates.p.pattern | every
+          f.predicate= | transforms.f.predicate | every
+          """)
   void warnsOfAFilterThatMayBeIntended(String changes, String setting, String dropped) {
     assertThat(findings(changes))
         .singleElement()
-        .satisfies(
-            found -> {
-              assertThat(found.severity() + " " + found.setting()).isEqualTo("WARNING " + setting);
-              assertThat(found.cause()).endsWith("drop " + dropped + " message");
-            });
+        .satisfies(found -> {
+          assertThat(found.severity() + " " + found.setting()).isEqualTo("WARNING " + setting);
+          assertThat(found.cause()).endsWith("drop " + dropped + " message");
+        });
   }
 
   @ParameterizedTest
@@ -89,12 +87,10 @@ class FilterRulesTest {
   void warnsWhereOnlyEnvelopesCanPass(String property) {
     assertThat(findings("headers.exclude=mq_* p.content=${property." + property + "}"))
         .singleElement()
-        .satisfies(
-            found -> {
-              assertThat(found.severity() + " " + found.setting())
-                  .isEqualTo("WARNING headers.exclude");
-              assertThat(found.cause()).endsWith("drop every message that is not an envelope");
-            });
+        .satisfies(found -> {
+          assertThat(found.severity() + " " + found.setting()).isEqualTo("WARNING headers.exclude");
+          assertThat(found.cause()).endsWith("drop every message that is not an envelope");
+        });
   }
 
   @ParameterizedTest

@@ -15,22 +15,22 @@ class GroupRulesTest {
       delimiter = '|',
       textBlock =
           """
-    ServiceBusSink | 10 | 0 | 0 | warning.*10 of 10.*session.id=..key..
-    ServiceBusSink | 0 | 0 | 0 | ''
-    ServiceBusSink servicebus.session.id=${key} | 10 | 0 | 0 | ''
-    ServiceBusSink servicebus.session.id=${key} | 10 | 3 | 0 | warning.*3 of 10.*no key.*
-    ServiceBusSink servicebus.session.id=${key} | 10 | 0 | 4 | warning.*4 of 10.*not text.*
-    ServiceBusSink servicebus.session.id=${key} key.converter=LongConverter | 10 | 0 | 4 | ''
-    ServiceBusSink servicebus.session.id=${key} message.group=${partition} | 10 | 3 | 4 | ''
-    ServiceBusSink servicebus.session.id=${key} transforms=x transforms.x.type=ValueToKey | 10 | 10 | 0 | ''
-    ServiceBusSink servicebus.session.id=${body.id} | 10 | 10 | 0 | ''
-    ServiceBusSink headers.rename=tenant=mq_group | 10 | 0 | 0 | ''
-    ServiceBusSink transforms=x transforms.x.type=a.Mine | 10 | 0 | 0 | ''
-    SqsSink sqs.queue=q.fifo | 10 | 0 | 0 | note.*one message group.*group.id=..key..
-    SqsSink sqs.queue=q.fifo | 10 | 10 | 0 | ''
-    SqsSink sqs.queue=q.fifo | 0 | 0 | 0 | ''
-    SqsSink sqs.queue=q | 10 | 0 | 0 | ''
-    """)
+          ServiceBusSink | 10 | 0 | 0 | warning.*10 of 10.*session.id=..key..
+          ServiceBusSink | 0 | 0 | 0 | ''
+          ServiceBusSink servicebus.session.id=${key} | 10 | 0 | 0 | ''
+          ServiceBusSink servicebus.session.id=${key} | 10 | 3 | 0 | warning.*3 of 10.*no key.*
+          ServiceBusSink servicebus.session.id=${key} | 10 | 0 | 4 | warning.*4 of 10.*not text.*
+          ServiceBusSink servicebus.session.id=${key} key.converter=LongConverter | 10 | 0 | 4 | ''
+          ServiceBusSink servicebus.session.id=${key} message.group=${partition} | 10 | 3 | 4 | ''
+          ServiceBusSink servicebus.session.id=${key} transforms=x transforms.x.type=ValueToKey | 10 | 10 | 0 | ''
+          ServiceBusSink servicebus.session.id=${body.id} | 10 | 10 | 0 | ''
+          ServiceBusSink headers.rename=tenant=mq_group | 10 | 0 | 0 | ''
+          ServiceBusSink transforms=x transforms.x.type=a.Mine | 10 | 0 | 0 | ''
+          SqsSink sqs.queue=q.fifo | 10 | 0 | 0 | note.*one message group.*group.id=..key..
+          SqsSink sqs.queue=q.fifo | 10 | 10 | 0 | ''
+          SqsSink sqs.queue=q.fifo | 0 | 0 | 0 | ''
+          SqsSink sqs.queue=q | 10 | 0 | 0 | ''
+          """)
   void judgesASinkByItsRecords(
       String settings, int ungrouped, int keyless, int binary, String expected) {
     ConnectorSettings sink = parse(settings);

@@ -146,11 +146,10 @@ class SourceSettingRulesTest {
       throws Exception {
     assertThat(
             TopicRules.ofSource(settings("kafka.key=group " + pairs), List.of())
-                .findings(
-                    topic ->
-                        topic.equals("orders")
-                            ? new TopicFacts(TopicState.COMPACTED, true, Integer.MAX_VALUE)
-                            : TopicFacts.EXISTING)
+                .findings(topic ->
+                    topic.equals("orders")
+                        ? new TopicFacts(TopicState.COMPACTED, true, Integer.MAX_VALUE)
+                        : TopicFacts.EXISTING)
                 .stream()
                 .filter(one -> one.setting().equals("kafka.key"))
                 .map(Finding::severity)

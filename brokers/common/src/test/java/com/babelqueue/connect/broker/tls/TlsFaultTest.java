@@ -81,11 +81,10 @@ class TlsFaultTest {
   @Test
   void whatAPeerWithoutTlsSentIsNotRepeated() {
     assertThat(TlsFault.in(new SSLException("not an SSL/TLS record: 63616e617279")))
-        .hasValueSatisfying(
-            fault -> {
-              assertThat(fault.kind()).isEqualTo(Kind.NO_TLS);
-              assertThat(fault.describe()).doesNotContain("6361");
-            });
+        .hasValueSatisfying(fault -> {
+          assertThat(fault.kind()).isEqualTo(Kind.NO_TLS);
+          assertThat(fault.describe()).doesNotContain("6361");
+        });
   }
 
   private static Throwable refused(CertificateException cause) {

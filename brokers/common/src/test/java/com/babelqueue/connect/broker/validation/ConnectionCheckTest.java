@@ -78,12 +78,10 @@ class ConnectionCheckTest {
                 },
                 "address",
                 Duration.ofMillis(200)))
-        .hasValueSatisfying(
-            failure -> {
-              assertThat(failure.message())
-                  .contains("within 200 ms", "validate.connection.timeout.ms");
-              assertThat(failure.code()).isEqualTo(ConnectionCheck.Code.TIMEOUT);
-            });
+        .hasValueSatisfying(failure -> {
+          assertThat(failure.message()).contains("within 200 ms", "validate.connection.timeout.ms");
+          assertThat(failure.code()).isEqualTo(ConnectionCheck.Code.TIMEOUT);
+        });
     assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
   }
 

@@ -119,7 +119,8 @@ class SettingsValidationTest {
         .isEqualTo(
             """
             {"queues":[{"name":"orders","waiting":3}],"queue_count":1,"skipped_count":0,"unseen":["the consumers",\
-            "the facts that the broker did not report within validate.connection.timeout.ms"]}""");
+            "the facts that the broker did not report within validate.connection.timeout.ms"]}\
+            """);
   }
 
   @Test

@@ -95,12 +95,11 @@ class UnknownSettingsTest {
 
     assertThat(UnknownSettings.warnings(asked, def, List.of()))
         .singleElement()
-        .satisfies(
-            warning -> {
-              assertThat(warning.setting()).isEqualTo("filter.condition");
-              assertThat(warning.cause()).startsWith("Unknown setting filter.condition");
-              assertThat(warning.isProblem()).isFalse();
-            });
+        .satisfies(warning -> {
+          assertThat(warning.setting()).isEqualTo("filter.condition");
+          assertThat(warning.cause()).startsWith("Unknown setting filter.condition");
+          assertThat(warning.isProblem()).isFalse();
+        });
   }
 
   @Test

@@ -123,24 +123,23 @@ public final class PassThrough {
    */
   public void check(AbstractConfig config, BiConsumer<String, String> problems) {
     of(config)
-        .forEach(
-            (name, value) -> {
-              String key = prefix + name;
-              if (!names.contains(name)) {
-                problems.accept(
-                    key,
-                    key
-                        + " is not a supported client setting; use one of: "
-                        + String.join(", ", names));
-                return;
-              }
-              try {
-                load(Map.of(name, value));
-              } catch (RuntimeException e) {
-                // The exception's message is omitted because it quotes the value.
-                problems.accept(key, key + " has a value that Pulsar's client does not accept");
-              }
-            });
+        .forEach((name, value) -> {
+          String key = prefix + name;
+          if (!names.contains(name)) {
+            problems.accept(
+                key,
+                key
+                    + " is not a supported client setting; use one of: "
+                    + String.join(", ", names));
+            return;
+          }
+          try {
+            load(Map.of(name, value));
+          } catch (RuntimeException e) {
+            // The exception's message is omitted because it quotes the value.
+            problems.accept(key, key + " has a value that Pulsar's client does not accept");
+          }
+        });
   }
 
   private void load(Map<String, Object> passed) {

@@ -106,20 +106,12 @@ public final class PulsarBinding {
     parts.add("param=" + base64(encryption.getParam()));
     encryption
         .getKeys()
-        .forEach(
-            (name, key) -> {
-              parts.add("key." + escaped(name) + "=" + base64(key.getKeyValue()));
-              key.getMetadata()
-                  .forEach(
-                      (entry, value) ->
-                          parts.add(
-                              "meta."
-                                  + escaped(name)
-                                  + "."
-                                  + escaped(entry)
-                                  + "="
-                                  + escaped(value)));
-            });
+        .forEach((name, key) -> {
+          parts.add("key." + escaped(name) + "=" + base64(key.getKeyValue()));
+          key.getMetadata()
+              .forEach((entry, value) ->
+                  parts.add("meta." + escaped(name) + "." + escaped(entry) + "=" + escaped(value)));
+        });
     parts.add("compression=" + encryption.getCompressionType());
     parts.add("size=" + encryption.getUncompressedMessageSize());
     encryption.getBatchSize().ifPresent(size -> parts.add("batch=" + size));

@@ -66,10 +66,8 @@ public final class TopicStats implements AutoCloseable {
   /** The subscription's unacknowledged entries, excluding delayed ones; a batch counts as one. */
   public Optional<Long> backlog(PulsarTopic topic, String subscription) throws BrokerException {
     return read(topic, false)
-        .map(
-            stats ->
-                JsonScalars.at(
-                    stats, List.of("subscriptions", subscription, "msgBacklogNoDelayed")))
+        .map(stats ->
+            JsonScalars.at(stats, List.of("subscriptions", subscription, "msgBacklogNoDelayed")))
         .map(Long::valueOf);
   }
 

@@ -69,17 +69,15 @@ final class AmqpUri {
 
   /** Reports settings that a query parameter would override. */
   void check(Set<String> given, BiConsumer<String, String> problems) {
-    PARAMETERS.forEach(
-        (parameter, setting) -> {
-          if (given.contains(setting)
-              && ("&" + uri.getRawQuery()).contains("&" + parameter + "=")) {
-            problems.accept(
-                setting,
-                "is overridden by the URI's parameter "
-                    + parameter
-                    + "; remove the setting or the parameter");
-          }
-        });
+    PARAMETERS.forEach((parameter, setting) -> {
+      if (given.contains(setting) && ("&" + uri.getRawQuery()).contains("&" + parameter + "=")) {
+        problems.accept(
+            setting,
+            "is overridden by the URI's parameter "
+                + parameter
+                + "; remove the setting or the parameter");
+      }
+    });
   }
 
   /** Sets the host, port, credentials, virtual host and query parameters that the URI contains. */

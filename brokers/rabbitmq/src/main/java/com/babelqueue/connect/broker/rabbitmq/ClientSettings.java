@@ -43,19 +43,18 @@ final class ClientSettings {
   /** Reports unsupported keys, and values that the client rejects. */
   static void check(AbstractConfig config, BiConsumer<String, String> problems) {
     passed(config)
-        .forEach(
-            (key, value) -> {
-              if (!PASSED.contains(key)) {
-                problems.accept(
-                    PREFIX + key, PREFIX + key + " is not supported; use one of " + names());
-                return;
-              }
-              try {
-                load(new ConnectionFactory(), key, value);
-              } catch (ConfigException e) {
-                problems.accept(PREFIX + key, e.getMessage());
-              }
-            });
+        .forEach((key, value) -> {
+          if (!PASSED.contains(key)) {
+            problems.accept(
+                PREFIX + key, PREFIX + key + " is not supported; use one of " + names());
+            return;
+          }
+          try {
+            load(new ConnectionFactory(), key, value);
+          } catch (ConfigException e) {
+            problems.accept(PREFIX + key, e.getMessage());
+          }
+        });
   }
 
   /** Lists the supported keys, for documentation and messages. */

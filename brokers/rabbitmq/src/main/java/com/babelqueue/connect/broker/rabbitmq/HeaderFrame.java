@@ -58,9 +58,8 @@ public final class HeaderFrame {
     }
     if (value instanceof Map<?, ?> table) {
       return table.entrySet().stream()
-          .mapToInt(
-              field ->
-                  shortText(String.valueOf(field.getKey())) + FIELD_BYTES + value(field.getValue()))
+          .mapToInt(field ->
+              shortText(String.valueOf(field.getKey())) + FIELD_BYTES + value(field.getValue()))
           .sum();
     }
     if (value instanceof String text) {

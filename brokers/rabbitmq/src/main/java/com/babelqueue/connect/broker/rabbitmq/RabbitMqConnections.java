@@ -113,11 +113,10 @@ public final class RabbitMqConnections {
     return new ProtocolCheck(
         settings.addressKey(),
         nodes.stream()
-            .map(
-                node ->
-                    InetSocketAddress.createUnresolved(
-                        node.getHost(),
-                        ConnectionFactory.portOrDefault(node.getPort(), factory.isSSL())))
+            .map(node ->
+                InetSocketAddress.createUnresolved(
+                    node.getHost(),
+                    ConnectionFactory.portOrDefault(node.getPort(), factory.isSSL())))
             .toList(),
         settings.tls().isOn() ? WireProtocol.TLS : WireProtocol.AMQP_0_9_1);
   }

@@ -199,12 +199,11 @@ public final class RabbitMqFailures {
    */
   public static boolean lacksReplica(Throwable failure) {
     return Causes.find(failure, ShutdownSignalException.class)
-        .filter(
-            signal ->
-                signal.getReason() instanceof AMQP.Channel.Close close
-                    && close.getReplyCode() == AMQP.PRECONDITION_FAILED
-                    && close.getClassId() == BASIC
-                    && close.getMethodId() == CONSUME)
+        .filter(signal ->
+            signal.getReason() instanceof AMQP.Channel.Close close
+                && close.getReplyCode() == AMQP.PRECONDITION_FAILED
+                && close.getClassId() == BASIC
+                && close.getMethodId() == CONSUME)
         .isPresent();
   }
 

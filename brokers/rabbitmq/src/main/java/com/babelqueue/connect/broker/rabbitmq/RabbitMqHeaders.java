@@ -106,10 +106,9 @@ public final class RabbitMqHeaders {
     if (value instanceof Map<?, ?> table) {
       return depth <= ReadableHeaders.MAX_DEPTH
           && table.entrySet().stream()
-              .allMatch(
-                  field ->
-                      !RabbitMqProjection.isTooLongAsBytes(String.valueOf(field.getKey()))
-                          && holds(field.getValue(), depth + 1));
+              .allMatch(field ->
+                  !RabbitMqProjection.isTooLongAsBytes(String.valueOf(field.getKey()))
+                      && holds(field.getValue(), depth + 1));
     }
     if (value instanceof Instant time) {
       return time.equals(inSeconds(time));

@@ -119,25 +119,23 @@ public final class RabbitMqProperties {
    */
   public static BasicProperties write(BasicProperties base, MessageProperties fitted) {
     BasicProperties.Builder written = base.builder();
-    fitted.forEach(
-        (property, value) -> {
-          switch (property) {
-            case CONTENT_TYPE -> written.contentType((String) value);
-            case CONTENT_ENCODING -> written.contentEncoding((String) value);
-            case ID -> written.messageId(NativeText.of(value));
-            case CORRELATION_ID -> written.correlationId(NativeText.of(value));
-            case REPLY_TO -> written.replyTo((String) value);
-            case TYPE -> written.type((String) value);
-            case TIMESTAMP -> written.timestamp(Date.from((Instant) value));
-            case PRIORITY -> written.priority((Integer) value);
-            case TTL_MS -> written.expiration(value.toString());
-            case APP_ID -> written.appId((String) value);
-            case PERSISTENT -> written.deliveryMode((Boolean) value ? PERSISTENT : TRANSIENT);
-            default ->
-                throw new IllegalArgumentException(
-                    "internal error: AMQP has no field for " + property);
-          }
-        });
+    fitted.forEach((property, value) -> {
+      switch (property) {
+        case CONTENT_TYPE -> written.contentType((String) value);
+        case CONTENT_ENCODING -> written.contentEncoding((String) value);
+        case ID -> written.messageId(NativeText.of(value));
+        case CORRELATION_ID -> written.correlationId(NativeText.of(value));
+        case REPLY_TO -> written.replyTo((String) value);
+        case TYPE -> written.type((String) value);
+        case TIMESTAMP -> written.timestamp(Date.from((Instant) value));
+        case PRIORITY -> written.priority((Integer) value);
+        case TTL_MS -> written.expiration(value.toString());
+        case APP_ID -> written.appId((String) value);
+        case PERSISTENT -> written.deliveryMode((Boolean) value ? PERSISTENT : TRANSIENT);
+        default ->
+            throw new IllegalArgumentException("internal error: AMQP has no field for " + property);
+      }
+    });
     BasicProperties all = written.build();
     if (fitted.get(MessageProperty.ID) instanceof byte[] id) {
       all = BinaryStrings.with(all, BinaryStrings.MESSAGE_ID, id);

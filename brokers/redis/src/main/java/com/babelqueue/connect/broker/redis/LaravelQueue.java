@@ -45,21 +45,21 @@ public final class LaravelQueue {
   private static final byte[] BRING_DUE =
       (NOW
               + """
-      for i = 3, 4 do
-        for _, job in ipairs(redis.call('ZRANGEBYSCORE', KEYS[i], '-inf', now, 'LIMIT', 0, ARGV[2])) do
-          redis.call('RPUSH', KEYS[1], job)
-          redis.call('RPUSH', KEYS[2], 1)
-          redis.call('ZREM', KEYS[i], job)
-        end
-      end
-      local ready = redis.call('LLEN', KEYS[1])
-      if ready == 0 then
-        redis.call('DEL', KEYS[2])
-      else
-        redis.call('LTRIM', KEYS[2], -ready, -1)
-      end
-      return ready
-      """)
+              for i = 3, 4 do
+                for _, job in ipairs(redis.call('ZRANGEBYSCORE', KEYS[i], '-inf', now, 'LIMIT', 0, ARGV[2])) do
+                  redis.call('RPUSH', KEYS[1], job)
+                  redis.call('RPUSH', KEYS[2], 1)
+                  redis.call('ZREM', KEYS[i], job)
+                end
+              end
+              local ready = redis.call('LLEN', KEYS[1])
+              if ready == 0 then
+                redis.call('DEL', KEYS[2])
+              else
+                redis.call('LTRIM', KEYS[2], -ready, -1)
+              end
+              return ready
+              """)
           .getBytes(UTF_8);
 
   /**
@@ -69,19 +69,19 @@ public final class LaravelQueue {
   private static final byte[] PUSH =
       (NOW
               + """
-      for i = 2, #ARGV, 2 do
-        local delay, job = tonumber(ARGV[i]), ARGV[i + 1]
-        if delay == 0 then
-          redis.call('RPUSH', KEYS[1], job)
-          redis.call('RPUSH', KEYS[2], 1)
-        else
-          local due = math.ceil(now + delay / 1000)
-          while redis.call('ZADD', KEYS[3], 'NX', due, job) == 0 do
-            job = job .. ' '
-          end
-        end
-      end
-      """)
+              for i = 2, #ARGV, 2 do
+                local delay, job = tonumber(ARGV[i]), ARGV[i + 1]
+                if delay == 0 then
+                  redis.call('RPUSH', KEYS[1], job)
+                  redis.call('RPUSH', KEYS[2], 1)
+                else
+                  local due = math.ceil(now + delay / 1000)
+                  while redis.call('ZADD', KEYS[3], 'NX', due, job) == 0 do
+                    job = job .. ' '
+                  end
+                end
+              end
+              """)
           .getBytes(UTF_8);
 
   private LaravelQueue() {}

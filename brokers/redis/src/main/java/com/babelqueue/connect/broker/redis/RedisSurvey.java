@@ -97,12 +97,11 @@ public final class RedisSurvey {
         group.members =
             redis.xinfoConsumers2(stream.name, group.name).stream()
                 .filter(consumer -> !TAG.matcher(consumer.getName()).matches())
-                .map(
-                    consumer ->
-                        new Member(
-                            consumer.getName(),
-                            consumer.getIdle(),
-                            consumer.getIdle() < ACTIVE.toMillis()))
+                .map(consumer ->
+                    new Member(
+                        consumer.getName(),
+                        consumer.getIdle(),
+                        consumer.getIdle() < ACTIVE.toMillis()))
                 .sorted(Comparator.comparingLong(Member::lastSeenMs))
                 .toList();
         groups.add(group);

@@ -69,26 +69,24 @@ public final class ServerRules {
   public static void warnOfEvictedQueues(Connection connection, BridgeConfig config) {
     evictionPolicy(connection)
         .filter(policy -> policy.startsWith("allkeys"))
-        .ifPresent(
-            policy ->
-                PluginFindings.report(
-                    config,
-                    Finding.warning(
-                        BrokerFacts.REDIS.queueKey(ConnectorSettings.of(config).isSource()),
-                        "The Redis server of connector %s has the eviction policy %s, so it deletes whole queues when it is full"
-                            .formatted(config.connectorName(), policy),
-                        "Set maxmemory-policy to noeviction")));
+        .ifPresent(policy ->
+            PluginFindings.report(
+                config,
+                Finding.warning(
+                    BrokerFacts.REDIS.queueKey(ConnectorSettings.of(config).isSource()),
+                    "The Redis server of connector %s has the eviction policy %s, so it deletes whole queues when it is full"
+                        .formatted(config.connectorName(), policy),
+                    "Set maxmemory-policy to noeviction")));
   }
 
   /** Warns if the eviction policy can delete the ids of an idempotency store before they expire. */
   static void warnOfEvictedIds(Connection connection) {
     evictionPolicy(connection)
-        .ifPresent(
-            policy ->
-                LOG.warn(
-                    "The Redis server of idempotency.store has the eviction policy {}, so it forgets ids when"
-                        + " it is full, and duplicates are not detected. Set maxmemory-policy to noeviction",
-                    policy));
+        .ifPresent(policy ->
+            LOG.warn(
+                "The Redis server of idempotency.store has the eviction policy {}, so it forgets ids when"
+                    + " it is full, and duplicates are not detected. Set maxmemory-policy to noeviction",
+                policy));
   }
 
   /**

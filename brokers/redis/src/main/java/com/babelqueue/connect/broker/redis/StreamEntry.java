@@ -80,11 +80,10 @@ public record StreamEntry(String id, List<byte[]> fields) {
 
   private static List<NativeHeader> escaped(String bodyField, List<NativeHeader> headers) {
     List<NativeHeader> escaped = new ArrayList<>(headers);
-    escaped.replaceAll(
-        header ->
-            isBodyName(header.name(), bodyField)
-                ? new NativeHeader(ESCAPE + header.name(), header.value())
-                : header);
+    escaped.replaceAll(header ->
+        isBodyName(header.name(), bodyField)
+            ? new NativeHeader(ESCAPE + header.name(), header.value())
+            : header);
     return escaped;
   }
 
@@ -135,11 +134,10 @@ public record StreamEntry(String id, List<byte[]> fields) {
   /** The {@link #otherFields}, under the names that they had as headers. */
   public List<NativeHeader> headers(String bodyField) {
     List<NativeHeader> headers = otherFields(bodyField);
-    headers.replaceAll(
-        header ->
-            !header.name().equals(bodyField) && isBodyName(header.name(), bodyField)
-                ? new NativeHeader(header.name().substring(ESCAPE.length()), header.value())
-                : header);
+    headers.replaceAll(header ->
+        !header.name().equals(bodyField) && isBodyName(header.name(), bodyField)
+            ? new NativeHeader(header.name().substring(ESCAPE.length()), header.value())
+            : header);
     return headers;
   }
 

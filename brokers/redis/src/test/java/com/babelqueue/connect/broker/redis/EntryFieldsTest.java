@@ -80,17 +80,17 @@ class EntryFieldsTest {
       delimiter = '|',
       textBlock =
           """
-      fields        | {}
-      fields        | {"a":{"b":1}}
-      fields        | {"a":null}
-      fields        | {"a":"\\ud800"}
-      fields        | {"a":"b"
-      fields        | {"a":"b"} 1
-      fields        | ["a","b"]
-      fields        | ''
-      base64-fields | {"a!":"b"}
-      other         | {"a":"b"}
-      """)
+          fields        | {}
+          fields        | {"a":{"b":1}}
+          fields        | {"a":null}
+          fields        | {"a":"\\ud800"}
+          fields        | {"a":"b"
+          fields        | {"a":"b"} 1
+          fields        | ["a","b"]
+          fields        | ''
+          base64-fields | {"a!":"b"}
+          other         | {"a":"b"}
+          """)
   void anyOtherBodyStaysWhole(String layout, String body) {
     assertThat(fields(body, new NativeHeader(EntryFields.HEADER, layout)))
         .containsExactly("body", body, EntryFields.HEADER, layout);

@@ -38,24 +38,22 @@ class IdempotencyConformanceTest {
   /** One task that remembers by itself. */
   @TestFactory
   Stream<DynamicContainer> suitesInMemory() {
-    return suites(
-        c -> {
-          try (Deduplicator<String> task =
-              StoreSettings.of("memory", Map.of("idempotency.store", "memory"))
-                  .deduplicator(System::nanoTime)) {
-            deliver(c, () -> task);
-          }
-        });
+    return suites(c -> {
+      try (Deduplicator<String> task =
+          StoreSettings.of("memory", Map.of("idempotency.store", "memory"))
+              .deduplicator(System::nanoTime)) {
+        deliver(c, () -> task);
+      }
+    });
   }
 
   /** Every delivery goes to another task of a fleet. */
   @TestFactory
   Stream<DynamicContainer> suitesInRedis() {
-    return suites(
-        c -> {
-          IdempotencySettings fleet = StoreSettings.in(redis, "fleet-" + UUID.randomUUID());
-          deliver(c, () -> fleet.deduplicator(System::nanoTime));
-        });
+    return suites(c -> {
+      IdempotencySettings fleet = StoreSettings.in(redis, "fleet-" + UUID.randomUUID());
+      deliver(c, () -> fleet.deduplicator(System::nanoTime));
+    });
   }
 
   private static Stream<DynamicContainer> suites(SuiteRunner sequences) {

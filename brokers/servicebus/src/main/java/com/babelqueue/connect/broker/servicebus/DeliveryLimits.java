@@ -67,23 +67,21 @@ public final class DeliveryLimits {
       return lookups;
     }
     lookups =
-        lookups.thenCompose(
-            previous ->
-                Mono.defer(() -> fetchLimits(entity))
-                    .subscribeOn(Schedulers.boundedElastic())
-                    .timeout(ServiceBusClients.longestCall(settings))
-                    .doOnNext(found -> limits.put(entity, found))
-                    .doOnError(
-                        failure ->
-                            LOG.info(
-                                "The maximum delivery count of {} cannot be read ({}), so "
-                                    + "{} is assumed for this entity and for all entities not "
-                                    + "yet looked up. Grant the Manage permission if an entity's "
-                                    + "real maximum is lower, or if it has a default time to live",
-                                entity,
-                                failure.getClass().getSimpleName(),
-                                DEFAULT.deliveries()))
-                    .toFuture());
+        lookups.thenCompose(previous ->
+            Mono.defer(() -> fetchLimits(entity))
+                .subscribeOn(Schedulers.boundedElastic())
+                .timeout(ServiceBusClients.longestCall(settings))
+                .doOnNext(found -> limits.put(entity, found))
+                .doOnError(failure ->
+                    LOG.info(
+                        "The maximum delivery count of {} cannot be read ({}), so "
+                            + "{} is assumed for this entity and for all entities not "
+                            + "yet looked up. Grant the Manage permission if an entity's "
+                            + "real maximum is lower, or if it has a default time to live",
+                        entity,
+                        failure.getClass().getSimpleName(),
+                        DEFAULT.deliveries()))
+                .toFuture());
     return lookups
         .handle((found, failure) -> true)
         .completeOnTimeout(false, MAX_WAIT_SECONDS, TimeUnit.SECONDS);
@@ -95,23 +93,20 @@ public final class DeliveryLimits {
     if (entity.subscription() == null) {
       return client
           .getQueue(entity.name())
-          .map(
-              queue ->
-                  new Limits(queue.getMaxDeliveryCount(), FOREVER)
-                      .atMost(queue.getDefaultMessageTimeToLive()));
+          .map(queue ->
+              new Limits(queue.getMaxDeliveryCount(), FOREVER)
+                  .atMost(queue.getDefaultMessageTimeToLive()));
     }
     return client
         .getSubscription(entity.name(), entity.subscription())
-        .map(
-            own ->
-                new Limits(own.getMaxDeliveryCount(), FOREVER)
-                    .atMost(own.getDefaultMessageTimeToLive()))
-        .flatMap(
-            own ->
-                client
-                    .getTopic(entity.name())
-                    .map(topic -> own.atMost(topic.getDefaultMessageTimeToLive()))
-                    .onErrorReturn(own));
+        .map(own ->
+            new Limits(own.getMaxDeliveryCount(), FOREVER)
+                .atMost(own.getDefaultMessageTimeToLive()))
+        .flatMap(own ->
+            client
+                .getTopic(entity.name())
+                .map(topic -> own.atMost(topic.getDefaultMessageTimeToLive()))
+                .onErrorReturn(own));
   }
 
   private record Limits(int deliveries, Duration timeToLive) {

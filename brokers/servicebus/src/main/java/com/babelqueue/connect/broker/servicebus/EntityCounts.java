@@ -99,13 +99,12 @@ public final class EntityCounts {
         .flatMap(
             topic -> client.listSubscriptions(name).map(EntityCounts::subscription).collectList())
         .blockOptional(limit)
-        .map(
-            subscriptions -> {
-              QueueFacts topic = new QueueFacts(name, State.EXISTS);
-              topic.kind = QueueFacts.TOPIC;
-              topic.subscriptions = subscriptions;
-              return topic;
-            });
+        .map(subscriptions -> {
+          QueueFacts topic = new QueueFacts(name, State.EXISTS);
+          topic.kind = QueueFacts.TOPIC;
+          topic.subscriptions = subscriptions;
+          return topic;
+        });
   }
 
   private static Subscription subscription(SubscriptionProperties properties) {
@@ -121,12 +120,10 @@ public final class EntityCounts {
     return response
         .getBodyAsString()
         .defaultIfEmpty("")
-        .doOnNext(
-            body ->
-                uncounted =
-                    allowed
-                        && (!body.contains("ActiveMessageCount")
-                            || body.contains("<TopicDescription")))
+        .doOnNext(body ->
+            uncounted =
+                allowed
+                    && (!body.contains("ActiveMessageCount") || body.contains("<TopicDescription")))
         .thenReturn(response);
   }
 
@@ -138,10 +135,9 @@ public final class EntityCounts {
             .map(queue -> dead ? queue.getDeadLetterMessageCount() : queue.getActiveMessageCount())
         : client
             .getSubscriptionRuntimeProperties(entity.name(), entity.subscription())
-            .map(
-                subscription ->
-                    dead
-                        ? subscription.getDeadLetterMessageCount()
-                        : subscription.getActiveMessageCount());
+            .map(subscription ->
+                dead
+                    ? subscription.getDeadLetterMessageCount()
+                    : subscription.getActiveMessageCount());
   }
 }

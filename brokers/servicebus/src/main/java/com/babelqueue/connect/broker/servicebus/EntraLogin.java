@@ -235,17 +235,15 @@ final class EntraLogin {
   String authority() {
     String namespace = text(ServiceBusSettings.NAMESPACE).orElse("").toLowerCase(Locale.ROOT);
     return text(AUTHORITY)
-        .or(
-            () ->
-                Optional.ofNullable(
-                    Configuration.getGlobalConfiguration()
-                        .get(Configuration.PROPERTY_AZURE_AUTHORITY_HOST)))
-        .or(
-            () ->
-                CLOUDS.entrySet().stream()
-                    .filter(cloud -> namespace.endsWith(cloud.getKey()))
-                    .map(Map.Entry::getValue)
-                    .findFirst())
+        .or(() ->
+            Optional.ofNullable(
+                Configuration.getGlobalConfiguration()
+                    .get(Configuration.PROPERTY_AZURE_AUTHORITY_HOST)))
+        .or(() ->
+            CLOUDS.entrySet().stream()
+                .filter(cloud -> namespace.endsWith(cloud.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst())
         .orElse(AzureAuthorityHosts.AZURE_PUBLIC_CLOUD);
   }
 
@@ -268,10 +266,9 @@ final class EntraLogin {
               .clientId(text(CLIENT).orElse(null));
       return text(CERTIFICATE)
           .map(application::pemCertificate)
-          .orElseGet(
-              () ->
-                  application.pemCertificate(
-                      new ByteArrayInputStream(pemText().getBytes(StandardCharsets.UTF_8))))
+          .orElseGet(() ->
+              application.pemCertificate(
+                  new ByteArrayInputStream(pemText().getBytes(StandardCharsets.UTF_8))))
           .build();
     }
     DefaultAzureCredentialBuilder chain =

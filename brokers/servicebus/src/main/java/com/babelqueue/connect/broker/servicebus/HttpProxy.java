@@ -106,11 +106,10 @@ final class HttpProxy {
     return address()
         .map(at -> new com.azure.core.http.ProxyOptions(Type.HTTP, at))
         .map(proxy -> HttpClient.createDefault(new HttpClientOptions().setProxyOptions(proxy)))
-        .map(
-            client ->
-                authorization()
-                    .<HttpClient>map(login -> new Authenticated(client, login))
-                    .orElse(client));
+        .map(client ->
+            authorization()
+                .<HttpClient>map(login -> new Authenticated(client, login))
+                .orElse(client));
   }
 
   /** The value of Proxy-Authorization; empty without a user. */

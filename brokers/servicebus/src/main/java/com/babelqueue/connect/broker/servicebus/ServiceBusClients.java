@@ -159,16 +159,15 @@ public final class ServiceBusClients {
     String url = settings.managementUrl();
     if (url != null) {
       URI target = URI.create(url);
-      builder.addPolicy(
-          (context, next) -> {
-            // Rewrites the URL, since the SDK always uses TLS and port 443.
-            UrlBuilder to = UrlBuilder.parse(context.getHttpRequest().getUrl());
-            to.setScheme(target.getScheme())
-                .setHost(target.getHost())
-                .setPort(target.getPort() < 0 ? "" : Integer.toString(target.getPort()));
-            context.getHttpRequest().setUrl(to.toString());
-            return next.process();
-          });
+      builder.addPolicy((context, next) -> {
+        // Rewrites the URL, since the SDK always uses TLS and port 443.
+        UrlBuilder to = UrlBuilder.parse(context.getHttpRequest().getUrl());
+        to.setScheme(target.getScheme())
+            .setHost(target.getHost())
+            .setPort(target.getPort() < 0 ? "" : Integer.toString(target.getPort()));
+        context.getHttpRequest().setUrl(to.toString());
+        return next.process();
+      });
     }
     return builder;
   }

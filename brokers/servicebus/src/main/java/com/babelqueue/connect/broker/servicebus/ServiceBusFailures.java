@@ -162,11 +162,10 @@ public final class ServiceBusFailures {
   private static int status(@Nullable Throwable failure) {
     return find(failure, MsalServiceException.class)
         .map(MsalServiceException::statusCode)
-        .or(
-            () ->
-                find(failure, HttpResponseException.class)
-                    .map(HttpResponseException::getResponse)
-                    .map(HttpResponse::getStatusCode))
+        .or(() ->
+            find(failure, HttpResponseException.class)
+                .map(HttpResponseException::getResponse)
+                .map(HttpResponse::getStatusCode))
         .orElse(0);
   }
 
@@ -224,10 +223,9 @@ public final class ServiceBusFailures {
    */
   public static boolean isWithoutSession(@Nullable Throwable failure) {
     return find(failure, AmqpException.class)
-        .filter(
-            amqp ->
-                amqp.getErrorCondition() == AmqpErrorCondition.LINK_DETACH_FORCED
-                    || SdkInternals.isClosedWithoutSession(amqp))
+        .filter(amqp ->
+            amqp.getErrorCondition() == AmqpErrorCondition.LINK_DETACH_FORCED
+                || SdkInternals.isClosedWithoutSession(amqp))
         .isPresent();
   }
 

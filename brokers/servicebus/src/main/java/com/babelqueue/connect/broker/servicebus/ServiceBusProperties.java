@@ -129,17 +129,16 @@ public final class ServiceBusProperties {
     readKind(message.getRawAmqpMessage().getBody(), properties);
     List<NativeHeader> headers = new ArrayList<>();
     new TreeMap<>(message.getApplicationProperties())
-        .forEach(
-            (name, value) -> {
-              if (name.equals(MessageProperty.PARTITION_KEY.header())
-                  && message.getSessionId() != null
-                  && value instanceof String key
-                  && key.equals(idOrNone(key))) {
-                properties.set(MessageProperty.PARTITION_KEY, key);
-              } else {
-                headers.add(new NativeHeader(name, VALUES.typed(value)));
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.equals(MessageProperty.PARTITION_KEY.header())
+              && message.getSessionId() != null
+              && value instanceof String key
+              && key.equals(idOrNone(key))) {
+            properties.set(MessageProperty.PARTITION_KEY, key);
+          } else {
+            headers.add(new NativeHeader(name, VALUES.typed(value)));
+          }
+        });
     return new MessageHead(properties.build(), headers);
   }
 
@@ -205,22 +204,21 @@ public final class ServiceBusProperties {
       @Nullable String sessionId,
       @Nullable String partitionKey) {
     AmqpMessageProperties fields = message.getRawAmqpMessage().getProperties();
-    fitted.forEach(
-        (property, value) -> {
-          switch (property) {
-            case CONTENT_TYPE -> message.setContentType((String) value);
-            case CONTENT_ENCODING -> fields.setContentEncoding((String) value);
-            case ID -> message.setMessageId((String) value);
-            case CORRELATION_ID -> message.setCorrelationId((String) value);
-            case REPLY_TO -> message.setReplyTo((String) value);
-            case TYPE -> message.setSubject((String) value);
-            case TIMESTAMP -> fields.setCreationTime(((Instant) value).atOffset(ZoneOffset.UTC));
-            case TTL_MS -> message.setTimeToLive(Duration.ofMillis((Long) value));
-            case REPLY_TO_GROUP -> message.setReplyToSessionId((String) value);
-            case TO -> message.setTo((String) value);
-            default -> {}
-          }
-        });
+    fitted.forEach((property, value) -> {
+      switch (property) {
+        case CONTENT_TYPE -> message.setContentType((String) value);
+        case CONTENT_ENCODING -> fields.setContentEncoding((String) value);
+        case ID -> message.setMessageId((String) value);
+        case CORRELATION_ID -> message.setCorrelationId((String) value);
+        case REPLY_TO -> message.setReplyTo((String) value);
+        case TYPE -> message.setSubject((String) value);
+        case TIMESTAMP -> fields.setCreationTime(((Instant) value).atOffset(ZoneOffset.UTC));
+        case TTL_MS -> message.setTimeToLive(Duration.ofMillis((Long) value));
+        case REPLY_TO_GROUP -> message.setReplyToSessionId((String) value);
+        case TO -> message.setTo((String) value);
+        default -> {}
+      }
+    });
     String session = idOrNone(sessionId);
     session = session == null ? fitted.text(MessageProperty.GROUP) : session;
     String key = idOrNone(partitionKey);

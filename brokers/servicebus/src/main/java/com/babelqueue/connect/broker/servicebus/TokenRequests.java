@@ -62,14 +62,13 @@ final class TokenRequests implements HttpClient {
         .send(request, context)
         .doOnNext(response -> refusal = response.getStatusCode() == refused ? response : null)
         .doOnNext(response -> unreachable = null)
-        .doOnError(
-            failure -> {
-              refusal = null;
-              unreachable = local ? null : failure;
-              if (!local && request.getUrl().getHost().equalsIgnoreCase(authorityHost)) {
-                unanswered.tryEmitNext(failure);
-              }
-            });
+        .doOnError(failure -> {
+          refusal = null;
+          unreachable = local ? null : failure;
+          if (!local && request.getUrl().getHost().equalsIgnoreCase(authorityHost)) {
+            unanswered.tryEmitNext(failure);
+          }
+        });
   }
 
   /**

@@ -282,14 +282,12 @@ class ServiceBusFailuresTest {
                     .httpClient(request -> Mono.just(new Refusal(request, status)))
                     .build())
             .build();
-    assertThatThrownBy(
-            () ->
-                credential
-                    .getToken(new TokenRequestContext().addScopes("scope/.default"))
-                    .block(Duration.ofMinutes(1)))
-        .satisfies(
-            thrown ->
-                assertThat(failures.of("receiving", thrown).isRetriable()).isEqualTo(retriable));
+    assertThatThrownBy(() ->
+            credential
+                .getToken(new TokenRequestContext().addScopes("scope/.default"))
+                .block(Duration.ofMinutes(1)))
+        .satisfies(thrown ->
+            assertThat(failures.of("receiving", thrown).isRetriable()).isEqualTo(retriable));
   }
 
   private static final class Refusal extends HttpResponse {

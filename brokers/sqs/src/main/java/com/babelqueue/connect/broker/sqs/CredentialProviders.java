@@ -28,13 +28,12 @@ final class CredentialProviders {
   static AwsCredentialsProvider ofRole(SqsSettings settings, StsClient sts) {
     return StsAssumeRoleCredentialsProvider.builder()
         .stsClient(sts)
-        .refreshRequest(
-            request ->
-                request
-                    .roleArn(settings.roleArn().orElseThrow())
-                    .roleSessionName(settings.roleSessionName())
-                    .durationSeconds(settings.roleSeconds())
-                    .externalId(settings.roleExternalId().orElse(null)))
+        .refreshRequest(request ->
+            request
+                .roleArn(settings.roleArn().orElseThrow())
+                .roleSessionName(settings.roleSessionName())
+                .durationSeconds(settings.roleSeconds())
+                .externalId(settings.roleExternalId().orElse(null)))
         .build();
   }
 }

@@ -271,14 +271,11 @@ class DirectClientTest {
     }
 
     assertThat(aws.requests().subList(2, 4))
-        .extracting(
-            request ->
-                ZonedDateTime.parse(
-                    request.getFirst("X-Amz-Date"),
-                    DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX")))
-        .extracting(
-            signed ->
-                Math.round(Duration.between(Instant.now(), signed.toInstant()).toHours() / 24.0))
+        .extracting(request ->
+            ZonedDateTime.parse(
+                request.getFirst("X-Amz-Date"), DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX")))
+        .extracting(signed ->
+            Math.round(Duration.between(Instant.now(), signed.toInstant()).toHours() / 24.0))
         .as("days ahead")
         .containsExactly(3L, 0L);
   }

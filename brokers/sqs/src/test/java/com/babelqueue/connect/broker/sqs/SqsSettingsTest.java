@@ -174,10 +174,9 @@ class SqsSettingsTest {
         .containsExactly("sqs.session.token", "sqs.role.session.name", "sqs.region");
     assertThatThrownBy(() -> Settings.problems(settings, "orders", ""))
         .hasMessageContaining("comma");
-    assertThatThrownBy(
-            () ->
-                Settings.problems(
-                    settings, "https://eu-west-1.console.aws.amazon.com/sqs/v3/home#/queues"))
+    assertThatThrownBy(() ->
+            Settings.problems(
+                settings, "https://eu-west-1.console.aws.amazon.com/sqs/v3/home#/queues"))
         .hasMessageContaining("console");
   }
 }

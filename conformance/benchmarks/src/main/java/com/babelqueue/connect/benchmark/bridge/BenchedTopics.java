@@ -84,13 +84,12 @@ final class BenchedTopics implements AutoCloseable {
       throws InterruptedException, ExecutionException, TimeoutException {
     fill(
         IntStream.range(0, count)
-            .mapToObj(
-                i ->
-                    new ProducerRecord<>(
-                        topic,
-                        load.partitions() == 1 ? null : i % load.partitions(),
-                        null,
-                        load.body().apply(i).getBytes(StandardCharsets.UTF_8))));
+            .mapToObj(i ->
+                new ProducerRecord<>(
+                    topic,
+                    load.partitions() == 1 ? null : i % load.partitions(),
+                    null,
+                    load.body().apply(i).getBytes(StandardCharsets.UTF_8))));
   }
 
   /** Puts records into their topics. */
@@ -155,10 +154,8 @@ final class BenchedTopics implements AutoCloseable {
       throws InterruptedException, ExecutionException, TimeoutException {
     Map<TopicPartition, RecordsToDelete> old = new HashMap<>();
     ends(partitions)
-        .forEach(
-            (partition, end) ->
-                old.put(
-                    partition, RecordsToDelete.beforeOffset(Math.max(0, end.offset() - records))));
+        .forEach((partition, end) ->
+            old.put(partition, RecordsToDelete.beforeOffset(Math.max(0, end.offset() - records))));
     admin.deleteRecords(old).all().get(ADMIN_SECONDS, TimeUnit.SECONDS);
   }
 

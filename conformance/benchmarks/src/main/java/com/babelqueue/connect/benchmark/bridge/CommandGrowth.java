@@ -147,17 +147,16 @@ final class CommandGrowth {
       throws Exception {
     topics.fill(
         IntStream.range(0, count)
-            .mapToObj(
-                i -> {
-                  ProducerRecord<byte[], byte[]> letter =
-                      new ProducerRecord<>(
-                          topic, i % partitions, null, Envelopes.numbered(i).getBytes(UTF_8));
-                  letter
-                      .headers()
-                      .add("bq-error-reason", "missing_urn".getBytes(UTF_8))
-                      .add("bq-error-origin", (broker.name() + ":" + origin).getBytes(UTF_8));
-                  return letter;
-                }));
+            .mapToObj(i -> {
+              ProducerRecord<byte[], byte[]> letter =
+                  new ProducerRecord<>(
+                      topic, i % partitions, null, Envelopes.numbered(i).getBytes(UTF_8));
+              letter
+                  .headers()
+                  .add("bq-error-reason", "missing_urn".getBytes(UTF_8))
+                  .add("bq-error-origin", (broker.name() + ":" + origin).getBytes(UTF_8));
+              return letter;
+            }));
   }
 
   /** Writes the file of a sink. */

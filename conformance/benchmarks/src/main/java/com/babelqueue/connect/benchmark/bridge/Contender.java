@@ -105,9 +105,8 @@ final class Contender {
   private String ratio(Contender other, ToDoubleFunction<Interval> figure) {
     DoubleSummaryStatistics ratios =
         IntStream.range(0, rounds.size())
-            .mapToDouble(
-                i ->
-                    figure.applyAsDouble(rounds.get(i)) / figure.applyAsDouble(other.rounds.get(i)))
+            .mapToDouble(i ->
+                figure.applyAsDouble(rounds.get(i)) / figure.applyAsDouble(other.rounds.get(i)))
             .summaryStatistics();
     return String.format(
         Locale.ROOT,

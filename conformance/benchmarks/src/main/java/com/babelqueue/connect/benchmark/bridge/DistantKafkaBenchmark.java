@@ -49,15 +49,14 @@ record DistantKafkaBenchmark(
         for (int millis : options.kafkaDistances()) {
           // The broker's buffers make no difference nearby.
           if (millis > 0 || buffers.equals(options.buffers().get(0))) {
-            settings.forEach(
-                (label, own) -> {
-                  int untimed = untimedBytes(direction, label, own, millis, buffers) / bytes;
-                  Pace pace = pace(load);
-                  pace.expect(Math.min(rate, carried(label, buffers) * 1e3 / millis / bytes));
-                  setups.add(
-                      new DistantSetup(
-                          label, millis, side(direction, load, millis, own, untimed), pace));
-                });
+            settings.forEach((label, own) -> {
+              int untimed = untimedBytes(direction, label, own, millis, buffers) / bytes;
+              Pace pace = pace(load);
+              pace.expect(Math.min(rate, carried(label, buffers) * 1e3 / millis / bytes));
+              setups.add(
+                  new DistantSetup(
+                      label, millis, side(direction, load, millis, own, untimed), pace));
+            });
           }
         }
         DistantSetup.takeTurns(setups, options.rounds(), run + "-" + buffers);

@@ -86,15 +86,14 @@ final class RoutingGrowth {
     topics.create(name, partitions);
     topics.fill(
         IntStream.range(0, each * destinations)
-            .mapToObj(
-                i -> {
-                  byte[] key = groups == 0 ? null : ("group" + i % groups).getBytes(UTF_8);
-                  ProducerRecord<byte[], byte[]> record =
-                      new ProducerRecord<>(
-                          name, i % partitions, key, Envelopes.numbered(i).getBytes(UTF_8));
-                  record.headers().add("to", (name + "-" + i % destinations).getBytes(UTF_8));
-                  return record;
-                }));
+            .mapToObj(i -> {
+              byte[] key = groups == 0 ? null : ("group" + i % groups).getBytes(UTF_8);
+              ProducerRecord<byte[], byte[]> record =
+                  new ProducerRecord<>(
+                      name, i % partitions, key, Envelopes.numbered(i).getBytes(UTF_8));
+              record.headers().add("to", (name + "-" + i % destinations).getBytes(UTF_8));
+              return record;
+            }));
     Map<String, String> settings = new HashMap<>(broker.sink(ROUTED, far.address()));
     for (String key : List.copyOf(settings.keySet())) {
       if (settings.get(key).contains(ROUTED)) {

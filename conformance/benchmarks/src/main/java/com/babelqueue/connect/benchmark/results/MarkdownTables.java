@@ -85,12 +85,9 @@ final class MarkdownTables {
       }
     }
     return brokers.entrySet().stream()
-        .map(
-            machine ->
-                machine.getKey()
-                    + (brokers.size() > 1
-                        ? " (" + String.join(", ", machine.getValue()) + ")"
-                        : ""))
+        .map(machine ->
+            machine.getKey()
+                + (brokers.size() > 1 ? " (" + String.join(", ", machine.getValue()) + ")" : ""))
         .collect(Collectors.joining(" and on "));
   }
 
@@ -112,9 +109,8 @@ final class MarkdownTables {
           .add(machine.path("commit").asText());
     }
     return commits.entrySet().stream()
-        .map(
-            release ->
-                release.getKey() + ifKnown(", at commit ", String.join(", ", release.getValue())))
+        .map(release ->
+            release.getKey() + ifKnown(", at commit ", String.join(", ", release.getValue())))
         .collect(Collectors.joining(" and "));
   }
 

@@ -68,9 +68,8 @@ public final class TransformBenchmarks {
       results.add(allocation(measured, "projectHeaders", "ProjectHeaders", bytes));
     }
     for (int bytes : measured.sizes("schemaVersionGate")) {
-      OTHERS.forEach(
-          (benchmark, subject) ->
-              results.add(againstScan(measured, benchmark, subject, bytes, null)));
+      OTHERS.forEach((benchmark, subject) ->
+          results.add(againstScan(measured, benchmark, subject, bytes, null)));
     }
     for (int bytes : measured.sizes("manyNamesProjectHeaders")) {
       results.add(

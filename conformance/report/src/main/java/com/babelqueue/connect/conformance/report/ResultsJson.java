@@ -30,24 +30,23 @@ final class ResultsJson {
     ObjectNode sections = root.putObject("sections");
     report
         .blocks()
-        .forEach(
-            (block, rows) -> {
-              String[] path = block.split("\\.", 2);
-              List<Case> cases = suite.cases(block);
-              for (int i = 0; i < rows.size(); i++) {
-                CaseRow row = rows.get(i);
-                if (row.failed()
-                    || row.unit().state() == Verdict.State.PASSED
-                    || row.cluster().state() == Verdict.State.PASSED) {
-                  ObjectNode result =
-                      sections.withObjectProperty(path[0]).putObject(id(path, cases.get(i), i));
-                  result.put("status", row.failed() ? "fail" : "pass");
-                  if (row.failed()) {
-                    result.put("reason", row.reason());
-                  }
-                }
+        .forEach((block, rows) -> {
+          String[] path = block.split("\\.", 2);
+          List<Case> cases = suite.cases(block);
+          for (int i = 0; i < rows.size(); i++) {
+            CaseRow row = rows.get(i);
+            if (row.failed()
+                || row.unit().state() == Verdict.State.PASSED
+                || row.cluster().state() == Verdict.State.PASSED) {
+              ObjectNode result =
+                  sections.withObjectProperty(path[0]).putObject(id(path, cases.get(i), i));
+              result.put("status", row.failed() ? "fail" : "pass");
+              if (row.failed()) {
+                result.put("reason", row.reason());
               }
-            });
+            }
+          }
+        });
     return root;
   }
 

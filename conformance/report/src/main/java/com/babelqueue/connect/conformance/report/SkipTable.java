@@ -39,9 +39,8 @@ final class SkipTable {
     }
     StringBuilder lines =
         new StringBuilder("%d tests did not run; %s says why.%n".formatted(skips.size(), list));
-    byCommand.forEach(
-        (command, tests) ->
-            lines.append("%5d of them %s: %s%n".formatted(tests.size(), needs(tests), command)));
+    byCommand.forEach((command, tests) ->
+        lines.append("%5d of them %s: %s%n".formatted(tests.size(), needs(tests), command)));
     return lines.toString();
   }
 
@@ -62,15 +61,13 @@ final class SkipTable {
         skips.stream().collect(groupingBy(SkipTable::summary, TreeMap::new, toList()));
     StringBuilder all = new StringBuilder("| module | test | why |\n| --- | --- | --- |\n");
     console.printf(ROW, "tests", "why", "where");
-    byReason.forEach(
-        (reason, tests) -> {
-          console.printf(ROW, tests.size(), reason, classes(tests));
-          for (TestResult skip : tests) {
-            String test = skip.type() + "#" + skip.name();
-            all.append(
-                "| %s | %s | %s |\n".formatted(skip.module(), cell(test), cell(skip.reason())));
-          }
-        });
+    byReason.forEach((reason, tests) -> {
+      console.printf(ROW, tests.size(), reason, classes(tests));
+      for (TestResult skip : tests) {
+        String test = skip.type() + "#" + skip.name();
+        all.append("| %s | %s | %s |\n".formatted(skip.module(), cell(test), cell(skip.reason())));
+      }
+    });
     Files.writeString(file, all);
     console.printf("[not run] %5d  in all, listed in %s%n", skips.size(), file);
   }
@@ -87,11 +84,9 @@ final class SkipTable {
             .map(line -> line.split(" +", 2))
             .toList();
     return skips.stream()
-        .filter(
-            skip ->
-                expected.stream()
-                    .noneMatch(
-                        line -> skip.type().matches(line[0]) && skip.reason().contains(line[1])))
+        .filter(skip ->
+            expected.stream()
+                .noneMatch(line -> skip.type().matches(line[0]) && skip.reason().contains(line[1])))
         .map(skip -> skip.type() + "#" + skip.name() + ": " + skip.reason())
         .toList();
   }

@@ -55,16 +55,15 @@ class BuildOrderTest {
     assertThat(modules.keySet())
         .filteredOn(released)
         .isNotEmpty()
-        .allSatisfy(
-            name ->
-                assertThat(
-                        artifacts(
-                            PROFILES
-                                .matcher(text(modules.get(name).resolve("pom.xml")))
-                                .replaceAll("")))
-                    .filteredOn(modules::containsKey)
-                    .as("dependencies of %s outside its profile `tests`", name)
-                    .allMatch(released));
+        .allSatisfy(name ->
+            assertThat(
+                    artifacts(
+                        PROFILES
+                            .matcher(text(modules.get(name).resolve("pom.xml")))
+                            .replaceAll("")))
+                .filteredOn(modules::containsKey)
+                .as("dependencies of %s outside its profile `tests`", name)
+                .allMatch(released));
   }
 
   static Stream<Path> modulesBelow(Path folder) {

@@ -50,11 +50,10 @@ class GuaranteeTableTest {
     assertThat(promises).hasSizeGreaterThan(14);
     return promises.stream()
         .flatMap(promise -> TEST.matcher(promise.group(2)).results())
-        .map(
-            test ->
-                dynamicTest(
-                    test.group(3),
-                    () -> assertHasRun(test.group(3), !test.group(1).isEmpty(), results)));
+        .map(test ->
+            dynamicTest(
+                test.group(3),
+                () -> assertHasRun(test.group(3), !test.group(1).isEmpty(), results)));
   }
 
   private static List<TestResult> leftToSuites() throws IOException {

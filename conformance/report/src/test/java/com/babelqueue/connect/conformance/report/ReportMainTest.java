@@ -108,7 +108,8 @@ class ReportMainTest {
         manifest,
 """
 {"schema_version":1,"conformance_version":"1.8.0","exceptions":[],"sections":{"s":{},"new":{}},
- "s":{"cases":[{"name":"a"},{}],"schema":{},"one":{"x":{}},"list":{"cases":[{}]}},"new":{"cases":[{}]}}""");
+ "s":{"cases":[{"name":"a"},{}],"schema":{},"one":{"x":{}},"list":{"cases":[{}]}},"new":{"cases":[{}]}}\
+""");
     Suite suite = Suite.load(manifest.getParent());
     Report report =
         Report.of(

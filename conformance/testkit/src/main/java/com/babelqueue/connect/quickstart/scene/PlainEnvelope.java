@@ -52,8 +52,9 @@ public record PlainEnvelope(
   /** Returns the message body. The texts used here need no JSON escapes. */
   public String body() {
     return """
-        {"job":"%s","trace_id":"%s","data":%s,"meta":{"id":"%s","queue":"%s","lang":"%s",\
-        "schema_version":%d,"created_at":%d},"attempts":%d}"""
+    {"job":"%s","trace_id":"%s","data":%s,"meta":{"id":"%s","queue":"%s","lang":"%s",\
+    "schema_version":%d,"created_at":%d},"attempts":%d}\
+    """
         .formatted(urn, traceId, data, id, queue, lang, SCHEMA_VERSION, createdAt, attempts);
   }
 

@@ -71,12 +71,11 @@ public record SceneLine(Word word, Map<String, String> texts) {
   /** Returns the texts whose names begin with a prefix, under the rest of their names. */
   public Map<String, String> under(String prefix) {
     Map<String, String> found = new LinkedHashMap<>();
-    texts.forEach(
-        (name, text) -> {
-          if (name.startsWith(prefix)) {
-            found.put(name.substring(prefix.length()), text);
-          }
-        });
+    texts.forEach((name, text) -> {
+      if (name.startsWith(prefix)) {
+        found.put(name.substring(prefix.length()), text);
+      }
+    });
     return found;
   }
 

@@ -105,17 +105,16 @@ final class TopicProducer {
     CompletableFuture<Producer<byte[]>> creation =
         free.handle((done, failure) -> null)
             .thenCompose(ignored -> found)
-            .thenCompose(
-                ignored ->
-                    session
-                        .config()
-                        .producer(
-                            session.client(),
-                            key,
-                            schemas.ofProducer(),
-                            batched,
-                            session.timeoutFactor())
-                        .createAsync());
+            .thenCompose(ignored ->
+                session
+                    .config()
+                    .producer(
+                        session.client(),
+                        key,
+                        schemas.ofProducer(),
+                        batched,
+                        session.timeoutFactor())
+                    .createAsync());
     return new TopicProducer(session, key, batched, schemas, creation);
   }
 
@@ -234,14 +233,13 @@ final class TopicProducer {
     }
     CompletableFuture<MessageId> outcome =
         PulsarMessages.send(Objects.requireNonNull(producer), send, choice, key.isNamed())
-            .whenComplete(
-                (id, failure) -> {
-                  if (failure == null) {
-                    send.sent();
-                  } else {
-                    failed(send, failure);
-                  }
-                });
+            .whenComplete((id, failure) -> {
+              if (failure == null) {
+                send.sent();
+              } else {
+                failed(send, failure);
+              }
+            });
     allOutcomes = CompletableFuture.allOf(allOutcomes, outcome);
     if (alone) {
       flush();

@@ -68,11 +68,10 @@ final class TopicProducers {
 
   /** Closes the matching producers, even if they have messages in flight. */
   void retire(Predicate<ProducerKey> which) {
-    producers.forEach(
-        (key, producer) -> {
-          if (which.test(key)) {
-            CompletableFuture<Void> unused = producer.retire();
-          }
-        });
+    producers.forEach((key, producer) -> {
+      if (which.test(key)) {
+        CompletableFuture<Void> unused = producer.retire();
+      }
+    });
   }
 }

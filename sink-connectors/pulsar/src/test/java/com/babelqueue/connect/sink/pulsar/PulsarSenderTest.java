@@ -273,7 +273,8 @@ class PulsarSenderTest extends SenderFixture {
         .enforceSchema(
             topic,
             """
-    {"type": "record", "name": "Envelope", "fields": [{"name": "job", "type": "string"}]}""");
+            {"type": "record", "name": "Envelope", "fields": [{"name": "job", "type": "string"}]}\
+            """);
     Await.until(
         "plain bytes are refused",
         LIMIT,

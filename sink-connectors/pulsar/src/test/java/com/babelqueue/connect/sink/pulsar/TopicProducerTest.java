@@ -291,7 +291,8 @@ class TopicProducerTest {
   private static SendProbe record(long offset, String data, NativeHeader... headers) {
     String envelope =
         """
-        {"job":"urn:x","trace_id":"t","data":{"a":"%s"},"meta":{"schema_version":1},"attempts":0}""";
+        {"job":"urn:x","trace_id":"t","data":{"a":"%s"},"meta":{"schema_version":1},"attempts":0}\
+        """;
     return SendProbe.of(TOPIC, envelope.formatted(data).getBytes(UTF_8), List.of(headers))
         .at("orders", offset);
   }

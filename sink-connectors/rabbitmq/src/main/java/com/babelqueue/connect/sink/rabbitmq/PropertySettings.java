@@ -72,20 +72,18 @@ final class PropertySettings {
    */
   void check(BiConsumer<String, String> problems) {
     faults.forEach((name, fault) -> problems.accept(PREFIX + name, fault));
-    templates.forEach(
-        (name, template) -> {
-          String fixed = template.render(variable -> null);
-          if (!KNOWN.containsKey(name)) {
-            problems.accept(
-                PREFIX + name, "is not a property that can be set; use one of: " + names());
-          } else if (fixed != null) {
-            try {
-              set(new BasicProperties.Builder(), name, fixed);
-            } catch (UnfitMessageException e) {
-              problems.accept(PREFIX + name, e.getMessage());
-            }
-          }
-        });
+    templates.forEach((name, template) -> {
+      String fixed = template.render(variable -> null);
+      if (!KNOWN.containsKey(name)) {
+        problems.accept(PREFIX + name, "is not a property that can be set; use one of: " + names());
+      } else if (fixed != null) {
+        try {
+          set(new BasicProperties.Builder(), name, fixed);
+        } catch (UnfitMessageException e) {
+          problems.accept(PREFIX + name, e.getMessage());
+        }
+      }
+    });
   }
 
   /**

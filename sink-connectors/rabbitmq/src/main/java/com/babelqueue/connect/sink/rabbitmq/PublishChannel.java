@@ -44,21 +44,19 @@ final class PublishChannel {
    */
   void listen(Consumer<String> gone, Runnable unmatched, Consumer<ShutdownSignalException> ended) {
     channel.addConfirmListener(unconfirmed::confirmed, unconfirmed::refused);
-    channel.addReturnListener(
-        message -> {
-          if (message.getExchange().isEmpty()) {
-            gone.accept(message.getRoutingKey());
-          }
-          if (!unconfirmed.returned(message)) {
-            unmatched.run();
-          }
-        });
-    channel.addShutdownListener(
-        signal -> {
-          if (!signal.isInitiatedByApplication()) {
-            ended.accept(signal);
-          }
-        });
+    channel.addReturnListener(message -> {
+      if (message.getExchange().isEmpty()) {
+        gone.accept(message.getRoutingKey());
+      }
+      if (!unconfirmed.returned(message)) {
+        unmatched.run();
+      }
+    });
+    channel.addShutdownListener(signal -> {
+      if (!signal.isInitiatedByApplication()) {
+        ended.accept(signal);
+      }
+    });
   }
 
   /** Publishes a message without waiting for its confirm. */

@@ -65,13 +65,11 @@ public final class RabbitMqSinkConnector extends BridgeSinkConnector {
       return;
     }
     new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")
-        .look(
-            (connection, failures) ->
-                names.forEach(
-                    name ->
-                        config
-                            .declaration()
-                            .describe(connection, new QueueFacts(name, null), failures, survey)));
+        .look((connection, failures) ->
+            names.forEach(name ->
+                config
+                    .declaration()
+                    .describe(connection, new QueueFacts(name, null), failures, survey)));
   }
 
   @Override

@@ -88,15 +88,13 @@ class RabbitMqRetryIT {
     assertThat(second.key()).isNull();
 
     assertThat(read("full.dlq", 2))
-        .anySatisfy(
-            record -> {
-              assertThat(record.value()).isEqualTo(poison);
-              assertThat(header(record, "bq-error-origin")).isEqualTo("kafka:full");
-            })
-        .anySatisfy(
-            record ->
-                assertThat(text(record.value()))
-                    .contains(Envelopes.id(3), "\"reason\":\"failed\"", "\"attempts\":3,"));
+        .anySatisfy(record -> {
+          assertThat(record.value()).isEqualTo(poison);
+          assertThat(header(record, "bq-error-origin")).isEqualTo("kafka:full");
+        })
+        .anySatisfy(record ->
+            assertThat(text(record.value()))
+                .contains(Envelopes.id(3), "\"reason\":\"failed\"", "\"attempts\":3,"));
     stage.awaitCommitted("full", "full", 4);
     stage.rest().delete("full");
   }
@@ -449,9 +447,8 @@ class RabbitMqRetryIT {
   private static void feed(String topic, int count, IntFunction<String> body) throws Exception {
     stage.feed(
         IntStream.range(0, count)
-            .mapToObj(
-                number ->
-                    new ProducerRecord<byte[], byte[]>(topic, body.apply(number).getBytes(UTF_8)))
+            .mapToObj(number ->
+                new ProducerRecord<byte[], byte[]>(topic, body.apply(number).getBytes(UTF_8)))
             .toList());
   }
 

@@ -184,13 +184,10 @@ class ListPush {
               + list,
           refusal);
     } else if (errorText.contains("exhausted the last possible ID")) {
-      sends.forEach(
-          send ->
-              send.unroutable(
-                  "no_stream",
-                  "stream "
-                      + list
-                      + " has reached the highest possible entry id; use another stream"));
+      sends.forEach(send ->
+          send.unroutable(
+              "no_stream",
+              "stream " + list + " has reached the highest possible entry id; use another stream"));
     } else if (!fixed && code.equals("CROSSSLOT")) {
       String detail = "the braces in the name " + list + " put its keys into several hash slots";
       sends.forEach(send -> send.unroutable("no_" + type(), detail));

@@ -143,13 +143,12 @@ class OncePush extends ListPush {
 
   private String expected() {
     StringJoiner expected = new StringJoiner(" ");
-    spans.forEach(
-        (id, span) -> {
-          long offset = span.confirmed.expected(id, list());
-          if (offset >= 0) {
-            expected.add(id + "=" + offset);
-          }
-        });
+    spans.forEach((id, span) -> {
+      long offset = span.confirmed.expected(id, list());
+      if (offset >= 0) {
+        expected.add(id + "=" + offset);
+      }
+    });
     return expected.toString();
   }
 

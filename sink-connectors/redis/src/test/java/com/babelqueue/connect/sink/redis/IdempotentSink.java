@@ -101,10 +101,9 @@ final class IdempotentSink implements AutoCloseable {
         Stage.LIMIT,
         () ->
             rest().offsets(name).stream()
-                .anyMatch(
-                    at ->
-                        name.equals(at.partition().get("kafka_topic"))
-                            && ((Number) at.offset().get("kafka_offset")).longValue() == offset));
+                .anyMatch(at ->
+                    name.equals(at.partition().get("kafka_topic"))
+                        && ((Number) at.offset().get("kafka_offset")).longValue() == offset));
   }
 
   int deadLetters(String name) {

@@ -97,15 +97,14 @@ class RedisSinkFailoverIT {
     stage.createTopic(busy);
     stage.createTopic(quiet);
     try (RedisFailover redis = RedisFailover.start(mode)) {
-      topics.forEach(
-          (sink, topic) ->
-              connect(
-                  redis,
-                  sink,
-                  topic,
-                  sink.startsWith("routed")
-                      ? Map.of("redis.queue", "${header.queue}", "redis.queue.allowed", "routed-*")
-                      : Map.of()));
+      topics.forEach((sink, topic) ->
+          connect(
+              redis,
+              sink,
+              topic,
+              sink.startsWith("routed")
+                  ? Map.of("redis.queue", "${header.queue}", "redis.queue.allowed", "routed-*")
+                  : Map.of()));
       feed(busy, 0, 100);
       feed(quiet, 0, 100);
       awaitCommitted(topics, 100);
@@ -156,10 +155,8 @@ class RedisSinkFailoverIT {
   private static void feed(String topic, int from, int to) throws Exception {
     stage.feed(
         IntStream.range(from, to)
-            .mapToObj(
-                n ->
-                    Stage.record(
-                        topic, null, Envelopes.of(n), Map.of("queue", "routed-" + n / 150)))
+            .mapToObj(n ->
+                Stage.record(topic, null, Envelopes.of(n), Map.of("queue", "routed-" + n / 150)))
             .toList());
   }
 

@@ -58,7 +58,8 @@ class StockTransformsIT {
           "{\"data\":{\"id\":\"é\"},\"attempts\":2}",
 """
 {"job":"urn:babel:a:b","trace_id":"7b3f1c9e-2d4a-4c55-9a60-1f0e8b7d6c21","data":{"id":"é"},\
-"meta":{"id":"m","queue":"q","lang":"php","schema_version":1,"created_at":1717430400000},"attempts":2}""");
+"meta":{"id":"m","queue":"q","lang":"php","schema_version":1,"created_at":1717430400000},"attempts":2}\
+""");
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static ConnectFixture<RedisTestBroker> connect;
   private static URLClassLoader plugin;
@@ -142,10 +143,8 @@ ValueToKey ReplaceField$Key HeaderFrom$Key MaskField$Key TimestampConverter$Key 
   void aStructTakesASchemaName() throws Exception {
     List<String> chain =
         Stream.of("$Key", "$Value")
-            .flatMap(
-                part ->
-                    Stream.of(
-                        "HoistField" + part, "SetSchemaMetadata" + part, "ExtractField" + part))
+            .flatMap(part ->
+                Stream.of("HoistField" + part, "SetSchemaMetadata" + part, "ExtractField" + part))
             .toList();
     for (boolean source : List.of(true, false)) {
       assertThat(deliver(settings(source, "String", "body.data.id", chain))).isEqualTo(BODIES);

@@ -254,15 +254,14 @@ final class ParkedRecords {
       Map<TopicPartition, OffsetAndMetadata> consumed) {
 
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    consumed.forEach(
-        (at, offset) -> {
-          ParkedPartition partition = partitions.get(at);
-          offsets.put(
-              at,
-              new OffsetAndMetadata(
-                  partition == null ? offset.offset() : partition.committable(offset.offset()),
-                  PluginVersion.get()));
-        });
+    consumed.forEach((at, offset) -> {
+      ParkedPartition partition = partitions.get(at);
+      offsets.put(
+          at,
+          new OffsetAndMetadata(
+              partition == null ? offset.offset() : partition.committable(offset.offset()),
+              PluginVersion.get()));
+    });
     return offsets;
   }
 

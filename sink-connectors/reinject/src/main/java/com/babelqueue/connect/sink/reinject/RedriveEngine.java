@@ -186,13 +186,12 @@ final class RedriveEngine implements TaskEngine {
                     .formatted(report.totalRedriven()));
     report
         .skipped()
-        .forEach(
-            (why, count) ->
-                text.append(", ")
-                    .append(count)
-                    .append(' ')
-                    .append(why.description())
-                    .append(remedy(why)));
+        .forEach((why, count) ->
+            text.append(", ")
+                .append(count)
+                .append(' ')
+                .append(why.description())
+                .append(remedy(why)));
     long newer =
         assigned.values().stream().mapToLong(p -> p.origin == null ? 0 : p.origin.newer()).sum();
     if (newer > 0) {
@@ -230,15 +229,14 @@ final class RedriveEngine implements TaskEngine {
       Map<TopicPartition, OffsetAndMetadata> consumed) {
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     if (!run.isDryRun()) {
-      consumed.forEach(
-          (at, offset) -> {
-            Assigned partition = assigned.get(at);
-            if (partition != null && partition.redrive != null && partition.unread.isEmpty()) {
-              settle(partition.redrive);
-              long open = Math.min(offset.offset(), partition.redrive.firstOpenOffset());
-              offsets.put(at, new OffsetAndMetadata(open, partition.metadata()));
-            }
-          });
+      consumed.forEach((at, offset) -> {
+        Assigned partition = assigned.get(at);
+        if (partition != null && partition.redrive != null && partition.unread.isEmpty()) {
+          settle(partition.redrive);
+          long open = Math.min(offset.offset(), partition.redrive.firstOpenOffset());
+          offsets.put(at, new OffsetAndMetadata(open, partition.metadata()));
+        }
+      });
     }
     return offsets;
   }

@@ -135,14 +135,13 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       if (committed == null) {
         committed = reader.committed(group);
       }
-      committed.forEach(
-          (at, offset) -> {
-            if (at.topic().equals(topic)) {
-              RedriveCheckpoint.in(offset.metadata())
-                  .filter(found -> continued.contains(found.selection()))
-                  .ifPresent(found -> stored.put(at.partition(), found));
-            }
-          });
+      committed.forEach((at, offset) -> {
+        if (at.topic().equals(topic)) {
+          RedriveCheckpoint.in(offset.metadata())
+              .filter(found -> continued.contains(found.selection()))
+              .ifPresent(found -> stored.put(at.partition(), found));
+        }
+      });
     } catch (BrokerException e) {
       if (!TopicLedger.isForbidden(e)) {
         throw e;

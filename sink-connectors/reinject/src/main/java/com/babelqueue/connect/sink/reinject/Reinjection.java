@@ -59,15 +59,14 @@ final class Reinjection {
     RetryTopic parked =
         RetryTopic.parse(partition.topic())
             .filter(topic -> topic.tier() <= tiers.count())
-            .orElseThrow(
-                () ->
-                    ConnectErrors.fatal(
-                        ReinjectConfig.TIERS
-                            + ": topic "
-                            + partition.topic()
-                            + " is not named <topic>.retry.<n> with n from 1 to "
-                            + tiers.count()
-                            + "; unsubscribe from that topic, or add the missing tier"));
+            .orElseThrow(() ->
+                ConnectErrors.fatal(
+                    ReinjectConfig.TIERS
+                        + ": topic "
+                        + partition.topic()
+                        + " is not named <topic>.retry.<n> with n from 1 to "
+                        + tiers.count()
+                        + "; unsubscribe from that topic, or add the missing tier"));
     CarriedRecord carried = CarriedRecord.of(record);
     String target = target(carried.header(ContractHeaders.ORIGINAL_TOPIC), parked);
     ReturnAddress owner = ReturnAddress.parse(carried.header(ContractHeaders.SINK));

@@ -28,11 +28,10 @@ final class SelectionDigests {
     selecting = new TreeMap<>(settings);
     selecting
         .keySet()
-        .removeIf(
-            key ->
-                !key.startsWith(ReinjectConfig.REDRIVE_PREFIX)
-                    && !key.equals(FORMAT)
-                    && !key.equals(ReinjectConfig.WORK_TOPICS.key()));
+        .removeIf(key ->
+            !key.startsWith(ReinjectConfig.REDRIVE_PREFIX)
+                && !key.equals(FORMAT)
+                && !key.equals(ReinjectConfig.WORK_TOPICS.key()));
     // A dry run shares the real run's digest, so that it predicts that run.
     selecting.remove(ReinjectConfig.REDRIVE_DRY_RUN.key());
     // The consent applies to the dead letters that the run skipped, not to newer ones.

@@ -245,13 +245,12 @@ class ParkedRecordsTest {
 
   private void checkOffsets(Map<TopicPartition, Long> consumed) {
     List<String> acknowledged = new ArrayList<>(writer.acknowledged);
-    consumed.forEach(
-        (at, end) -> {
-          long committable = committable(at, end);
-          for (long offset = 0; offset < committable; offset++) {
-            assertThat(acknowledged.contains(value(at, offset))).as("%s@%s", at, offset).isTrue();
-          }
-        });
+    consumed.forEach((at, end) -> {
+      long committable = committable(at, end);
+      for (long offset = 0; offset < committable; offset++) {
+        assertThat(acknowledged.contains(value(at, offset))).as("%s@%s", at, offset).isTrue();
+      }
+    });
   }
 
   private long committable(TopicPartition at, long consumed) {

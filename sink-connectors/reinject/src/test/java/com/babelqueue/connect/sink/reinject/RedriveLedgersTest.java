@@ -161,13 +161,12 @@ class RedriveLedgersTest {
     BrokerException outage = BrokerException.outage("no leader", null);
     RecordWriter writer = writer();
     RedriveLedgers task =
-        task(
-            (record, result) -> {
-              if (new String(record.value(), UTF_8).contains(group)) {
-                throw outage;
-              }
-              writer.write(record, result);
-            });
+        task((record, result) -> {
+          if (new String(record.value(), UTF_8).contains(group)) {
+            throw outage;
+          }
+          writer.write(record, result);
+        });
 
     assertThatThrownBy(() -> task.of(first)).isSameAs(outage);
   }
@@ -211,10 +210,9 @@ class RedriveLedgersTest {
   void onlyADenialDropsTheLedger() {
     BrokerException outage = BrokerException.outage("no leader", null);
     RedriveLedgers task =
-        task(
-            (record, result) -> {
-              throw outage;
-            });
+        task((record, result) -> {
+          throw outage;
+        });
 
     assertThatThrownBy(() -> task.of(first)).isSameAs(outage);
   }

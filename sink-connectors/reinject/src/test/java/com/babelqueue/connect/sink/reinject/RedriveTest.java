@@ -91,11 +91,10 @@ class RedriveTest {
         auto(DeadLetterFilter.ALL),
         OWN_TOPIC,
         Stream.of(three())
-            .map(
-                letter ->
-                    letter
-                        .header("__connect.errors.topic", "orders")
-                        .header("__connect.errors.connector.name", "billing"))
+            .map(letter ->
+                letter
+                    .header("__connect.errors.topic", "orders")
+                    .header("__connect.errors.connector.name", "billing"))
             .toArray(Parcel[]::new));
 
     assertThat(urns()).containsExactly("a", "b", "c");

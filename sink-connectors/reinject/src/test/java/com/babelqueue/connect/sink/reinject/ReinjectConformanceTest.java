@@ -70,12 +70,11 @@ class ReinjectConformanceTest {
 
     Optional<String> first =
         tiers.topics("orders").stream()
-            .filter(
-                topic -> {
-                  Parcel parcel = Parcel.at(topic, 0, 7).timestamp(clock.now);
-                  return reinjection.decide(parcel.partition(), parcel.record()).dueMillis()
-                      >= earliest;
-                })
+            .filter(topic -> {
+              Parcel parcel = Parcel.at(topic, 0, 7).timestamp(clock.now);
+              return reinjection.decide(parcel.partition(), parcel.record()).dueMillis()
+                  >= earliest;
+            })
             .findFirst();
 
     assertThat(first.orElse(null)).isEqualTo(c.fields().value("topic").textValue());

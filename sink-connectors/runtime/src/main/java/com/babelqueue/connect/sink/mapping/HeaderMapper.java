@@ -168,9 +168,8 @@ public final class HeaderMapper {
     }
     if (value instanceof Map<?, ?> map) {
       Map<String, @Nullable Object> table = new LinkedHashMap<>();
-      map.forEach(
-          (name, item) ->
-              table.put(name == null ? "null" : NativeText.of(name), plain(item, true)));
+      map.forEach((name, item) ->
+          table.put(name == null ? "null" : NativeText.of(name), plain(item, true)));
       return table;
     }
     return textOrBytes(value);

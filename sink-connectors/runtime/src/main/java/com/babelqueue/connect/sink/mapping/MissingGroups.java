@@ -27,15 +27,14 @@ final class MissingGroups {
     template.variables().stream()
         .filter(variable -> variables.apply(variable) == null)
         .findFirst()
-        .ifPresent(
-            variable ->
-                LOG.warn(
-                    "{} is not applied to the record at {}, which has no value for {}. Such messages can lose"
-                        + " their order or route, or all share one group. This is logged once. {}",
-                    template.setting(),
-                    origin,
-                    "${" + variable + "}",
-                    remedy(variable, variables)));
+        .ifPresent(variable ->
+            LOG.warn(
+                "{} is not applied to the record at {}, which has no value for {}. Such messages can lose"
+                    + " their order or route, or all share one group. This is logged once. {}",
+                template.setting(),
+                origin,
+                "${" + variable + "}",
+                remedy(variable, variables)));
   }
 
   private static String remedy(String variable, UnaryOperator<String> variables) {

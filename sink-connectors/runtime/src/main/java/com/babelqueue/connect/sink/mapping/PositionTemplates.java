@@ -62,9 +62,8 @@ final class PositionTemplates {
     if (!template.takes(TemplateVariables.OFFSET) || isUnambiguous(record)) {
       return template.render(variables);
     }
-    return template.render(
-        name ->
-            name.equals(TemplateVariables.TOPIC) ? record.originalTopic() : variables.apply(name));
+    return template.render(name ->
+        name.equals(TemplateVariables.TOPIC) ? record.originalTopic() : variables.apply(name));
   }
 
   private boolean isUnambiguous(SinkRecord record) {

@@ -66,36 +66,35 @@ final class PropertyOverrides {
       return own;
     }
     MessageProperties.Builder changed = own.toBuilder();
-    templates.forEach(
-        (property, template) -> {
-          String text = render.apply(template);
-          if (text == null) {
-            if (property == MessageProperty.GROUP || property == MessageProperty.PARTITION_KEY) {
-              noGroup.accept(template);
-            }
-            return;
-          }
-          Object value = text.isEmpty() ? null : PropertyTemplates.parse(property, text);
-          if (value == null && !text.isEmpty()) {
-            if (keepsKind && property == MessageProperty.BODY_KIND) {
-              // A kind that no setting can give, such as map, stays with its types.
-              return;
-            }
-            throw new IllegalArgumentException(
-                PropertyTemplates.key(property)
-                    + " must evaluate to "
-                    + PropertyTemplates.expected(property));
-          }
-          if (value == BodyKind.TEXT && !Utf8.isValid(body)) {
-            throw new IllegalArgumentException(
-                PropertyTemplates.key(property)
-                    + " is set to text, but the body is not valid UTF-8; set it to bytes");
-          }
-          changed.set(property, value);
-          if (property == MessageProperty.BODY_KIND) {
-            changed.set(MessageProperty.BODY_TYPES, null);
-          }
-        });
+    templates.forEach((property, template) -> {
+      String text = render.apply(template);
+      if (text == null) {
+        if (property == MessageProperty.GROUP || property == MessageProperty.PARTITION_KEY) {
+          noGroup.accept(template);
+        }
+        return;
+      }
+      Object value = text.isEmpty() ? null : PropertyTemplates.parse(property, text);
+      if (value == null && !text.isEmpty()) {
+        if (keepsKind && property == MessageProperty.BODY_KIND) {
+          // A kind that no setting can give, such as map, stays with its types.
+          return;
+        }
+        throw new IllegalArgumentException(
+            PropertyTemplates.key(property)
+                + " must evaluate to "
+                + PropertyTemplates.expected(property));
+      }
+      if (value == BodyKind.TEXT && !Utf8.isValid(body)) {
+        throw new IllegalArgumentException(
+            PropertyTemplates.key(property)
+                + " is set to text, but the body is not valid UTF-8; set it to bytes");
+      }
+      changed.set(property, value);
+      if (property == MessageProperty.BODY_KIND) {
+        changed.set(MessageProperty.BODY_TYPES, null);
+      }
+    });
     return changed.build();
   }
 }

@@ -220,12 +220,8 @@ final class SendSession implements AutoCloseable {
         .entity
         .hasSessions
         .defaultIfEmpty(ServiceBusFailures.namesMissingSession(cause))
-        .subscribe(
-            has ->
-                run(
-                    has
-                        ? () -> end(missingSession.get())
-                        : () -> reject(batch, "not_allowed", cause)));
+        .subscribe(has ->
+            run(has ? () -> end(missingSession.get()) : () -> reject(batch, "not_allowed", cause)));
   }
 
   /**

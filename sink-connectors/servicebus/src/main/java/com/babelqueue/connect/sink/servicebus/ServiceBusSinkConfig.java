@@ -198,18 +198,16 @@ public final class ServiceBusSinkConfig extends SinkConfig {
    */
   Optional<BrokerException> missingSession() {
     return fixedEntity()
-        .filter(
-            entity ->
-                sessionId == null
-                    && messageFormat() == MessageFormat.BABELQUEUE
-                    && getString("message.group") == null)
-        .map(
-            entity ->
-                BrokerException.misconfigured(
-                    SESSION_ID.key(),
-                    entity
-                        + " has sessions, so each message needs a session id; set servicebus.session.id=${key}, or another template",
-                    null));
+        .filter(entity ->
+            sessionId == null
+                && messageFormat() == MessageFormat.BABELQUEUE
+                && getString("message.group") == null)
+        .map(entity ->
+            BrokerException.misconfigured(
+                SESSION_ID.key(),
+                entity
+                    + " has sessions, so each message needs a session id; set servicebus.session.id=${key}, or another template",
+                null));
   }
 
   @Nullable NameTemplate sessionId() {

@@ -84,16 +84,15 @@ final class AzureFront implements AutoCloseable {
   private Void accept(ServerSocket server, boolean withTls) throws IOException {
     while (true) {
       Socket client = server.accept();
-      inBackground(
-          () -> {
-            try (client) {
-              client.setTcpNoDelay(true);
-              if (withTls || tunnels(client)) {
-                serve(client);
-              }
-            }
-            return null;
-          });
+      inBackground(() -> {
+        try (client) {
+          client.setTcpNoDelay(true);
+          if (withTls || tunnels(client)) {
+            serve(client);
+          }
+        }
+        return null;
+      });
     }
   }
 
@@ -163,14 +162,11 @@ final class AzureFront implements AutoCloseable {
 
   private void relay(Socket client, DataInputStream in, boolean framed) throws IOException {
     try (Socket bus = new Socket(emulator.address().getAddress(), emulator.address().getPort())) {
-      inBackground(
-          () -> {
-            try (OutputStream out = client.getOutputStream()) {
-              return framed
-                  ? pack(bus.getInputStream(), out)
-                  : bus.getInputStream().transferTo(out);
-            }
-          });
+      inBackground(() -> {
+        try (OutputStream out = client.getOutputStream()) {
+          return framed ? pack(bus.getInputStream(), out) : bus.getInputStream().transferTo(out);
+        }
+      });
       if (!framed) {
         in.transferTo(bus.getOutputStream());
       }

@@ -305,11 +305,10 @@ class ServiceBusAzureIT {
     for (Map<String, String> settings : connectors("checked", "checked", login)) {
       assertThat(worker.rest().validate(settings.get("connector.class"), settings))
           .singleElement()
-          .satisfies(
-              refused -> {
-                assertThat(refused.errors().toString()).contains(cause).doesNotContain("dummy-");
-                assertThat(refused.key()).isEqualTo(key);
-              });
+          .satisfies(refused -> {
+            assertThat(refused.errors().toString()).contains(cause).doesNotContain("dummy-");
+            assertThat(refused.key()).isEqualTo(key);
+          });
     }
   }
 

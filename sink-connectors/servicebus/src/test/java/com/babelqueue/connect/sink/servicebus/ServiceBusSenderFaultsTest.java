@@ -224,12 +224,11 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
   @Test
   void aRefusedKeyNamesTheConnectionString() {
-    assertThatThrownBy(
-            () ->
-                open(
-                    queue("orders"),
-                    "servicebus.connection.string",
-                    ServiceBusServer.connectionString(broker.address(), "stranger", "any")))
+    assertThatThrownBy(() ->
+            open(
+                queue("orders"),
+                "servicebus.connection.string",
+                ServiceBusServer.connectionString(broker.address(), "stranger", "any")))
         .isInstanceOfSatisfying(
             BrokerException.class,
             e -> assertThat(e.setting()).isEqualTo("servicebus.connection.string"));

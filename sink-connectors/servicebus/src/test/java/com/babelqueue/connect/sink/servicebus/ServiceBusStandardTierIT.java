@@ -148,10 +148,9 @@ class ServiceBusStandardTierIT {
     stage.createTopic(name);
     stage.feed(
         IntStream.range(0, count)
-            .mapToObj(
-                i ->
-                    Stage.record(
-                        name, ("customer-" + i % 50).getBytes(UTF_8), Envelopes.of(i), Map.of()))
+            .mapToObj(i ->
+                Stage.record(
+                    name, ("customer-" + i % 50).getBytes(UTF_8), Envelopes.of(i), Map.of()))
             .toList());
     Map<String, String> sink = Stage.settings(broker.sink(name, broker.address()));
     sink.put("topics", name);

@@ -110,11 +110,10 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
       String queue =
           config
               .destination()
-              .render(
-                  variable ->
-                      variable.equals(SinkConfig.VARIABLE_TOPIC)
-                          ? topic.strip()
-                          : QueueTemplate.SAMPLE);
+              .render(variable ->
+                  variable.equals(SinkConfig.VARIABLE_TOPIC)
+                      ? topic.strip()
+                      : QueueTemplate.SAMPLE);
       try {
         SqsQueue.parse(SqsSinkConfig.QUEUE.key(), Objects.requireNonNull(queue));
       } catch (ConfigException e) {

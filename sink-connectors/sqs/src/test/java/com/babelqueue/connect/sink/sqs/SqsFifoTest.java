@@ -77,9 +77,8 @@ class SqsFifoTest {
 
       assertThat(OpenSender.kinds(probes)).containsOnly(Kind.SENT);
       assertThat(broker.consumer(queue).take(3, LIMIT))
-          .map(
-              message ->
-                  message.attributes().get(MessageSystemAttributeName.MESSAGE_DEDUPLICATION_ID))
+          .map(message ->
+              message.attributes().get(MessageSystemAttributeName.MESSAGE_DEDUPLICATION_ID))
           .containsExactly(
               "e-a", DigestedId.of("e-a b"), probes.get(3).message().deduplicationId());
     }
@@ -374,9 +373,8 @@ class SqsFifoTest {
   /** The numbers of a group's messages, in the order in which they came. */
   private static List<Integer> numbers(List<Message> messages, String group) {
     return messages.stream()
-        .filter(
-            message ->
-                group.equals(message.attributes().get(MessageSystemAttributeName.MESSAGE_GROUP_ID)))
+        .filter(message ->
+            group.equals(message.attributes().get(MessageSystemAttributeName.MESSAGE_GROUP_ID)))
         .map(message -> message.body().replaceAll(".*\"number\":(\\d+).*", "$1"))
         .map(Integer::valueOf)
         .toList();

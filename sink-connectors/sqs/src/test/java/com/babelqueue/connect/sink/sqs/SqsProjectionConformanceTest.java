@@ -37,12 +37,11 @@ class SqsProjectionConformanceTest {
     ObjectNode projected = JsonNodeFactory.instance.objectNode();
     projection
         .attributes()
-        .forEach(
-            (name, value) ->
-                projected
-                    .putObject(name)
-                    .put("DataType", value.dataType())
-                    .put("StringValue", value.stringValue()));
+        .forEach((name, value) ->
+            projected
+                .putObject(name)
+                .put("DataType", value.dataType())
+                .put("StringValue", value.stringValue()));
     assertThat(projected).isEqualTo(expected);
   }
 }

@@ -77,9 +77,8 @@ class SqsSendFailuresTest {
           .isEqualTo(new Outcome(Kind.RETRY, "InternalError", null));
       assertThat(probes.get(4).outcome(LIMIT))
           .as("the queue's key is at fault, whatever SQS calls it, and is not tried for ever")
-          .matches(
-              outcome ->
-                  outcome.kind() == Kind.UNROUTABLE && outcome.detail().contains("KmsDisabled"));
+          .matches(outcome ->
+              outcome.kind() == Kind.UNROUTABLE && outcome.detail().contains("KmsDisabled"));
       assertThat(probes.get(5).outcome(LIMIT).reason()).isEqualTo("illegal_characters");
       assertThat(probes.get(6).outcome(LIMIT).reason()).isEqualTo("SomethingNew");
       assertThat(probes.get(6).outcome(LIMIT).detail()).doesNotContain("number");

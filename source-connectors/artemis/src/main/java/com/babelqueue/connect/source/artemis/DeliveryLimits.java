@@ -55,9 +55,8 @@ final class DeliveryLimits {
       limits.putAll(
           BrokerManagement.ask(config, management -> ask(management, queues, attachment)));
     } catch (BrokerException e) {
-      queues.forEach(
-          queue ->
-              limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false, true, false, ExpiryDelay.NONE)));
+      queues.forEach(queue ->
+          limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false, true, false, ExpiryDelay.NONE)));
       LOG.info(
           "Cannot look up max-delivery-attempts of {} through {}, so {} is assumed, and no dead-letter-address",
           named(queues),

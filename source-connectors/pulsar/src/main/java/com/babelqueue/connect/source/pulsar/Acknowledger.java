@@ -71,17 +71,16 @@ final class Acknowledger {
       byTopic.forEach((topic, list) -> responses.put(list, begin(topic, list)));
     }
     List<Unsettled> failed = new ArrayList<>();
-    responses.forEach(
-        (list, response) -> {
-          String reason = failure(response, deadline);
-          if (reason == null) {
-            synchronized (lock) {
-              noteStored(list);
-            }
-          } else {
-            list.forEach(delivery -> failed.add(new Unsettled(delivery, reason)));
-          }
-        });
+    responses.forEach((list, response) -> {
+      String reason = failure(response, deadline);
+      if (reason == null) {
+        synchronized (lock) {
+          noteStored(list);
+        }
+      } else {
+        list.forEach(delivery -> failed.add(new Unsettled(delivery, reason)));
+      }
+    });
     return failed;
   }
 
@@ -104,9 +103,8 @@ final class Acknowledger {
     deliveries.forEach(delivery -> batches.bind(AckHandle.of(delivery), session));
     return subscription(deliveries.get(0))
         .map(subscription -> subscription.acknowledge(topic, ids))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(new PulsarClientException.NotConnectedException()));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(new PulsarClientException.NotConnectedException()));
   }
 
   /** Pauses briefly; returns whether there is time for another attempt. */
@@ -154,14 +152,10 @@ final class Acknowledger {
   void release(List<Delivery> deliveries) {
     deliveries.forEach(delivery -> batches.returned(AckHandle.of(delivery)));
     if (!session.isOnlyReader()) {
-      deliveries.forEach(
-          delivery ->
-              subscription(delivery)
-                  .ifPresent(
-                      open ->
-                          AckHandle.of(delivery)
-                              .entries()
-                              .forEach(open.consumer()::negativeAcknowledge)));
+      deliveries.forEach(delivery ->
+          subscription(delivery)
+              .ifPresent(open ->
+                  AckHandle.of(delivery).entries().forEach(open.consumer()::negativeAcknowledge)));
     } else if (!deliveries.isEmpty()) {
       session.renewSubscriptions();
     }

@@ -131,9 +131,8 @@ final class ChunkAssembler {
     List<Map.Entry<Key, ChunkedMessage>> inMemory = new ArrayList<>(incomplete.entrySet());
     inMemory.removeIf(entry -> !entry.getValue().isInMemory());
     inMemory.sort(
-        Comparator.comparingInt(
-            entry ->
-                entry.getKey().equals(awaited) ? 0 : stalled.containsKey(entry.getKey()) ? 2 : 1));
+        Comparator.comparingInt(entry ->
+            entry.getKey().equals(awaited) ? 0 : stalled.containsKey(entry.getKey()) ? 2 : 1));
     long bytes = inMemory.stream().mapToLong(entry -> entry.getValue().bytesInMemory()).sum();
     while (inMemory.size() > 1 && (bytes > maxBytes || inMemory.size() > maxInMemory)) {
       ChunkedMessage last = inMemory.remove(inMemory.size() - 1).getValue();

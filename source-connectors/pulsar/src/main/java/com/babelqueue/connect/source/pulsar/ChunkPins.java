@@ -55,10 +55,9 @@ final class ChunkPins {
   void free(PulsarClients clients, PulsarClient client) {
     CompletableFuture<?>[] freed =
         List.copyOf(topics).stream()
-            .map(
-                topic ->
-                    ExistingTopicsClient.lookUp(client, topic)
-                        .thenCompose(found -> free(client, topic)))
+            .map(topic ->
+                ExistingTopicsClient.lookUp(client, topic)
+                    .thenCompose(found -> free(client, topic)))
             .toArray(CompletableFuture<?>[]::new);
     try {
       clients.await(CompletableFuture.allOf(freed), TIMEOUT, "resetting the subscription type");

@@ -61,12 +61,11 @@ final class DeadLetterProducers {
     List<NativeHeader> own = SchemaHeader.HEADER.removeFrom(delivery.headers());
     return producer(new Target(topic, schema))
         .thenCompose(made -> copy(made, delivery, own, reason).sendAsync())
-        .exceptionallyCompose(
-            failure ->
-                Causes.find(failure, PulsarClientException.IncompatibleSchemaException.class)
-                        .isPresent()
-                    ? sendAsBytes(topic, delivery, reason)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Causes.find(failure, PulsarClientException.IncompatibleSchemaException.class)
+                    .isPresent()
+                ? sendAsBytes(topic, delivery, reason)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** Sends a copy without a schema; the schema header, if any, stays among the properties. */

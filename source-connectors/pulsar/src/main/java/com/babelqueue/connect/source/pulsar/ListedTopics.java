@@ -130,11 +130,8 @@ final class ListedTopics {
     found
         .keySet()
         .forEach(topic -> LOG.info("Topic {} now exists, and the task starts reading it", topic));
-    awaited.replaceAll(
-        (topic, lookup) ->
-            lookup.isCompletedExceptionally()
-                ? client.getPartitionsForTopic(topic, false)
-                : lookup);
+    awaited.replaceAll((topic, lookup) ->
+        lookup.isCompletedExceptionally() ? client.getPartitionsForTopic(topic, false) : lookup);
     return found;
   }
 

@@ -197,16 +197,15 @@ final class PulsarSession implements PushReceiver.Session {
       return;
     }
     subscription(topic)
-        .ifPresent(
-            idle -> {
-              credit.ended(topic);
-              credit.granted(topic, 1, now);
-              if (isOnlyReader()) {
-                idle.queue().resize(1);
-                return;
-              }
-              replace(idle);
-            });
+        .ifPresent(idle -> {
+          credit.ended(topic);
+          credit.granted(topic, 1, now);
+          if (isOnlyReader()) {
+            idle.queue().resize(1);
+            return;
+          }
+          replace(idle);
+        });
   }
 
   private void replace(TopicSubscription old) {
@@ -425,13 +424,12 @@ final class PulsarSession implements PushReceiver.Session {
   Object connection(String source) {
     return subscriptions.stream()
         .filter(subscription -> subscription.name().equals(source))
-        .map(
-            subscription ->
-                List.of(
-                    subscription,
-                    subscription.isSubscribed()
-                        ? subscription.consumer().getLastDisconnectedTimestamp()
-                        : 0L))
+        .map(subscription ->
+            List.of(
+                subscription,
+                subscription.isSubscribed()
+                    ? subscription.consumer().getLastDisconnectedTimestamp()
+                    : 0L))
         .toList();
   }
 

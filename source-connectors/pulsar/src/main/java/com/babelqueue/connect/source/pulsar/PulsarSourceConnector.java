@@ -97,9 +97,8 @@ public final class PulsarSourceConnector extends BridgeSourceConnector {
           topic -> {
             topic
                 .knownSubscriptions()
-                .filter(
-                    subscription ->
-                        subscription.name.equals(PulsarSourceConfig.DEFAULT_SUBSCRIPTION))
+                .filter(subscription ->
+                    subscription.name.equals(PulsarSourceConfig.DEFAULT_SUBSCRIPTION))
                 .forEach(subscription -> subscription.ofSource = true);
             topic.subscribe(config.subscriptionName(), start);
           });

@@ -127,12 +127,11 @@ final class TopicPattern {
   Map<String, SkipReason> skippedAmong(Collection<String> topics) {
     Map<String, SkipReason> skipped = new HashMap<>();
     for (String path : matching(topics)) {
-      skips.forEach(
-          (wildcard, reason) -> {
-            if (new WildcardPattern(wildcard).matches(path)) {
-              skipped.putIfAbsent(new PulsarTopic(path).queue(), reason);
-            }
-          });
+      skips.forEach((wildcard, reason) -> {
+        if (new WildcardPattern(wildcard).matches(path)) {
+          skipped.putIfAbsent(new PulsarTopic(path).queue(), reason);
+        }
+      });
     }
     return skipped;
   }

@@ -408,9 +408,8 @@ final class ChannelSession implements PushReceiver.Session {
     Map<Channel, List<Long>> byChannel = new HashMap<>();
     channels
         .group(own, Delivery::queue)
-        .forEach(
-            (channel, some) ->
-                byChannel.put(channel, some.stream().map(QueueConsumer::tagOf).sorted().toList()));
+        .forEach((channel, some) ->
+            byChannel.put(channel, some.stream().map(QueueConsumer::tagOf).sorted().toList()));
     return byChannel;
   }
 }

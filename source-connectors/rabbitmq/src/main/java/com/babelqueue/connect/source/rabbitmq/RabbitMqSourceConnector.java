@@ -66,15 +66,14 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
   protected void tryConnection(SourceConfig parsed) throws BrokerException {
     RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
     new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")
-        .look(
-            (connection, failures) -> {
-              QueueSafetyCheck inspection = new QueueSafetyCheck(config, failures, connection);
-              if (ConnectionKeys.isStatusCheck(config)) {
-                inspection.requireExisting(config.queues());
-              } else {
-                inspection.run(config.queues());
-              }
-            });
+        .look((connection, failures) -> {
+          QueueSafetyCheck inspection = new QueueSafetyCheck(config, failures, connection);
+          if (ConnectionKeys.isStatusCheck(config)) {
+            inspection.requireExisting(config.queues());
+          } else {
+            inspection.run(config.queues());
+          }
+        });
   }
 
   @Override
@@ -104,17 +103,16 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
     // Skip streams, whose count includes messages already read.
     if (!config.readsLogs()) {
       new RabbitMqConnections(config.broker(), config.connectorName() + "-depth")
-          .look(
-              (connection, failures) -> {
-                try (Channel channel = connection.createChannel()) {
-                  for (String queue : config.queues()) {
-                    QueueCounts.of(channel, queue, System::nanoTime)
-                        .ifPresent(counts -> found.put(queue, (long) counts.messages()));
-                  }
-                } catch (IOException | TimeoutException | ShutdownSignalException e) {
-                  throw failures.inUse("cannot count messages", e);
-                }
-              });
+          .look((connection, failures) -> {
+            try (Channel channel = connection.createChannel()) {
+              for (String queue : config.queues()) {
+                QueueCounts.of(channel, queue, System::nanoTime)
+                    .ifPresent(counts -> found.put(queue, (long) counts.messages()));
+              }
+            } catch (IOException | TimeoutException | ShutdownSignalException e) {
+              throw failures.inUse("cannot count messages", e);
+            }
+          });
     }
     return found;
   }
@@ -123,27 +121,26 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
   protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
     RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
     new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")
-        .look(
-            (connection, failures) -> {
-              List<String> existing = new ArrayList<>();
-              for (String name : config.queues()) {
-                QueueFacts queue = new QueueFacts(name, null);
-                if (config.readsLogs()) {
-                  queue.kind = "stream";
+        .look((connection, failures) -> {
+          List<String> existing = new ArrayList<>();
+          for (String name : config.queues()) {
+            QueueFacts queue = new QueueFacts(name, null);
+            if (config.readsLogs()) {
+              queue.kind = "stream";
 
-                  queue.reason =
-                      "without a stored offset reading starts at "
-                          + RabbitMqSourceConfig.STREAM_OFFSET.of(config);
-                }
-                config.declaration().describe(connection, queue, failures, survey);
-                if (queue.state == QueueFacts.State.EXISTS && !config.readsLogs()) {
-                  existing.add(name);
-                }
-              }
-              if (!existing.isEmpty()) {
-                new QueueSafetyCheck(config, failures, connection).describe(existing, survey);
-              }
-            });
+              queue.reason =
+                  "without a stored offset reading starts at "
+                      + RabbitMqSourceConfig.STREAM_OFFSET.of(config);
+            }
+            config.declaration().describe(connection, queue, failures, survey);
+            if (queue.state == QueueFacts.State.EXISTS && !config.readsLogs()) {
+              existing.add(name);
+            }
+          }
+          if (!existing.isEmpty()) {
+            new QueueSafetyCheck(config, failures, connection).describe(existing, survey);
+          }
+        });
     survey.suggest(RabbitMqSourceConfig.MANAGEMENT_URL.key(), () -> listing().list(config, "*"));
   }
 }

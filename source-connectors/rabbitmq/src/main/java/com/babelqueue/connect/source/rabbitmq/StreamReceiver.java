@@ -145,12 +145,11 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   /** The next offsets of the streams that were read before. */
   private Map<String, Long> positions() {
     Map<String, Long> read = new HashMap<>();
-    next.forEach(
-        (queue, position) -> {
-          if (position instanceof Long number && !position.equals(config.streamStart())) {
-            read.put(queue, number);
-          }
-        });
+    next.forEach((queue, position) -> {
+      if (position instanceof Long number && !position.equals(config.streamStart())) {
+        read.put(queue, number);
+      }
+    });
     return read;
   }
 

@@ -149,11 +149,10 @@ class AutoDeleteQueueTest extends ReceiverFixture {
 
     assertThat(unseen(Map.of()))
         .hasSize(hidden ? 1 : 0)
-        .allSatisfy(
-            reason ->
-                assertThat(reason)
-                    .contains("single active consumer", "255 bytes")
-                    .doesNotContain("configure"));
+        .allSatisfy(reason ->
+            assertThat(reason)
+                .contains("single active consumer", "255 bytes")
+                .doesNotContain("configure"));
   }
 
   @Test

@@ -202,10 +202,8 @@ final class ListPull {
             .add(count)
             .add(maxBytes - bytes(pulled))
             .add(head.direction()));
-    readers.add(
-        () ->
-            pulled.addAll(
-                ((List<?>) connection.getOne()).stream().map(byte[].class::cast).toList()));
+    readers.add(() ->
+        pulled.addAll(((List<?>) connection.getOne()).stream().map(byte[].class::cast).toList()));
     connection.sendCommand(new CommandArguments(Command.LLEN).add(queue));
     readers.add(() -> backlog = (Long) connection.getOne());
     Replies.read(readers);

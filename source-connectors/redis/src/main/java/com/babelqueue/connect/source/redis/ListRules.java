@@ -101,16 +101,15 @@ final class ListRules {
     if (config.rejects()) {
       // Only a warning, since the connector works until it rejects a message.
       keptApart(connection, some, QueueLists::deadLetter)
-          .ifPresent(
-              lists ->
-                  PluginFindings.report(
-                      config,
-                      Finding.warning(
-                          RedisSourceConfig.DEAD_LETTER_LIST.key(),
-                          RedisSourceConfig.DEAD_LETTER_LIST
-                              + ": rejecting a message will fail the task. "
-                              + apart(lists, lists.deadLetter(), DEAD_LETTER_END),
-                          "")));
+          .ifPresent(lists ->
+              PluginFindings.report(
+                  config,
+                  Finding.warning(
+                      RedisSourceConfig.DEAD_LETTER_LIST.key(),
+                      RedisSourceConfig.DEAD_LETTER_LIST
+                          + ": rejecting a message will fail the task. "
+                          + apart(lists, lists.deadLetter(), DEAD_LETTER_END),
+                      "")));
     }
     Optional<QueueLists> apart =
         config.readsStreams()
@@ -137,19 +136,17 @@ final class ListRules {
     all.stream()
         .filter(lists -> !config.readsStreams() && !lists.sharesSlot(lists.processing()))
         .findFirst()
-        .ifPresent(
-            lists ->
-                problems.accept(
-                    RedisSourceConfig.PROCESSING_LIST.key(),
-                    apart(lists, lists.processing(), PROCESSING_END)));
+        .ifPresent(lists ->
+            problems.accept(
+                RedisSourceConfig.PROCESSING_LIST.key(),
+                apart(lists, lists.processing(), PROCESSING_END)));
     all.stream()
         .filter(lists -> config.rejects() && !lists.sharesSlot(lists.deadLetter()))
         .findFirst()
-        .ifPresent(
-            lists ->
-                problems.accept(
-                    RedisSourceConfig.DEAD_LETTER_LIST.key(),
-                    apart(lists, lists.deadLetter(), DEAD_LETTER_END)));
+        .ifPresent(lists ->
+            problems.accept(
+                RedisSourceConfig.DEAD_LETTER_LIST.key(),
+                apart(lists, lists.deadLetter(), DEAD_LETTER_END)));
   }
 
   private static String apart(QueueLists lists, String other, String rest) {

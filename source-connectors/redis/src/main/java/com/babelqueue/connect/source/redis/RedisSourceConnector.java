@@ -240,13 +240,12 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
       for (String name : candidates) {
         String owner = redis.get(RedisSourceConfig.ownerKey(stream, name, group.name));
         Fence.silence(owner, Clock.systemUTC())
-            .ifPresent(
-                silence -> {
-                  Member known = members.get(name);
-                  long seen = known == null ? silence : Math.min(silence, known.lastSeenMs());
-                  members.put(name, new Member(name, seen, seen < Fence.MAX_HEARTBEAT_GAP_MILLIS));
-                  group.ofSource = true;
-                });
+            .ifPresent(silence -> {
+              Member known = members.get(name);
+              long seen = known == null ? silence : Math.min(silence, known.lastSeenMs());
+              members.put(name, new Member(name, seen, seen < Fence.MAX_HEARTBEAT_GAP_MILLIS));
+              group.ofSource = true;
+            });
       }
     } catch (JedisDataException e) {
       // Ignored: fencing is optional, so the user may lack permission to read owner keys.

@@ -98,11 +98,10 @@ final class Session {
     List<Boolean> found = new ArrayList<>();
     List<Supplier<@Nullable Object>> readers = new ArrayList<>();
     try {
-      removals.forEach(
-          (queue, share) -> {
-            Supplier<List<Boolean>> reader = open(queue).processing().remove(share);
-            readers.add(() -> found.addAll(reader.get()));
-          });
+      removals.forEach((queue, share) -> {
+        Supplier<List<Boolean>> reader = open(queue).processing().remove(share);
+        readers.add(() -> found.addAll(reader.get()));
+      });
       // Flush, so that all nodes work in parallel.
       removals.keySet().forEach(queue -> open(queue).settling().getMany(0));
       Replies.read(readers);

@@ -444,11 +444,10 @@ final class StreamPull {
     }
     replies.add(() -> noteState((List<?>) connection.getOne()));
     if (waitsInGroup) {
-      replies.add(
-          () ->
-              connection.getOne() instanceof List<?> streams
-                  ? take((List<?>) ((List<?>) streams.get(0)).get(1), pulled)
-                  : null);
+      replies.add(() ->
+          connection.getOne() instanceof List<?> streams
+              ? take((List<?>) ((List<?>) streams.get(0)).get(1), pulled)
+              : null);
     }
     replies.add(() -> take((List<?>) connection.getOne(), pulled));
     // The connection is reused after a stream is deleted, so no reply may be left unread.

@@ -259,13 +259,12 @@ final class StreamReceiver extends RedisReceiver {
     synchronized (settling) {
       try {
         List<Supplier<@Nullable Object>> asked = new ArrayList<>();
-        shares.forEach(
-            (queue, share) -> {
-              for (CommandArguments command : commands.apply(stream(queue), share)) {
-                current.settling(queue).sendCommand(command);
-                asked.add(() -> reading.apply(stream(queue), current.settling(queue)));
-              }
-            });
+        shares.forEach((queue, share) -> {
+          for (CommandArguments command : commands.apply(stream(queue), share)) {
+            current.settling(queue).sendCommand(command);
+            asked.add(() -> reading.apply(stream(queue), current.settling(queue)));
+          }
+        });
         List<@Nullable Object> replies = Replies.read(asked);
         current.verifyMaster();
         return replies;

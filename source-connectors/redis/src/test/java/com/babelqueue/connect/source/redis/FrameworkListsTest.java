@@ -67,14 +67,14 @@ class FrameworkListsTest {
       delimiter = '|',
       textBlock =
           """
-      queue:default | right | {"class":"Mail","args":[],"jid":"b4a5"}               | Sidekiq
-      queue:default | left  | {"class":"Mail","args":[],"jid":"b4a5"}               |
-      mail          | right | {"properties":{"delivery_info":{},"delivery_tag":"1"}} | Celery
-      celery        | left  | {"properties":{"delivery_info":{},"delivery_tag":"1"}} |
-      shop:default  | right | 0b1c2d3e-0000-4000-8000-00000000abcd                  | Dramatiq
-      orders:eu     | right | {"class":"first"}                                     |
-      bulletins     | right | 1                                                     |
-      """)
+          queue:default | right | {"class":"Mail","args":[],"jid":"b4a5"}               | Sidekiq
+          queue:default | left  | {"class":"Mail","args":[],"jid":"b4a5"}               |
+          mail          | right | {"properties":{"delivery_info":{},"delivery_tag":"1"}} | Celery
+          celery        | left  | {"properties":{"delivery_info":{},"delivery_tag":"1"}} |
+          shop:default  | right | 0b1c2d3e-0000-4000-8000-00000000abcd                  | Dramatiq
+          orders:eu     | right | {"class":"first"}                                     |
+          bulletins     | right | 1                                                     |
+          """)
   void theFirstElementTellsWhatTheKeyDoesNot(
       String queue, String push, String element, String framework) throws Exception {
     broker.createQueue(queue);

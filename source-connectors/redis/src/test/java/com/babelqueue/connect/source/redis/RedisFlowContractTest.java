@@ -21,11 +21,8 @@ class RedisFlowContractTest extends FlowContract {
         new FlowKind("list", lists).purgedBy(queue -> lists.client().del(queue)),
         new FlowKind("stream", streams)
             .purgedBy(queue -> streams.redis().client().xtrim(queue, 0, false))
-            .resetBy(
-                queue ->
-                    streams
-                        .redis()
-                        .run(Command.XGROUP, "SETID", queue, RedisStreamBroker.GROUP, "0")));
+            .resetBy(queue ->
+                streams.redis().run(Command.XGROUP, "SETID", queue, RedisStreamBroker.GROUP, "0")));
   }
 
   @Override

@@ -122,16 +122,10 @@ class RedisModesTest {
               address, "orders", "redis.mode", "sentinel", "redis.sentinel.master", "mymaster")) {
         assertThat(bodies(receiver.receive(1))).containsExactly("a");
       }
-      assertThatThrownBy(
-              () ->
-                  OpenReceiver.at(
-                          address,
-                          "orders",
-                          "redis.mode",
-                          "sentinel",
-                          "redis.sentinel.master",
-                          "other")
-                      .close())
+      assertThatThrownBy(() ->
+              OpenReceiver.at(
+                      address, "orders", "redis.mode", "sentinel", "redis.sentinel.master", "other")
+                  .close())
           .isInstanceOfSatisfying(
               BrokerException.class,
               e -> assertThat(e.setting()).isEqualTo("redis.sentinel.master"));

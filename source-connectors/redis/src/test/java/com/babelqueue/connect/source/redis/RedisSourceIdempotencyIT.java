@@ -45,15 +45,14 @@ class RedisSourceIdempotencyIT {
     IdempotencyBlocks blocks = new IdempotencyBlocks(fixture);
     return SuiteDirectories.load().stream()
         .filter(RedisSourceIdempotencyIT::hasTheBlocks)
-        .map(
-            suite ->
-                new SuiteTests(
-                        Map.of(
-                            "idempotency.dedup_key", blocks::assertKey,
-                            "idempotency.sequences", blocks::assertSequence),
-                        Map.of())
-                    .onlyGroup("idempotency")
-                    .of(suite));
+        .map(suite ->
+            new SuiteTests(
+                    Map.of(
+                        "idempotency.dedup_key", blocks::assertKey,
+                        "idempotency.sequences", blocks::assertSequence),
+                    Map.of())
+                .onlyGroup("idempotency")
+                .of(suite));
   }
 
   private static boolean hasTheBlocks(Suite suite) {

@@ -150,11 +150,10 @@ class RedisStreamIT {
     redis.run(Command.RPUSH, "checked", "no stream");
     assertThat(errors(settings))
         .singleElement()
-        .satisfies(
-            error -> {
-              assertThat(error.key()).isEqualTo("redis.queues");
-              assertThat(error.errors().toString()).contains("than a stream", "redis.queue.type");
-            });
+        .satisfies(error -> {
+          assertThat(error.key()).isEqualTo("redis.queues");
+          assertThat(error.errors().toString()).contains("than a stream", "redis.queue.type");
+        });
   }
 
   private static List<ConfigErrors> errors(Map<String, String> settings) {

@@ -42,12 +42,11 @@ class RedisTlsTest extends TlsContract {
     Map<String, String> settings = withStores("localhost");
     settings.put("idempotency.store", "redis");
     withText("localhost")
-        .forEach(
-            (key, value) -> {
-              if (key.matches("redis\\.(host|ssl)\\..*")) {
-                settings.put("idempotency." + key, value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.matches("redis\\.(host|ssl)\\..*")) {
+            settings.put("idempotency." + key, value);
+          }
+        });
     assertThat(errors(settings)).isEmpty();
 
     settings.remove("idempotency.redis.ssl.truststore.certificates");

@@ -161,11 +161,10 @@ class TransformChainsIT {
     kafka.createTopic(name + ".dlq", 1, Map.of());
     List<String> bodies =
         IntStream.range(0, 300)
-            .mapToObj(
-                n ->
-                    n % 30 == 7
-                        ? n + "x".repeat(value.equals("compact") ? 1 : 30_000)
-                        : "{\"id\":" + n + "}")
+            .mapToObj(n ->
+                n % 30 == 7
+                    ? n + "x".repeat(value.equals("compact") ? 1 : 30_000)
+                    : "{\"id\":" + n + "}")
             .toList();
     broker.send(name, bodies);
     Map<String, String> settings = settings("", "ByteArray", "all settle");

@@ -284,11 +284,10 @@ public final class QueueSearch implements AutoCloseable {
         queue -> gone.test(queue) && (listing().showsEmptyQueues() || !selection.reads(queue)));
     List<String> due =
         seen.stream()
-            .filter(
-                queue ->
-                    before.contains(queue)
-                        && selection.isDue(queue)
-                        && !deadLetterQueues.contains(queue))
+            .filter(queue ->
+                before.contains(queue)
+                    && selection.isDue(queue)
+                    && !deadLetterQueues.contains(queue))
             .sorted()
             .toList();
     int known = matches.size();
@@ -318,11 +317,10 @@ public final class QueueSearch implements AutoCloseable {
   private void reportSkipped(Map<String, SkipReason> reasons) {
     reasons
         .keySet()
-        .removeIf(
-            queue -> {
-              QueueReader reader = QueueReader.of(queue, config);
-              return reader == null || reader.number() > 0 || selection.reads(queue);
-            });
+        .removeIf(queue -> {
+          QueueReader reader = QueueReader.of(queue, config);
+          return reader == null || reader.number() > 0 || selection.reads(queue);
+        });
     skipped.update(reasons);
   }
 

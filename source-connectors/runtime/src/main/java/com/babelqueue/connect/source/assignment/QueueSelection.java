@@ -98,9 +98,8 @@ final class QueueSelection {
     }
     List<String> probed =
         wanted.stream()
-            .filter(
-                queue ->
-                    !queue.equals(blamed) && (isDue(queue) || (failure != null && reads(queue))))
+            .filter(queue ->
+                !queue.equals(blamed) && (isDue(queue) || (failure != null && reads(queue))))
             .toList();
     failures.putAll(new UnreadableQueueFinder(attempt, readable(), (int) round).unreadable(probed));
     for (String queue : probed) {

@@ -91,11 +91,9 @@ final class UnreadableQueueFinder {
 
   private Stream<String> samples(List<String> queues) {
     return IntStream.range(0, Math.min(SAMPLES, queues.size()))
-        .mapToObj(
-            i ->
-                queues.get(
-                    Math.floorMod(
-                        round + i * Math.max(1, queues.size() / SAMPLES), queues.size())));
+        .mapToObj(i ->
+            queues.get(
+                Math.floorMod(round + i * Math.max(1, queues.size() / SAMPLES), queues.size())));
   }
 
   private @Nullable BrokerException failureOf(List<String> queues) throws InterruptedException {

@@ -180,15 +180,14 @@ final class DeliveryProcessor {
   void resume() {
     held.due().forEach(this::endHold);
     List<InFlightMessage> mapped = new ArrayList<>();
-    failOnError(
-        () -> {
-          stopped.advance(this);
-          lastDeliveries.due().forEach(message -> offerToGroup(message, mapped));
-          groups.advance(message -> map(message, mapped), this::endHold);
-          if (!mapped.isEmpty()) {
-            write(mapped);
-          }
-        });
+    failOnError(() -> {
+      stopped.advance(this);
+      lastDeliveries.due().forEach(message -> offerToGroup(message, mapped));
+      groups.advance(message -> map(message, mapped), this::endHold);
+      if (!mapped.isEmpty()) {
+        write(mapped);
+      }
+    });
   }
 
   private void write(List<InFlightMessage> mapped) {

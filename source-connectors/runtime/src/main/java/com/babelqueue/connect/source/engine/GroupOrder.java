@@ -208,10 +208,9 @@ final class GroupOrder {
     return group.paused
         && ticker.getAsLong() - group.pausedAt >= TRANSIT.toNanos()
         && inFlight
-            .select(
-                message ->
-                    message.state() != State.HELD
-                        && Objects.equals(name, message.delivery().orderedGroup()))
+            .select(message ->
+                message.state() != State.HELD
+                    && Objects.equals(name, message.delivery().orderedGroup()))
             .isEmpty();
   }
 

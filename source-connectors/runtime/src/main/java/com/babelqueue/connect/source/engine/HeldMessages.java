@@ -184,13 +184,12 @@ final class HeldMessages {
    */
   String describe() {
     Map<Reason, String> oldest = new EnumMap<>(Reason.class);
-    held.forEach(
-        (message, hold) -> {
-          if (message.state() == State.HELD && !oldest.containsKey(hold.reason())) {
-            String code = message.poison == null ? "" : " (" + message.poison.code() + ")";
-            oldest.put(hold.reason(), message + " " + hold.reason().text + code);
-          }
-        });
+    held.forEach((message, hold) -> {
+      if (message.state() == State.HELD && !oldest.containsKey(hold.reason())) {
+        String code = message.poison == null ? "" : " (" + message.poison.code() + ")";
+        oldest.put(hold.reason(), message + " " + hold.reason().text + code);
+      }
+    });
     return oldest.isEmpty()
         ? ""
         : "(" + held.size() + " now): " + String.join("; ", oldest.values());

@@ -78,9 +78,8 @@ final class LockRenewal {
     long lock = receiver.lockDuration().toNanos();
     long horizon = now + lock / BATCH_FRACTION;
     List<InFlightMessage> due =
-        inFlight.select(
-            message ->
-                message.delivery().epoch() == receiver.epoch() && message.renewAt - horizon <= 0);
+        inFlight.select(message ->
+            message.delivery().epoch() == receiver.epoch() && message.renewAt - horizon <= 0);
     // Schedule the retry first, since the call may throw.
     due.forEach(message -> message.renewAt = now + lock / RETRY_AFTER_FRACTION);
     findNext(now);

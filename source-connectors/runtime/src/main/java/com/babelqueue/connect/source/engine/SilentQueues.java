@@ -83,15 +83,14 @@ final class SilentQueues {
     Set<String> waiting = new HashSet<>(skipped.get());
     metrics
         .getQueueDepth()
-        .forEach(
-            (queue, depth) -> {
-              String name = deliveryNames.getOrDefault(queue, queue);
-              if (depth > (metrics.includesDeferred ? lowest.merge(name, depth, Math::min) : 0)) {
-                waiting.add(name);
-              } else if (!waiting.contains(name)) {
-                silences.remove(name);
-              }
-            });
+        .forEach((queue, depth) -> {
+          String name = deliveryNames.getOrDefault(queue, queue);
+          if (depth > (metrics.includesDeferred ? lowest.merge(name, depth, Math::min) : 0)) {
+            waiting.add(name);
+          } else if (!waiting.contains(name)) {
+            silences.remove(name);
+          }
+        });
     List<String> overdue = new ArrayList<>();
     for (String queue : waiting) {
       Silence silence = silences.computeIfAbsent(queue, ignored -> new Silence());

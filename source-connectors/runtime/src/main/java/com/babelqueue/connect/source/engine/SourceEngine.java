@@ -275,9 +275,8 @@ public final class SourceEngine {
     // Do not requeue messages that need the redelivered flag: only closing the connection is sure
     // to set it.
     List<InFlightMessage> open =
-        inFlight.select(
-            message ->
-                connection.isCurrent(message.delivery()) && !tracking.needsRedeliveryFlag(message));
+        inFlight.select(message ->
+            connection.isCurrent(message.delivery()) && !tracking.needsRedeliveryFlag(message));
     if (!open.isEmpty()) {
       LOG.info("Task {} requeues {} unsettled messages", name, open.size());
       open.forEach(settlements::requeue);
@@ -300,11 +299,10 @@ public final class SourceEngine {
   }
 
   private void drainReports() {
-    handoff.drainReports(
-        message -> {
-          watch.progress();
-          processor.reported(message);
-        });
+    handoff.drainReports(message -> {
+      watch.progress();
+      processor.reported(message);
+    });
     stopped.drainWritten(processor::written);
   }
 

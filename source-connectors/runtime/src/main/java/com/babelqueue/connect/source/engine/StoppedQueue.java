@@ -283,21 +283,19 @@ final class StoppedQueue {
     Optional<InFlightMessage> untried =
         later.stream()
             .takeWhile(ignored -> searches)
-            .filter(
-                message ->
-                    message.refusals == 0
-                        && !isWrittenInOrder(message)
-                        && message.sharesTopicWith(first))
+            .filter(message ->
+                message.refusals == 0
+                    && !isWrittenInOrder(message)
+                    && message.sharesTopicWith(first))
             .findFirst();
     phase = untried.isPresent() ? Phase.PROBE_SENT : Phase.LAST_PROBE_SENT;
     // If no untried message was chosen, pick the newest of the least often refused messages. It
     // most likely lies beyond the run of bad records.
     untried
-        .or(
-            () ->
-                later.descendingSet().stream()
-                    .filter(first::sharesTopicWith)
-                    .min(Comparator.comparingInt(message -> message.refusals)))
+        .or(() ->
+            later.descendingSet().stream()
+                .filter(first::sharesTopicWith)
+                .min(Comparator.comparingInt(message -> message.refusals)))
         .ifPresent(probe -> processor.writeAgain(List.of(probe)));
   }
 }

@@ -189,13 +189,12 @@ final class StoppedQueues {
    */
   Set<String> queuesToPause(InFlightMessages inFlight) {
     Map<String, LongSummaryStatistics> sizes = new HashMap<>();
-    stopped.forEach(
-        (scope, queue) -> {
-          if (queue.backingOff) {
-            var ofQueue = sizes.computeIfAbsent(scope.queue(), name -> new LongSummaryStatistics());
-            queue.messages.forEach(message -> ofQueue.accept(message.delivery().size()));
-          }
-        });
+    stopped.forEach((scope, queue) -> {
+      if (queue.backingOff) {
+        var ofQueue = sizes.computeIfAbsent(scope.queue(), name -> new LongSummaryStatistics());
+        queue.messages.forEach(message -> ofQueue.accept(message.delivery().size()));
+      }
+    });
     // Do not pause a queue with only one waiting message, since its next message is needed as a
     // probe.
     sizes.values().removeIf(ofQueue -> ofQueue.getCount() <= 1);

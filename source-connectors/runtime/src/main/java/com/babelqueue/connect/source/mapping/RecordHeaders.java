@@ -93,13 +93,12 @@ final class RecordHeaders {
     routingNames.addAll(config.keyFallback().headers());
     config
         .topic()
-        .render(
-            variable -> {
-              if (variable.startsWith(SourceConfig.VARIABLE_HEADER)) {
-                routingNames.add(variable.substring(SourceConfig.VARIABLE_HEADER.length()));
-              }
-              return variable;
-            });
+        .render(variable -> {
+          if (variable.startsWith(SourceConfig.VARIABLE_HEADER)) {
+            routingNames.add(variable.substring(SourceConfig.VARIABLE_HEADER.length()));
+          }
+          return variable;
+        });
     this.owned = new HashSet<>(binding.contractNames());
     owned.addAll(ContractHeaders.PROJECTED);
     owned.add(ContractHeaders.DELAY);

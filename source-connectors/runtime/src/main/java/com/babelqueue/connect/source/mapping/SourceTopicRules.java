@@ -194,17 +194,13 @@ public final class SourceTopicRules {
     }
     List<String> illegal =
         config.deliveryQueues().stream()
-            .filter(
-                queue ->
-                    !TopicTemplate.isLegal(
-                        String.valueOf(
-                            config
-                                .topic()
-                                .render(
-                                    variable ->
-                                        variable.equals(SourceConfig.VARIABLE_QUEUE)
-                                            ? queue
-                                            : "x"))))
+            .filter(queue ->
+                !TopicTemplate.isLegal(
+                    String.valueOf(
+                        config
+                            .topic()
+                            .render(variable ->
+                                variable.equals(SourceConfig.VARIABLE_QUEUE) ? queue : "x"))))
             .toList();
     String cause = "gives no legal topic name for the queues " + illegal;
     String remedy = "set " + SourceConfig.TOPIC_SANITIZE + "=true";

@@ -240,19 +240,18 @@ final class ExactlyOnceTracking implements DeliveryTracking {
             .filter(queue -> !early || now - queue.storedAt() >= IDLE.toMillis())
             .map(QueueOffset::update)
             .filter(Objects::nonNull)
-            .map(
-                entry ->
-                    new SourceRecord(
-                        entry.getKey(),
-                        entry.getValue(),
-                        like.topic(),
-                        null,
-                        like.keySchema(),
-                        like.key(),
-                        like.valueSchema(),
-                        like.value(),
-                        like.timestamp(),
-                        like.headers().duplicate()))
+            .map(entry ->
+                new SourceRecord(
+                    entry.getKey(),
+                    entry.getValue(),
+                    like.topic(),
+                    null,
+                    like.keySchema(),
+                    like.key(),
+                    like.valueSchema(),
+                    like.value(),
+                    like.timestamp(),
+                    like.headers().duplicate()))
             .toList();
     if (!early && !updates.isEmpty()) {
       nextUpdate =
@@ -312,13 +311,12 @@ final class ExactlyOnceTracking implements DeliveryTracking {
 
   @Override
   public void stopped() {
-    queues.forEach(
-        (name, queue) -> {
-          StoredOffset settled = queue.settledOffset();
-          if (settled != null) {
-            CleanStops.add(connector, name, settled);
-          }
-        });
+    queues.forEach((name, queue) -> {
+      StoredOffset settled = queue.settledOffset();
+      if (settled != null) {
+        CleanStops.add(connector, name, settled);
+      }
+    });
   }
 
   @Override

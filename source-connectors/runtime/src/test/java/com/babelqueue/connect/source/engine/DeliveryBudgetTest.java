@@ -25,13 +25,12 @@ class DeliveryBudgetTest {
       int limit, boolean kept, int requeue, int requeueRefused, int wait, int hold, int oversize) {
     List<Delivery> all =
         IntStream.rangeClosed(1, 30)
-            .mapToObj(
-                count ->
-                    Deliveries.of("q", new byte[0], count, 0)
-                        .deliveryCount(count)
-                        .deliveryLimit(limit)
-                        .keptAtLimit(kept)
-                        .build())
+            .mapToObj(count ->
+                Deliveries.of("q", new byte[0], count, 0)
+                    .deliveryCount(count)
+                    .deliveryLimit(limit)
+                    .keptAtLimit(kept)
+                    .build())
             .toList();
 
     assertAllows(all, requeue, DeliveryBudget::allowsRequeue);

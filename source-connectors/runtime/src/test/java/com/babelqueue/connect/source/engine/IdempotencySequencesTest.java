@@ -34,17 +34,16 @@ class IdempotencySequencesTest {
   /** An id, and what is expected: {@code ok}, {@code throw}, {@code skip}, {@code forgotten}. */
   static Stream<Arguments> sequences() {
     return Stream.of(Failure.values())
-        .flatMap(
-            failure ->
-                Stream.of(
-                    Arguments.of(failure, "duplicate delivery", List.of("A:ok", "A:skip"), 1),
-                    Arguments.of(
-                        failure, "redelivery", List.of("A:ok", "A:skip", "A:skip", "A:skip"), 1),
-                    Arguments.of(failure, "distinct ids", List.of("A:ok", "B:ok", "C:ok"), 3),
-                    Arguments.of(
-                        failure, "a throw", List.of("A:throw", "A:throw", "A:ok", "A:skip"), 3),
-                    Arguments.of(failure, "missing id", List.of(":ok", ":ok"), 2),
-                    Arguments.of(failure, "forget", List.of("A:ok", "A:skip", "A:forgotten"), 2)));
+        .flatMap(failure ->
+            Stream.of(
+                Arguments.of(failure, "duplicate delivery", List.of("A:ok", "A:skip"), 1),
+                Arguments.of(
+                    failure, "redelivery", List.of("A:ok", "A:skip", "A:skip", "A:skip"), 1),
+                Arguments.of(failure, "distinct ids", List.of("A:ok", "B:ok", "C:ok"), 3),
+                Arguments.of(
+                    failure, "a throw", List.of("A:throw", "A:throw", "A:ok", "A:skip"), 3),
+                Arguments.of(failure, "missing id", List.of(":ok", ":ok"), 2),
+                Arguments.of(failure, "forget", List.of("A:ok", "A:skip", "A:forgotten"), 2)));
   }
 
   @ParameterizedTest(name = "{1}, failures are {0}")

@@ -59,12 +59,11 @@ class LastDeliveriesTest {
     assertThat(bodies(records)).hasSize(3).isEqualTo(walk.broker.settled);
     assertThat(records.subList(letters, 3)).allMatch(record -> record.topic().equals(RECORD));
     assertThat(records.subList(0, letters))
-        .allSatisfy(
-            letter -> {
-              assertThat(letter.topic()).isEqualTo(LETTER);
-              assertThat(header(letter, DeadLetterHeaders.REASON)).isEqualTo("delivery_limit");
-              assertThat(header(letter, DeadLetterHeaders.DETAIL)).endsWith(ADVICE);
-            });
+        .allSatisfy(letter -> {
+          assertThat(letter.topic()).isEqualTo(LETTER);
+          assertThat(header(letter, DeadLetterHeaders.REASON)).isEqualTo("delivery_limit");
+          assertThat(header(letter, DeadLetterHeaders.DETAIL)).endsWith(ADVICE);
+        });
   }
 
   /** The dead-letter topic may be missing, and Connect would then wait for it. */

@@ -119,10 +119,8 @@ final class LimitedQueues implements Receiver {
   public List<Delivery> late() throws BrokerException {
     List<Message> expired =
         messages.stream()
-            .filter(
-                one ->
-                    one.delivery != null
-                        && ticker.getAsLong() - one.deliveredAt > timeout.toNanos())
+            .filter(one ->
+                one.delivery != null && ticker.getAsLong() - one.deliveredAt > timeout.toNanos())
             .toList();
     if (!locks && !expired.isEmpty()) {
       throw BrokerException.outage("consumer timeout", null);

@@ -532,10 +532,9 @@ class SettlementGuardsTest {
     walk.broker.send(FIRST);
     walk.broker.send(SECOND);
     List<SourceRecord> records = expect(FIRST, SECOND);
-    walk.broker.whileReceiving(
-        () -> {
-          throw BrokerException.unavailable("another queue's node is down", null);
-        });
+    walk.broker.whileReceiving(() -> {
+      throw BrokerException.unavailable("another queue's node is down", null);
+    });
     expect();
     walk.broker.whileReceiving(() -> {});
     return records;

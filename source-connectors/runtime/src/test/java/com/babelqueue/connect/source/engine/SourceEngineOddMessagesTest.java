@@ -44,11 +44,10 @@ class SourceEngineOddMessagesTest {
 
     assertThat(EngineWalk.bodies(records)).containsExactly("odd", "odd", GOOD);
     assertThat(records.subList(0, 2))
-        .allSatisfy(
-            record -> {
-              assertThat(record.topic()).isEqualTo("orders.dlq");
-              assertThat(header(record, DeadLetterHeaders.REASON)).isEqualTo("unreadable");
-            });
+        .allSatisfy(record -> {
+          assertThat(record.topic()).isEqualTo("orders.dlq");
+          assertThat(header(record, DeadLetterHeaders.REASON)).isEqualTo("unreadable");
+        });
     walk.acknowledge(records);
     walk.settleDue();
     assertThat(walk.broker.settled).hasSize(3);

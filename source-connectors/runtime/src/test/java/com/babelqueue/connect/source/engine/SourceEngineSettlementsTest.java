@@ -160,10 +160,9 @@ class SourceEngineSettlementsTest {
     List<SourceRecord> records = walk.poll();
     walk.acknowledge(records);
     walk.settleDue();
-    broker.whileReceiving(
-        () -> {
-          throw BrokerException.outage("the connection is lost", null);
-        });
+    broker.whileReceiving(() -> {
+      throw BrokerException.outage("the connection is lost", null);
+    });
     walk.poll();
     broker.whileReceiving(() -> {});
 
@@ -185,16 +184,15 @@ class SourceEngineSettlementsTest {
     List<SourceRecord> records = walk.poll();
     walk.acknowledge(records.subList(0, 4));
     Thread settler =
-        new Thread(
-            () -> {
-              try {
-                while (true) {
-                  walk.settlers.take().run();
-                }
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        new Thread(() -> {
+          try {
+            while (true) {
+              walk.settlers.take().run();
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     settler.start();
 
     walk.engine.shutDown();

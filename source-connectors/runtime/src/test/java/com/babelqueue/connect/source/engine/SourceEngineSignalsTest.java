@@ -102,10 +102,9 @@ class SourceEngineSignalsTest {
   void aClientThatTripsIsTriedAgain() throws Exception {
     EngineWalk walk = EngineWalk.over();
     walk.broker.sendMany(1);
-    walk.broker.whileReceiving(
-        () -> {
-          throw new StackOverflowError();
-        });
+    walk.broker.whileReceiving(() -> {
+      throw new StackOverflowError();
+    });
     walk.handoff.pollBegins();
     walk.walk();
     walk.broker.whileReceiving(() -> {});
@@ -192,9 +191,8 @@ class SourceEngineSignalsTest {
               "record-queue-time-avg", (config, now) -> queueMillis,
               "request-total", (config, now) -> second[0] * requests,
               "bufferpool-wait-time-ns-total", (config, now) -> second[0] * bufferWait * 1e9)
-          .forEach(
-              (name, value) ->
-                  producer.addMetric(producer.metricName(name, "producer-metrics"), value));
+          .forEach((name, value) ->
+              producer.addMetric(producer.metricName(name, "producer-metrics"), value));
       walk.broker.sendMany(120);
       for (; second[0] < 12; second[0]++) {
         List<SourceRecord> records = walk.poll();

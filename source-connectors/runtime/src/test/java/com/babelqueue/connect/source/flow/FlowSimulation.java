@@ -259,12 +259,11 @@ final class FlowSimulation {
       queue.open += more;
       requested += more;
       queue.creditAt = now;
-      send(
-          () -> {
-            queue.brokerConsumer = consumer;
-            queue.brokerCredit += more;
-            push(queue);
-          });
+      send(() -> {
+        queue.brokerConsumer = consumer;
+        queue.brokerCredit += more;
+        push(queue);
+      });
     }
   }
 

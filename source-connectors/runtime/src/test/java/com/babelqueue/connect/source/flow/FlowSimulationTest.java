@@ -130,21 +130,19 @@ class FlowSimulationTest {
   private static boolean reaches(FlowSimulation run, Queue queue, int size) {
     long end = run.now() + 60 * SECOND;
     boolean requests = run.refill == Refill.ON_REQUEST;
-    return run.runUntil(
-            () ->
-                run.credit.window(queue) + (requests ? run.inFlight : 0) >= size || run.now() > end)
+    return run.runUntil(() ->
+        run.credit.window(queue) + (requests ? run.inFlight : 0) >= size || run.now() > end)
         && run.now() <= end;
   }
 
   private static boolean finishes(FlowSimulation run, List<Queue> queues) {
     Deque<Queue> left = new ArrayDeque<>(queues);
-    return run.runUntil(
-        () -> {
-          while (!left.isEmpty() && left.peek().written >= left.peek().expected) {
-            left.poll();
-          }
-          return left.isEmpty();
-        });
+    return run.runUntil(() -> {
+      while (!left.isEmpty() && left.peek().written >= left.peek().expected) {
+        left.poll();
+      }
+      return left.isEmpty();
+    });
   }
 
   /** Round trips are what limits the rate, so that a larger window is of use. */

@@ -274,13 +274,12 @@ class RawRecordMapperTest {
             .records();
 
     assertThat(parts)
-        .allSatisfy(
-            part -> {
-              byte[] value = (byte[]) part.value();
-              assertThat(Base64.getEncoder().encode(value)).hasSizeLessThan(19_500);
-              assertThat(headers(part))
-                  .contains("bq-error-body=" + DeadLetterHeaders.describe(value, 0, value.length));
-            });
+        .allSatisfy(part -> {
+          byte[] value = (byte[]) part.value();
+          assertThat(Base64.getEncoder().encode(value)).hasSizeLessThan(19_500);
+          assertThat(headers(part))
+              .contains("bq-error-body=" + DeadLetterHeaders.describe(value, 0, value.length));
+        });
   }
 
   @Test
@@ -297,10 +296,9 @@ class RawRecordMapperTest {
             .records();
 
     assertThat(parts)
-        .allMatch(
-            part ->
-                RecordSize.upperBound(part) <= 2048
-                    && headers(part).contains("bq-error-encoding=base64"));
+        .allMatch(part ->
+            RecordSize.upperBound(part) <= 2048
+                && headers(part).contains("bq-error-encoding=base64"));
     assertThat(
             Base64.getDecoder()
                 .decode(

@@ -78,9 +78,8 @@ final class LockedSession implements CreditedLink {
     return Mono.defer(link.client()::renewSessionLock)
         .map(until -> lockDuration(until).dividedBy(2))
         .onErrorReturn(MIN_RENEWAL_INTERVAL)
-        .flatMap(
-            half ->
-                Mono.delay(half.compareTo(MIN_RENEWAL_INTERVAL) < 0 ? MIN_RENEWAL_INTERVAL : half))
+        .flatMap(half ->
+            Mono.delay(half.compareTo(MIN_RENEWAL_INTERVAL) < 0 ? MIN_RENEWAL_INTERVAL : half))
         .repeat(link::isOpen)
         .subscribe();
   }

@@ -183,10 +183,8 @@ final class ServiceBusReceiver
           .calls()
           .abandon(
               refused.stream()
-                  .map(
-                      lock ->
-                          Delivery.read(
-                              lock.stream().entity().toString(), lock, epoch(), empty -> {}))
+                  .map(lock ->
+                      Delivery.read(lock.stream().entity().toString(), lock, epoch(), empty -> {}))
                   .toList());
     }
     return late();

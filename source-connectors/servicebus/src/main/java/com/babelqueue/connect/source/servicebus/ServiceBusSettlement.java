@@ -183,11 +183,10 @@ final class ServiceBusSettlement {
             delivery ->
                 callFor(delivery, call, again)
                     .doOnSuccess(done -> outcomes.put(delivery, Outcome.DONE))
-                    .onErrorResume(
-                        cause -> {
-                          outcomes.put(delivery, new Outcome(cause));
-                          return Mono.empty();
-                        }),
+                    .onErrorResume(cause -> {
+                      outcomes.put(delivery, new Outcome(cause));
+                      return Mono.empty();
+                    }),
             concurrency)
         .then()
         .toFuture();

@@ -101,9 +101,8 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
     boolean enabled = config.sessionsEnabled();
     Optional<EntityPath> wrong =
         Flux.fromIterable(entities)
-            .flatMap(
-                entity ->
-                    clients.hasSessions(entity).filter(has -> has != enabled).map(has -> entity))
+            .flatMap(entity ->
+                clients.hasSessions(entity).filter(has -> has != enabled).map(has -> entity))
             .next()
             .blockOptional();
     if (wrong.isPresent()) {

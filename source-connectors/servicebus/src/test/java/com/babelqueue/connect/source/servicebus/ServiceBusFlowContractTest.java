@@ -20,16 +20,14 @@ class ServiceBusFlowContractTest extends FlowContract {
         new FlowKind("queue", broker),
         new FlowKind("queue with sessions", broker)
             .createdBy(queue -> broker.createQueue(queue, EntityOptions.standard().withSessions()))
-            .groupedBy(
-                (queue, bodies) ->
-                    broker.send(
-                        queue,
-                        bodies.stream()
-                            .map(
-                                body ->
-                                    new ServiceBusMessage(body)
-                                        .setSessionId("session-" + Integer.parseInt(body) % 8))
-                            .toArray(ServiceBusMessage[]::new))));
+            .groupedBy((queue, bodies) ->
+                broker.send(
+                    queue,
+                    bodies.stream()
+                        .map(body ->
+                            new ServiceBusMessage(body)
+                                .setSessionId("session-" + Integer.parseInt(body) % 8))
+                        .toArray(ServiceBusMessage[]::new))));
   }
 
   @Override

@@ -161,11 +161,10 @@ class ServiceBusReceiverTest {
 
       assertThat(unsettled)
           .singleElement()
-          .satisfies(
-              one -> {
-                assertThat(one.delivery()).isSameAs(held.get(1));
-                assertThat(one.reason()).isEqualTo("MESSAGE_LOCK_LOST");
-              });
+          .satisfies(one -> {
+            assertThat(one.delivery()).isSameAs(held.get(1));
+            assertThat(one.reason()).isEqualTo("MESSAGE_LOCK_LOST");
+          });
       assertThat(receiver.get().renew(List.of(held.get(0))))
           .extracting(Unsettled::reason)
           .containsExactly("MESSAGE_LOCK_LOST");
@@ -368,13 +367,12 @@ class ServiceBusReceiverTest {
             BrokerException.class,
             e -> assertThat(e.setting()).isEqualTo(ServiceBusSourceConfig.QUEUES.key()));
     broker.createQueue("keyed");
-    assertThatThrownBy(
-            () ->
-                OpenReceiver.of(
-                    broker,
-                    "keyed",
-                    "servicebus.connection.string",
-                    ServiceBusServer.connectionString(emulator.address(), "stranger", "CANARY")))
+    assertThatThrownBy(() ->
+            OpenReceiver.of(
+                broker,
+                "keyed",
+                "servicebus.connection.string",
+                ServiceBusServer.connectionString(emulator.address(), "stranger", "CANARY")))
         .hasMessageNotContaining("CANARY")
         .isInstanceOfSatisfying(
             BrokerException.class,

@@ -156,25 +156,23 @@ final class ReceiveCalls implements AutoCloseable {
     return longPolls
         .receive(
             call.request()
-                .overrideConfiguration(
-                    more ->
-                        more.apiCallTimeout(call.limit())
-                            .putExecutionAttribute(ResponseGate.ATTRIBUTE, call::arriving))
+                .overrideConfiguration(more ->
+                    more.apiCallTimeout(call.limit())
+                        .putExecutionAttribute(ResponseGate.ATTRIBUTE, call::arriving))
                 .build())
         .thenApply(response -> call.answered(response.messages()))
         .whenComplete((deliveries, failure) -> call.close())
-        .exceptionallyCompose(
-            failure -> {
-              try {
-                call.failed(
-                    Causes.find(failure, SdkException.class)
-                        .orElseThrow(() -> new IllegalStateException(failure)));
-                return nothingAfter(
-                    unreadable.contains(queue.name()) ? UNREADABLE_PAUSE : THROTTLED_PAUSE);
-              } catch (BrokerException e) {
-                return CompletableFuture.failedFuture(e);
-              }
-            });
+        .exceptionallyCompose(failure -> {
+          try {
+            call.failed(
+                Causes.find(failure, SdkException.class)
+                    .orElseThrow(() -> new IllegalStateException(failure)));
+            return nothingAfter(
+                unreadable.contains(queue.name()) ? UNREADABLE_PAUSE : THROTTLED_PAUSE);
+          } catch (BrokerException e) {
+            return CompletableFuture.failedFuture(e);
+          }
+        });
   }
 
   private static CompletableFuture<List<Delivery>> nothingAfter(Duration pause) {

@@ -85,13 +85,12 @@ record SnsNotification(Message message, List<NativeHeader> metadata, List<Native
       }
     }
     List<NativeHeader> metadata = new ArrayList<>();
-    METADATA.forEach(
-        (field, name) -> {
-          String value = text(notification, field);
-          if (value != null) {
-            metadata.add(new NativeHeader(name, value));
-          }
-        });
+    METADATA.forEach((field, name) -> {
+      String value = text(notification, field);
+      if (value != null) {
+        metadata.add(new NativeHeader(name, value));
+      }
+    });
     return new SnsNotification(
         received.toBuilder()
             .body(text(notification, "Message"))

@@ -110,12 +110,11 @@ final class SqsSettlement implements AutoCloseable {
   private List<BatchResultErrorEntry> deleteBatch(ResolvedQueue queue, List<Delivery> batch) {
     List<DeleteMessageBatchRequestEntry> entries =
         IntStream.range(0, batch.size())
-            .mapToObj(
-                i ->
-                    DeleteMessageBatchRequestEntry.builder()
-                        .id(Integer.toString(i))
-                        .receiptHandle(Receipt.of(batch.get(i)).handle())
-                        .build())
+            .mapToObj(i ->
+                DeleteMessageBatchRequestEntry.builder()
+                    .id(Integer.toString(i))
+                    .receiptHandle(Receipt.of(batch.get(i)).handle())
+                    .build())
             .toList();
     try {
       return clients.direct().delete(queue.url(), entries, timeout).failed();
@@ -133,13 +132,12 @@ final class SqsSettlement implements AutoCloseable {
       ResolvedQueue queue, List<Delivery> batch, ToLongFunction<Receipt> seconds) {
     List<ChangeMessageVisibilityBatchRequestEntry> entries =
         IntStream.range(0, batch.size())
-            .mapToObj(
-                i ->
-                    ChangeMessageVisibilityBatchRequestEntry.builder()
-                        .id(Integer.toString(i))
-                        .receiptHandle(Receipt.of(batch.get(i)).handle())
-                        .visibilityTimeout((int) seconds.applyAsLong(Receipt.of(batch.get(i))))
-                        .build())
+            .mapToObj(i ->
+                ChangeMessageVisibilityBatchRequestEntry.builder()
+                    .id(Integer.toString(i))
+                    .receiptHandle(Receipt.of(batch.get(i)).handle())
+                    .visibilityTimeout((int) seconds.applyAsLong(Receipt.of(batch.get(i))))
+                    .build())
             .toList();
     try {
       return clients.direct().changeVisibility(queue.url(), entries, timeout).failed();

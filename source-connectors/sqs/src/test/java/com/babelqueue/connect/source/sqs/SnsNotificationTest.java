@@ -16,7 +16,8 @@ class SnsNotificationTest {
        "TopicArn":"arn:aws:sns:eu-west-1:000000000000:orders","Message":"body",
        "Timestamp":"2026-01-01T00:00:00.000Z","SignatureVersion":"1","Signature":"AA==",
        "SigningCertURL":"https://sns.example/cert","UnsubscribeUrl":"https://sns.example/stop",
-       "MessageAttributes":{"region":{"Type":"String","Value":"eu"}}%s}""";
+       "MessageAttributes":{"region":{"Type":"String","Value":"eu"}}%s}\
+      """;
 
   private static final NativeHeader REGION = new NativeHeader("region", "eu");
 

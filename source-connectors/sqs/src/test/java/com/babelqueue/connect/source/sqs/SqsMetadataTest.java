@@ -17,7 +17,8 @@ class SqsMetadataTest {
       {"Type":"Notification","MessageId":"n-1","SequenceNumber":"1","Subject":"created",
        "TopicArn":"arn:aws:sns:eu-west-1:000000000000:orders","Message":"body",
        "Timestamp":"2026-01-01T00:00:00.000Z","SignatureVersion":"1","Signature":"AA==",
-       "SigningCertURL":"https://sns.example/cert","UnsubscribeURL":"https://sns.example/stop"}""";
+       "SigningCertURL":"https://sns.example/cert","UnsubscribeURL":"https://sns.example/stop"}\
+      """;
 
   @Test
   void metadataHeadersListsWhatTheSourceWrites() {

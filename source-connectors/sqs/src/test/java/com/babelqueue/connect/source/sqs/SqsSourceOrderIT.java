@@ -43,10 +43,9 @@ class SqsSourceOrderIT {
       broker.createQueue(QUEUE, VISIBILITY_SECONDS);
       stage.createTopic(TOPIC);
       CompletableFuture<Void> sending =
-          CompletableFuture.runAsync(
-              () ->
-                  broker.send(
-                      QUEUE, Envelopes.range(0, MESSAGES), number -> "group-" + number % GROUPS));
+          CompletableFuture.runAsync(() ->
+              broker.send(
+                  QUEUE, Envelopes.range(0, MESSAGES), number -> "group-" + number % GROUPS));
       stage
           .rest()
           .put(

@@ -54,10 +54,8 @@ public final class TaskConsumer {
 
   /** Returns the cluster id, after the first record was read. It is empty if Kafka has no id. */
   public Optional<String> clusterId() {
-    return attempt(
-        () ->
-            Optional.ofNullable(
-                ((Metadata) part("metadata")).fetch().clusterResource().clusterId()));
+    return attempt(() ->
+        Optional.ofNullable(((Metadata) part("metadata")).fetch().clusterResource().clusterId()));
   }
 
   public Optional<IsolationLevel> isolationLevel() {

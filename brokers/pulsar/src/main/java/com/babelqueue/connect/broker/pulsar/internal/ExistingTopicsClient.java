@@ -69,11 +69,10 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
     return afterAnyDeletion(topic)
         .thenCompose(waited -> lookUp(this, topic))
         .thenCompose(partitions -> super.getConnection(topic, key))
-        .thenApply(
-            connection -> {
-              latest.put(topic, connection.getLeft());
-              return connection;
-            });
+        .thenApply(connection -> {
+          latest.put(topic, connection.getLeft());
+          return connection;
+        });
   }
 
   /**

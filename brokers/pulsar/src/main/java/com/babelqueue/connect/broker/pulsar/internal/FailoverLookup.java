@@ -68,18 +68,17 @@ public final class FailoverLookup implements LookupService {
     for (int i = 1; i < hosts.size(); i++) {
       int next = (first + i) % hosts.size();
       response =
-          response.exceptionallyCompose(
-              failure -> {
-                Throwable cause = FutureUtil.unwrapCompletionException(failure);
-                // Do not fail over on a refusal: another host would refuse too, or be unreachable
-                // and hide the reason.
-                if (!PulsarClientException.isRetriableError(cause)
-                    || cause instanceof PulsarClientException.AuthenticationException) {
-                  return CompletableFuture.failedFuture(cause);
-                }
-                current = next;
-                return request.apply(hosts.get(next));
-              });
+          response.exceptionallyCompose(failure -> {
+            Throwable cause = FutureUtil.unwrapCompletionException(failure);
+            // Do not fail over on a refusal: another host would refuse too, or be unreachable
+            // and hide the reason.
+            if (!PulsarClientException.isRetriableError(cause)
+                || cause instanceof PulsarClientException.AuthenticationException) {
+              return CompletableFuture.failedFuture(cause);
+            }
+            current = next;
+            return request.apply(hosts.get(next));
+          });
     }
     return response;
   }

@@ -32,10 +32,9 @@ public final class PermitRotation {
     List<ConsumerImpl<?>> consumers = queues.stream().flatMap(ClientQueue::consumers).toList();
     unanswered
         .entrySet()
-        .removeIf(
-            entry ->
-                entry.getKey().getAvailablePermits() > 0
-                    || now - entry.getValue().at() > RESPONSE_TIME.toNanos());
+        .removeIf(entry ->
+            entry.getKey().getAvailablePermits() > 0
+                || now - entry.getValue().at() > RESPONSE_TIME.toNanos());
     int free = capacity - unanswered.values().stream().mapToInt(Grant::permits).sum();
     for (int i = 0; i < consumers.size() && free > 0; i++) {
       turn = (turn + 1) % consumers.size();

@@ -49,9 +49,8 @@ public final class SchemaRegistry {
     long request = client.newRequestId();
     return client
         .getConnection(partition)
-        .thenCompose(
-            connection ->
-                connection.sendGetOrCreateSchema(
-                    Commands.newGetOrCreateSchema(request, partition, schema), request));
+        .thenCompose(connection ->
+            connection.sendGetOrCreateSchema(
+                Commands.newGetOrCreateSchema(request, partition, schema), request));
   }
 }

@@ -120,21 +120,16 @@ public final class SourceClient extends PulsarClientImpl {
     }
     ConsumerConfigurationData<T> first = withoutUnreadable(settings);
     return super.subscribeAsync(first, schema, interceptors)
-        .exceptionallyCompose(
-            failure -> {
-              List<CompletableFuture<Void>> probes =
-                  first.getTopicNames().stream()
-                      .map(topic -> probe(settings, schema, topic))
-                      .toList();
-              // If there are no topics to probe, the client failed to list the pattern's topics.
-              return probes.isEmpty()
-                  ? CompletableFuture.failedFuture(failure)
-                  : FutureUtil.waitForAll(probes)
-                      .thenCompose(
-                          done ->
-                              super.subscribeAsync(
-                                  withoutUnreadable(settings), schema, interceptors));
-            });
+        .exceptionallyCompose(failure -> {
+          List<CompletableFuture<Void>> probes =
+              first.getTopicNames().stream().map(topic -> probe(settings, schema, topic)).toList();
+          // If there are no topics to probe, the client failed to list the pattern's topics.
+          return probes.isEmpty()
+              ? CompletableFuture.failedFuture(failure)
+              : FutureUtil.waitForAll(probes)
+                  .thenCompose(done ->
+                      super.subscribeAsync(withoutUnreadable(settings), schema, interceptors));
+        });
   }
 
   private <T> CompletableFuture<Void> probe(

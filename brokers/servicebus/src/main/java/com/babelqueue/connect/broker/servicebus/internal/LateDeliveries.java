@@ -59,11 +59,10 @@ public final class LateDeliveries extends BaseHandler {
     CountDownLatch done = new CountDownLatch(1);
     try {
       ((ReactorDispatcher) DISPATCHER.get(link))
-          .invoke(
-              () -> {
-                setHandler(receiver, new LateDeliveries(getHandler(receiver)));
-                done.countDown();
-              });
+          .invoke(() -> {
+            setHandler(receiver, new LateDeliveries(getHandler(receiver)));
+            done.countDown();
+          });
       done.await(WAIT_SECONDS, TimeUnit.SECONDS);
     } catch (IOException | RejectedExecutionException e) {
       // The connection has ended, so no further message arrives.

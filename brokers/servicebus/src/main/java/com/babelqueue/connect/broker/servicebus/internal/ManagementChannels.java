@@ -63,22 +63,20 @@ public final class ManagementChannels {
     CONNECTIONS.set(
         cache,
         ((Mono<?>) CONNECTIONS.get(cache))
-            .doOnNext(
-                connection -> {
-                  if (!connection.equals(latest.getAndSet(connection))) {
-                    LinkDeadlines.limitTokens(
-                        (ServiceBusReactorAmqpConnection) connection, linkTimeout);
-                    closeOnShutdown((ServiceBusReactorAmqpConnection) connection);
-                  }
-                }));
+            .doOnNext(connection -> {
+              if (!connection.equals(latest.getAndSet(connection))) {
+                LinkDeadlines.limitTokens(
+                    (ServiceBusReactorAmqpConnection) connection, linkTimeout);
+                closeOnShutdown((ServiceBusReactorAmqpConnection) connection);
+              }
+            }));
   }
 
   private static void closeOnShutdown(ServiceBusReactorAmqpConnection connection) {
     Map<?, ?> channels = (Map<?, ?>) CHANNELS.get(connection);
     connection
         .getShutdownSignals()
-        .subscribe(
-            signal ->
-                channels.values().forEach(channel -> ((ServiceBusManagementNode) channel).close()));
+        .subscribe(signal ->
+            channels.values().forEach(channel -> ((ServiceBusManagementNode) channel).close()));
   }
 }

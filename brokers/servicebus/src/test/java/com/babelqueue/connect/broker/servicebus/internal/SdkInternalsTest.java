@@ -54,10 +54,9 @@ class SdkInternalsTest {
     List<Scheduler.Worker> workers = Stream.generate(pool::createWorker).limit(15).toList();
     try {
       return workers.stream()
-          .map(
-              worker ->
-                  Mono.create(sink -> worker.schedule(() -> sink.success(Thread.currentThread())))
-                      .block(Duration.ofMinutes(1)))
+          .map(worker ->
+              Mono.create(sink -> worker.schedule(() -> sink.success(Thread.currentThread())))
+                  .block(Duration.ofMinutes(1)))
           .distinct()
           .count();
     } finally {
@@ -125,17 +124,16 @@ class SdkInternalsTest {
 
     Stream<Object> ids =
         Stream.of("7", UnsignedLong.valueOf(7), new Binary(new byte[] {'7'}))
-            .map(
-                id -> {
-                  Message message = Proton.message();
-                  message.setBody(new Data(new Binary(new byte[0])));
-                  message.setDurable(true);
-                  message.setMessageId(id);
-                  return ServiceBusProperties.read(
-                          serializer.deserialize(message, ServiceBusReceivedMessage.class))
-                      .properties()
-                      .get(MessageProperty.ID);
-                });
+            .map(id -> {
+              Message message = Proton.message();
+              message.setBody(new Data(new Binary(new byte[0])));
+              message.setDurable(true);
+              message.setMessageId(id);
+              return ServiceBusProperties.read(
+                      serializer.deserialize(message, ServiceBusReceivedMessage.class))
+                  .properties()
+                  .get(MessageProperty.ID);
+            });
 
     assertThat(ids).containsExactly("7", new LabeledValue("ulong", 7L), new byte[] {'7'});
   }

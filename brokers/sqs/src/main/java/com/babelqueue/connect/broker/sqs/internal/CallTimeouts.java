@@ -43,11 +43,10 @@ final class CallTimeouts {
       schedule();
     }
     long now = System.nanoTime();
-    deadlines.forEach(
-        (request, deadline) -> {
-          if (now - deadline >= 0) {
-            request.abort();
-          }
-        });
+    deadlines.forEach((request, deadline) -> {
+      if (now - deadline >= 0) {
+        request.abort();
+      }
+    });
   }
 }

@@ -56,18 +56,16 @@ public interface ResponseGate {
       }
       Publisher<ByteBuffer> content = call.responsePublisher().get();
       CompletableFuture<?> admitted = gate.admit(call.httpResponse());
-      return Optional.of(
-          reader -> {
-            Future<?> unused =
-                admitted.whenComplete(
-                    (ignored, failure) -> {
-                      if (failure == null) {
-                        content.subscribe(reader);
-                      } else {
-                        discard(content);
-                      }
-                    });
-          });
+      return Optional.of(reader -> {
+        Future<?> unused =
+            admitted.whenComplete((ignored, failure) -> {
+              if (failure == null) {
+                content.subscribe(reader);
+              } else {
+                discard(content);
+              }
+            });
+      });
     }
 
     /**

@@ -48,14 +48,13 @@ record ArtemisAdministrator(ArtemisTestBroker broker, ArtemisManagement manageme
     for (JsonNode known : ArtemisManagement.parse(roles)) {
       known
           .properties()
-          .forEach(
-              member -> {
-                if (member.getValue().booleanValue()) {
-                  rolesByPermission
-                      .withArrayProperty(member.getKey())
-                      .add(known.path("name").textValue());
-                }
-              });
+          .forEach(member -> {
+            if (member.getValue().booleanValue()) {
+              rolesByPermission
+                  .withArrayProperty(member.getKey())
+                  .add(known.path("name").textValue());
+            }
+          });
     }
     rolesByPermission.withArrayProperty(permission).add(role);
     management.call("addSecuritySettings", address, rolesByPermission.toString());
@@ -94,10 +93,9 @@ record ArtemisAdministrator(ArtemisTestBroker broker, ArtemisManagement manageme
     // credit.
     String own = "queue." + broker.queue(queue);
     management.callOn(own, "pause");
-    return Optional.of(
-        () -> {
-          management.callOn(own, "resume");
-          management.callOn(address, "unblock");
-        });
+    return Optional.of(() -> {
+      management.callOn(own, "resume");
+      management.callOn(address, "unblock");
+    });
   }
 }

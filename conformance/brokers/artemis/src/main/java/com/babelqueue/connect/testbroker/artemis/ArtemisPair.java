@@ -101,7 +101,8 @@ public final class ArtemisPair implements AutoCloseable {
         --silent --require-login --user %1$s --password %2$s --host %3$s --default-port %4$s
         --no-web --no-amqp-acceptor --no-mqtt-acceptor --no-stomp-acceptor --no-hornetq-acceptor
         --no-autotune --nio --shared-store --clustered --staticCluster tcp://%3$s:%5$s
-        --cluster-user cluster --cluster-password %2$s"""
+        --cluster-user cluster --cluster-password %2$s\
+        """
             .formatted(ADMIN, PASSWORD, HOST, port, peer);
     List<String> create = new ArrayList<>(List.of("create"));
     Collections.addAll(create, options.split("\\s+", -1));
@@ -152,25 +153,21 @@ public final class ArtemisPair implements AutoCloseable {
   /** Gives the administrator everything, and each user's role only what is listed for a match. */
   private String security() {
     Map<String, Map<String, String>> roles = new TreeMap<>(Map.of("#", administratorOnly()));
-    users.forEach(
-        (user, rights) ->
-            rights.stream()
-                .distinct()
-                .map(right -> right.split(" ", 2))
-                .forEach(
-                    right ->
-                        roles
-                            .computeIfAbsent(right[1], address -> administratorOnly())
-                            .merge(right[0], "," + user, String::concat)));
+    users.forEach((user, rights) ->
+        rights.stream()
+            .distinct()
+            .map(right -> right.split(" ", 2))
+            .forEach(right ->
+                roles
+                    .computeIfAbsent(right[1], address -> administratorOnly())
+                    .merge(right[0], "," + user, String::concat)));
     StringBuilder xml = new StringBuilder();
-    roles.forEach(
-        (address, permissions) -> {
-          xml.append("<security-setting match='%s'>".formatted(address));
-          permissions.forEach(
-              (type, names) ->
-                  xml.append("<permission type='%s' roles='%s'/>".formatted(type, names)));
-          xml.append("</security-setting>");
-        });
+    roles.forEach((address, permissions) -> {
+      xml.append("<security-setting match='%s'>".formatted(address));
+      permissions.forEach(
+          (type, names) -> xml.append("<permission type='%s' roles='%s'/>".formatted(type, names)));
+      xml.append("</security-setting>");
+    });
     return xml.toString();
   }
 

@@ -379,20 +379,19 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
   Optional<Administrator.Crash> crash() {
     return server
         .embedded()
-        .map(
-            embedded ->
-                (losesWrites, meanwhile) -> {
-                  connection.close();
-                  embedded.getActiveMQServer().getStorageManager().getMessageJournal().stop();
-                  embedded.stop();
-                  try {
-                    meanwhile.run();
-                  } finally {
-                    embedded.start();
-                    connect();
-                    management = new ArtemisManagement(connection);
-                  }
-                });
+        .map(embedded ->
+            (losesWrites, meanwhile) -> {
+              connection.close();
+              embedded.getActiveMQServer().getStorageManager().getMessageJournal().stop();
+              embedded.stop();
+              try {
+                meanwhile.run();
+              } finally {
+                embedded.start();
+                connect();
+                management = new ArtemisManagement(connection);
+              }
+            });
   }
 
   /** See {@link Administrator#restart}. */

@@ -111,13 +111,12 @@ public final class PulsarLoops implements BareLoops {
 
   private static void report(CompletableFuture<?> answer, Runnable done) {
     CompletableFuture<?> unused =
-        answer.whenComplete(
-            (result, failure) -> {
-              if (failure != null) {
-                BareLoops.fail(failure);
-              }
-              done.run();
-            });
+        answer.whenComplete((result, failure) -> {
+          if (failure != null) {
+            BareLoops.fail(failure);
+          }
+          done.run();
+        });
   }
 
   @Override

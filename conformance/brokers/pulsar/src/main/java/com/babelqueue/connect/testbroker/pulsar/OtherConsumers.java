@@ -119,9 +119,8 @@ final class OtherConsumers {
     Map<String, Object> headers = new HashMap<>();
     message
         .getProperties()
-        .forEach(
-            (name, value) ->
-                (PulsarTestBroker.CONTRACT.contains(name) ? projected : headers).put(name, value));
+        .forEach((name, value) ->
+            (PulsarTestBroker.CONTRACT.contains(name) ? projected : headers).put(name, value));
     Map<String, Object> fields = new HashMap<>();
     fields.put(PulsarTestBroker.PROPERTIES, projected);
     if (message.getEventTime() != 0) {

@@ -85,13 +85,12 @@ record PulsarServer(
             "standalone",
             "--no-functions-worker",
             "--no-stream-storage")
-        .map(
-            docker ->
-                open(
-                    URI.create("pulsar://" + docker.host() + ":" + docker.port(IMAGE_PORT)),
-                    URI.create("http://" + docker.host() + ":" + docker.port(IMAGE_WEB_PORT)),
-                    "container",
-                    docker::close));
+        .map(docker ->
+            open(
+                URI.create("pulsar://" + docker.host() + ":" + docker.port(IMAGE_PORT)),
+                URI.create("http://" + docker.host() + ":" + docker.port(IMAGE_WEB_PORT)),
+                "container",
+                docker::close));
   }
 
   private static PulsarServer open(URI url, URI webUrl, String kind, Runnable stop) {
@@ -120,21 +119,20 @@ record PulsarServer(
   /** Empty where somebody else runs it. */
   Optional<Administrator.Crash> crash() {
     return Optional.ofNullable(process)
-        .map(
-            own ->
-                (losesWrites, meanwhile) -> {
-                  if (!losesWrites) {
-                    admin.unload();
-                  }
-                  own.kill();
-                  try {
-                    meanwhile.run();
-                  } finally {
-                    own.launch();
-                    Await.value(
-                        "Pulsar broker on " + url + " answers again", ANSWER_LIMIT, admin::version);
-                  }
-                });
+        .map(own ->
+            (losesWrites, meanwhile) -> {
+              if (!losesWrites) {
+                admin.unload();
+              }
+              own.kill();
+              try {
+                meanwhile.run();
+              } finally {
+                own.launch();
+                Await.value(
+                    "Pulsar broker on " + url + " answers again", ANSWER_LIMIT, admin::version);
+              }
+            });
   }
 
   /** Returns false where somebody else runs it. */

@@ -28,14 +28,14 @@ record TestTokens(String key) {
   /** The broker's settings with which it asks for them. */
   String settings() {
     return """
-        authenticationEnabled=true
-        authorizationEnabled=true
-        authenticationProviders=org.apache.pulsar.broker.authentication.AuthenticationProviderToken
-        tokenSecretKey=data:;base64,%s
-        superUserRoles=%s
-        brokerClientAuthenticationPlugin=org.apache.pulsar.client.impl.auth.AuthenticationToken
-        brokerClientAuthenticationParameters=token:%s
-        """
+    authenticationEnabled=true
+    authorizationEnabled=true
+    authenticationProviders=org.apache.pulsar.broker.authentication.AuthenticationProviderToken
+    tokenSecretKey=data:;base64,%s
+    superUserRoles=%s
+    brokerClientAuthenticationPlugin=org.apache.pulsar.client.impl.auth.AuthenticationToken
+    brokerClientAuthenticationParameters=token:%s
+    """
         .formatted(key, ADMIN, of(ADMIN));
   }
 

@@ -189,9 +189,8 @@ final class RabbitMqStage extends TestBrokerStage<RabbitMqTestBroker> implements
       message
           .getProps()
           .getHeaders()
-          .forEach(
-              (name, value) ->
-                  seen.put(name, value + " (" + value.getClass().getSimpleName() + ")"));
+          .forEach((name, value) ->
+              seen.put(name, value + " (" + value.getClass().getSimpleName() + ")"));
     }
     return new SeenMessage(new String(message.getBody(), StandardCharsets.UTF_8), seen);
   }

@@ -20,7 +20,8 @@ public final class AmazonMqProfile extends RabbitMqTestBroker {
       """
       [{consumer_max_per_channel, 10}, {channel_max_per_node, 500}, {connection_max, 100},
        {heartbeat, 60}, {consumer_timeout, 1800000},
-       {quorum_relaxed_checks_on_redeclaration, true}]""";
+       {quorum_relaxed_checks_on_redeclaration, true}]\
+      """;
 
   /** "Amazon MQ for RabbitMQ brokers" has TLS only, and "RabbitMQ 4" the default queue type. */
   private static final String APPLY =
@@ -34,7 +35,8 @@ public final class AmazonMqProfile extends RabbitMqTestBroker {
       ok = rabbit_vhost:update_metadata(<<"/">>, #{default_queue_type => <<"quorum">>}, <<"test">>),
       {ok, _} = application:ensure_all_started(ssl),
       ok = rabbit_networking:start_ssl_listener(
-        {"127.0.0.1", %d}, [{certfile, "%s"}, {keyfile, "%s"}], 2)""";
+        {"127.0.0.1", %d}, [{certfile, "%s"}, {keyfile, "%s"}], 2)\
+      """;
 
   private static final String LIFT =
       """
@@ -43,7 +45,8 @@ public final class AmazonMqProfile extends RabbitMqTestBroker {
       [application:set_env(rabbit, Key, Value) || {Key, {ok, Value}} <- Settings],
       [application:unset_env(rabbit, Key) || {Key, undefined} <- Settings],
       persistent_term:put(max_message_size, Size),
-      ok = rabbit_vhost:update_metadata(<<"/">>, #{default_queue_type => <<"classic">>}, <<"test">>)""";
+      ok = rabbit_vhost:update_metadata(<<"/">>, #{default_queue_type => <<"classic">>}, <<"test">>)\
+      """;
 
   private AmazonMqProfile(RabbitMqServer server) {
     super(server);
@@ -81,6 +84,7 @@ public final class AmazonMqProfile extends RabbitMqTestBroker {
         [catch rabbit_networking:close_connection(Pid, "Node was put into maintenance mode")
           || Pid <- rabbit_networking:local_connections(),
              (catch rabbit_reader:info(Pid, [ssl])) == [{ssl, true}]],
-        ok""");
+        ok\
+        """);
   }
 }

@@ -27,14 +27,13 @@ public final class AmqpProperties {
       received
           .getProps()
           .getHeaders()
-          .forEach(
-              (name, value) ->
-                  (CONTRACT_HEADERS.contains(name) ? contract : others)
-                      .put(
-                          name,
-                          (value instanceof Number || value instanceof Boolean)
-                              ? value
-                              : String.valueOf(value)));
+          .forEach((name, value) ->
+              (CONTRACT_HEADERS.contains(name) ? contract : others)
+                  .put(
+                      name,
+                      (value instanceof Number || value instanceof Boolean)
+                          ? value
+                          : String.valueOf(value)));
     }
     return new NativeMessage(
         received.getBody(),

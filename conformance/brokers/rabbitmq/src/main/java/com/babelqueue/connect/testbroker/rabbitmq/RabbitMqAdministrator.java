@@ -48,11 +48,10 @@ record RabbitMqAdministrator(RabbitMqTestBroker broker) implements Administrator
         expression(rights, "read"));
     rights.stream()
         .filter(right -> right.startsWith(TAG))
-        .forEach(
-            right ->
-                broker.evaluate(
-                    "rabbit_auth_backend_internal:set_tags(<<\"%s\">>, [%s], <<\"test\">>)"
-                        .formatted(user, right.substring(TAG.length()))));
+        .forEach(right ->
+            broker.evaluate(
+                "rabbit_auth_backend_internal:set_tags(<<\"%s\">>, [%s], <<\"test\">>)"
+                    .formatted(user, right.substring(TAG.length()))));
     return Map.of(userSetting(), user, "rabbitmq.password", "limited");
   }
 
@@ -63,7 +62,8 @@ record RabbitMqAdministrator(RabbitMqTestBroker broker) implements Administrator
         {ok, File} = application:get_env(rabbit, enabled_plugins_file),
         {ok, [Enabled]} = file:consult(File),
         ok = file:write_file(File, io_lib:format("~p.", [[%s | Enabled]])),
-        {ok, _, _} = rabbit_plugins:ensure(File)"""
+        {ok, _, _} = rabbit_plugins:ensure(File)\
+        """
             .formatted(plugin));
   }
 
@@ -81,7 +81,8 @@ record RabbitMqAdministrator(RabbitMqTestBroker broker) implements Administrator
     broker.evaluate(
         """
         ok = rabbit_auth_backend_internal:delete_user(<<"%1$s">>, <<"test">>),
-        rabbit_networking:close_all_user_connections(<<"%1$s">>, "revoked"), ok"""
+        rabbit_networking:close_all_user_connections(<<"%1$s">>, "revoked"), ok\
+        """
             .formatted(login.get(userSetting())));
     return true;
   }
@@ -114,20 +115,19 @@ record RabbitMqAdministrator(RabbitMqTestBroker broker) implements Administrator
     if (process == null) {
       return Optional.empty();
     }
-    return Optional.of(
-        (losesWrites, meanwhile) -> {
-          broker.connection.abort();
-          // It would lose a quorum queue that was created in the last seconds, and never serve it.
-          broker.evaluate("[dets:sync(Table) || Table <- dets:all()], ok");
-          process.kill();
-          try {
-            meanwhile.run();
-          } finally {
-            process.launch();
-            process.answering(Optional.empty(), () -> {});
-            broker.connection = RabbitMqServer.connect(broker.server.uri());
-          }
-        });
+    return Optional.of((losesWrites, meanwhile) -> {
+      broker.connection.abort();
+      // It would lose a quorum queue that was created in the last seconds, and never serve it.
+      broker.evaluate("[dets:sync(Table) || Table <- dets:all()], ok");
+      process.kill();
+      try {
+        meanwhile.run();
+      } finally {
+        process.launch();
+        process.answering(Optional.empty(), () -> {});
+        broker.connection = RabbitMqServer.connect(broker.server.uri());
+      }
+    });
   }
 
   /** A memory alarm, which blocks whoever publishes. */

@@ -74,7 +74,8 @@ public final class RabbitMqCluster implements AutoCloseable {
         [{_, Leader}] = lists:usort(
           [element(3, {ok, _, _} = ra:members({Name, N})) || N <- rabbit_nodes:list_members()]),
         {ok, [_, _, _], _} = ra:members({Name, Leader}),
-        atom_to_list(Leader)"""
+        atom_to_list(Leader)\
+        """
             .formatted(queue);
     List<String> names = nodes.stream().map(node -> '"' + node.node() + '"').toList();
     return Await.value(

@@ -38,10 +38,9 @@ record RabbitMqInstallation(Path script, Path erlang) {
     return Stream.concat(Stream.of(DEBIAN), ChildProcess.program("rabbitmq-server").stream())
         .filter(Files::isExecutable)
         .findFirst()
-        .flatMap(
-            script ->
-                ChildProcess.program("epmd")
-                    .map(epmd -> new RabbitMqInstallation(script, epmd.getParent())));
+        .flatMap(script ->
+            ChildProcess.program("epmd")
+                .map(epmd -> new RabbitMqInstallation(script, epmd.getParent())));
   }
 
   /** The reason for skipping a test that needs one. */

@@ -150,11 +150,10 @@ public class RabbitMqTestBroker implements TestBroker {
     Map<String, String> settings = new HashMap<>();
     settings.put("rabbitmq.uri", uri(server.uri().getRawUserInfo(), at));
     tls()
-        .ifPresent(
-            tls -> {
-              settings.put("rabbitmq.ssl.truststore.location", tls.trustStore().toString());
-              settings.put("rabbitmq.ssl.truststore.password", tls.trustStorePassword());
-            });
+        .ifPresent(tls -> {
+          settings.put("rabbitmq.ssl.truststore.location", tls.trustStore().toString());
+          settings.put("rabbitmq.ssl.truststore.password", tls.trustStorePassword());
+        });
     return settings;
   }
 
@@ -189,7 +188,8 @@ public class RabbitMqTestBroker implements TestBroker {
         """
         catch rabbit_auth_backend_internal:add_user(<<"%1$s">>, <<"%2$s">>, <<"test">>),
         rabbit_auth_backend_internal:set_permissions(
-          <<"%1$s">>, <<"/">>, <<"%3$s">>, <<"%4$s">>, <<"%5$s">>, <<"test">>)"""
+          <<"%1$s">>, <<"/">>, <<"%3$s">>, <<"%4$s">>, <<"%5$s">>, <<"test">>)\
+        """
             .formatted(name, password, quoted(configure), quoted(write), quoted(read)));
   }
 
@@ -198,7 +198,8 @@ public class RabbitMqTestBroker implements TestBroker {
     evaluate(
         """
         ok = rabbit_auth_backend_internal:set_user_limits(<<"%s">>,
-          #{<<"max-channels">> => %d}, <<"test">>)"""
+          #{<<"max-channels">> => %d}, <<"test">>)\
+        """
             .formatted(user, channels));
   }
 
@@ -225,7 +226,8 @@ public class RabbitMqTestBroker implements TestBroker {
           [{<<"max-length">>, %2$d}, {<<"overflow">>, <<"reject-publish">>}],
           0, <<"queues">>, <<"test">>),
         {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"%1$s">>)),
-        rabbit_amqqueue:stat(Q), ok"""
+        rabbit_amqqueue:stat(Q), ok\
+        """
             .formatted(queue, messages));
   }
 
@@ -234,7 +236,8 @@ public class RabbitMqTestBroker implements TestBroker {
     evaluate(
         """
         ok = rabbit_policy:parse_set(<<"/">>, <<"%1$s">>, <<"%1$s">>, <<"%2$s">>, "%3$s",
-          <<"queues">>, <<"test">>)"""
+          <<"queues">>, <<"test">>)\
+        """
             .formatted(quoted(pattern), json.replace("\"", "\\\""), priority));
   }
 
@@ -250,7 +253,8 @@ public class RabbitMqTestBroker implements TestBroker {
         """
         rabbit:await_startup(),
         application:set_env(rabbitmq_management, tcp_config,
-          [{port, %d}, {ip, "127.0.0.1"}], [{persistent, true}])"""
+          [{port, %d}, {ip, "127.0.0.1"}], [{persistent, true}])\
+        """
             .formatted(port));
     new RabbitMqAdministrator(this).enable("rabbitmq_management");
     return "http://127.0.0.1:" + port;
@@ -360,7 +364,8 @@ public class RabbitMqTestBroker implements TestBroker {
           receive {amqp10_disposition, {accepted, _}} -> ok after 60000 -> exit(not_accepted) end,
           amqp10_client:close_connection(C)
         end),
-        normal = receive {'DOWN', Done, _, _, Why} -> Why end"""
+        normal = receive {'DOWN', Done, _, _, Why} -> Why end\
+        """
             .formatted(server.uri().getPort(), queue, sections.replace(" ", "")));
   }
 
@@ -408,7 +413,8 @@ public class RabbitMqTestBroker implements TestBroker {
         {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"%s">>)),
         {Name, _} = amqqueue:get_pid(Q),
         ok = sys:suspend(Name),
-        {ok, _} = timer:apply_after(%d, sys, resume, [Name]), ok"""
+        {ok, _} = timer:apply_after(%d, sys, resume, [Name]), ok\
+        """
             .formatted(queue, time.toMillis()));
   }
 
@@ -417,7 +423,8 @@ public class RabbitMqTestBroker implements TestBroker {
     return !evaluate(
             """
             {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"%s">>)),
-            length(rabbit_amqqueue:consumers(Q))"""
+            length(rabbit_amqqueue:consumers(Q))\
+            """
                 .formatted(queue))
         .equals("0");
   }
@@ -442,7 +449,8 @@ public class RabbitMqTestBroker implements TestBroker {
                     element(2, ra:consistent_query(
                       amqqueue:get_pid(Q), fun rabbit_fifo:query_messages_total/1, 60000));
                   _ -> proplists:get_value(messages, rabbit_amqqueue:info(Q, [messages]))
-                end"""
+                end\
+                """
                     .formatted(queue)));
   }
 

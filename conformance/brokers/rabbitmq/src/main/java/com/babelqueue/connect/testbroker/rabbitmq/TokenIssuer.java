@@ -56,7 +56,8 @@ public final class TokenIssuer implements AutoCloseable {
           [{persistent, true}]),
         application:set_env(rabbitmq_auth_backend_oauth2, key_config,
           [{signing_keys, #{<<"test">> => {map, #{<<"kty">> => <<"oct">>, <<"k">> => <<"%s">>}}}}],
-          [{persistent, true}])"""
+          [{persistent, true}])\
+        """
             .formatted(BASE64.encodeToString(KEY.getBytes(UTF_8))));
     new RabbitMqAdministrator(broker).enable("rabbitmq_auth_backend_oauth2");
     broker.evaluate(
@@ -134,7 +135,8 @@ public final class TokenIssuer implements AutoCloseable {
     String claims =
         """
         {"sub": "%s", "aud": ["rabbitmq"], "exp": %d, "scope": ["rabbitmq.tag:management",
-         "rabbitmq.configure:*/*", "rabbitmq.write:*/*", "rabbitmq.read:*/*"]}"""
+         "rabbitmq.configure:*/*", "rabbitmq.write:*/*", "rabbitmq.read:*/*"]}\
+        """
             .formatted(CLIENT, expiry);
     String signed = TOKEN_START + "." + BASE64.encodeToString(claims.getBytes(UTF_8));
     try {

@@ -62,26 +62,25 @@ record RedisAdministrator(RedisTestBroker broker, TestBroker queues, String sect
     return broker
         .server
         .startAgain()
-        .map(
-            startAgain ->
-                (losesWrites, meanwhile) -> {
-                  try (Jedis client = new Jedis(broker.host(), broker.port(), 60_000)) {
-                    if (losesWrites) {
-                      client.save();
-                      // What is written meanwhile is lost.
-                      Thread.sleep(100);
-                      broker.server.kill().run();
-                    } else {
-                      client.shutdown(ShutdownParams.shutdownParams().save());
-                    }
-                  }
-                  try {
-                    meanwhile.run();
-                  } finally {
-                    startAgain.run();
-                    awaitData();
-                  }
-                });
+        .map(startAgain ->
+            (losesWrites, meanwhile) -> {
+              try (Jedis client = new Jedis(broker.host(), broker.port(), 60_000)) {
+                if (losesWrites) {
+                  client.save();
+                  // What is written meanwhile is lost.
+                  Thread.sleep(100);
+                  broker.server.kill().run();
+                } else {
+                  client.shutdown(ShutdownParams.shutdownParams().save());
+                }
+              }
+              try {
+                meanwhile.run();
+              } finally {
+                startAgain.run();
+                awaitData();
+              }
+            });
   }
 
   private void awaitData() {

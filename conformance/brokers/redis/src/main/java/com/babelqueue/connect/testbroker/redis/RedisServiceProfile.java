@@ -98,12 +98,11 @@ public final class RedisServiceProfile implements AutoCloseable {
   public Runnable idleTimeout() {
     long since = requests.get();
     return () ->
-        clients.forEach(
-            (client, last) -> {
-              if (last <= since) {
-                closeQuietly(client);
-              }
-            });
+        clients.forEach((client, last) -> {
+          if (last <= since) {
+            closeQuietly(client);
+          }
+        });
   }
 
   private void acceptAll() throws IOException {
@@ -121,14 +120,13 @@ public final class RedisServiceProfile implements AutoCloseable {
       upstream.setTcpNoDelay(true);
       SSLSocket client = (SSLSocket) context.getSocketFactory().createSocket(plain, null, true);
       client.startHandshake();
-      daemon(
-          () -> {
-            try {
-              upstream.getInputStream().transferTo(client.getOutputStream());
-            } finally {
-              closeQuietly(plain);
-            }
-          });
+      daemon(() -> {
+        try {
+          upstream.getInputStream().transferTo(client.getOutputStream());
+        } finally {
+          closeQuietly(plain);
+        }
+      });
       RedisInputStream in = new RedisInputStream(client.getInputStream());
       OutputStream out = new BufferedOutputStream(upstream.getOutputStream());
       while (!plain.isClosed()) {

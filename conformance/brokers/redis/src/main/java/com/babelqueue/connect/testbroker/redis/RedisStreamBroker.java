@@ -116,11 +116,10 @@ public final class RedisStreamBroker implements TestBroker {
     List<byte[]> fields = new ArrayList<>(List.of(BODY.getBytes(UTF_8), message.body()));
     message
         .headers()
-        .forEach(
-            (name, value) -> {
-              fields.add(name.getBytes(UTF_8));
-              fields.add(value.toString().getBytes(UTF_8));
-            });
+        .forEach((name, value) -> {
+          fields.add(name.getBytes(UTF_8));
+          fields.add(value.toString().getBytes(UTF_8));
+        });
     add(queue, "*", fields.toArray(new byte[0][]));
   }
 

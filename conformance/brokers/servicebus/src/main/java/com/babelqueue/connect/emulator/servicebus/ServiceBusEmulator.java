@@ -294,22 +294,20 @@ public final class ServiceBusEmulator implements ServiceBusServer {
   }
 
   private int count(String path, ToIntFunction<Entity> what) {
-    return call(
-        () -> {
-          Entity entity = namespace.entity(path);
-          if (entity == null) {
-            throw new IllegalArgumentException("no entity " + path);
-          }
-          return what.applyAsInt(entity);
-        });
+    return call(() -> {
+      Entity entity = namespace.entity(path);
+      if (entity == null) {
+        throw new IllegalArgumentException("no entity " + path);
+      }
+      return what.applyAsInt(entity);
+    });
   }
 
   private void run(Runnable command) {
-    call(
-        () -> {
-          command.run();
-          return null;
-        });
+    call(() -> {
+      command.run();
+      return null;
+    });
   }
 
   private <T> T call(Callable<T> command) {

@@ -56,11 +56,10 @@ record ServiceBusAdministrator(ServiceBusTestBroker broker) implements Administr
   }
 
   private boolean setBusy(String queue, boolean busy) {
-    return onEmulator(
-        emulator -> {
-          emulator.throttle(queue, busy ? Integer.MAX_VALUE : 0);
-          emulator.refuseSends(queue, busy ? SendRefusal.ofAll("com.microsoft:server-busy") : null);
-        });
+    return onEmulator(emulator -> {
+      emulator.throttle(queue, busy ? Integer.MAX_VALUE : 0);
+      emulator.refuseSends(queue, busy ? SendRefusal.ofAll("com.microsoft:server-busy") : null);
+    });
   }
 
   private boolean onEmulator(Consumer<ServiceBusEmulator> action) {

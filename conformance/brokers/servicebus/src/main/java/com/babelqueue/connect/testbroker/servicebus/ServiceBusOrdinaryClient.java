@@ -62,11 +62,10 @@ final class ServiceBusOrdinaryClient implements OrdinaryClient {
     if ("bytes".equals(any.properties().get("body.kind"))) {
       message = message.with("body.kind", null);
     }
-    return message.withHeaders(
-        value ->
-            value instanceof Labeled labeled
-                ? LABELS.contains(labeled.label())
-                : !(value instanceof List || value instanceof Map || value instanceof byte[]));
+    return message.withHeaders(value ->
+        value instanceof Labeled labeled
+            ? LABELS.contains(labeled.label())
+            : !(value instanceof List || value instanceof Map || value instanceof byte[]));
   }
 
   @Override

@@ -44,12 +44,10 @@ class AdmissionTest {
     try (ServiceBusSenderClient sender = builder().sender().queueName("orders").buildClient()) {
       assertThatThrownBy(() -> sender.sendMessage(new ServiceBusMessage("a")))
           .hasMessageContaining("SessionId");
-      assertThatThrownBy(
-              () ->
-                  sender.sendMessages(
-                      List.of(
-                          new ServiceBusMessage("b").setSessionId("s"),
-                          new ServiceBusMessage("c"))))
+      assertThatThrownBy(() ->
+              sender.sendMessages(
+                  List.of(
+                      new ServiceBusMessage("b").setSessionId("s"), new ServiceBusMessage("c"))))
           .hasMessageContaining("SessionId");
       assertThat(emulator.depth("orders")).isZero();
       sender.sendMessage(new ServiceBusMessage("d").setSessionId("s"));

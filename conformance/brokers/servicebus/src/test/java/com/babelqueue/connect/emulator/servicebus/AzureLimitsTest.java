@@ -202,15 +202,14 @@ class AzureLimitsTest {
 
   private static void assertRefused(ServiceBusFailureReason reason, ThrowingCallable call) {
     assertThatThrownBy(call)
-        .satisfies(
-            thrown -> {
-              Throwable cause = thrown;
-              while (cause.getCause() != null) {
-                cause = cause.getCause();
-              }
-              assertThat(new ServiceBusException(cause, ServiceBusErrorSource.UNKNOWN).getReason())
-                  .isEqualTo(reason);
-            });
+        .satisfies(thrown -> {
+          Throwable cause = thrown;
+          while (cause.getCause() != null) {
+            cause = cause.getCause();
+          }
+          assertThat(new ServiceBusException(cause, ServiceBusErrorSource.UNKNOWN).getReason())
+              .isEqualTo(reason);
+        });
   }
 
   private ServiceBusSenderClient sender() {

@@ -52,12 +52,11 @@ public final class SqsLoops implements BareLoops {
             InetSocketAddress.createUnresolved(endpoint.getHost(), endpoint.getPort()),
             ApacheHttpClient.builder().maxConnections(connections));
     calls =
-        Executors.newCachedThreadPool(
-            work -> {
-              Thread thread = new Thread(work, "sqs-calls");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newCachedThreadPool(work -> {
+          Thread thread = new Thread(work, "sqs-calls");
+          thread.setDaemon(true);
+          return thread;
+        });
   }
 
   @Override
@@ -89,15 +88,14 @@ public final class SqsLoops implements BareLoops {
       BareLoops.take(deletes.room, BATCH);
       List<Message> messages =
           client
-              .receiveMessage(
-                  request ->
-                      request
-                          .queueUrl(url)
-                          .maxNumberOfMessages(BATCH)
-                          .waitTimeSeconds(1)
-                          // Headers and the delivery count come from these.
-                          .messageAttributeNames("All")
-                          .messageSystemAttributeNamesWithStrings("All"))
+              .receiveMessage(request ->
+                  request
+                      .queueUrl(url)
+                      .maxNumberOfMessages(BATCH)
+                      .waitTimeSeconds(1)
+                      // Headers and the delivery count come from these.
+                      .messageAttributeNames("All")
+                      .messageSystemAttributeNamesWithStrings("All"))
               .messages();
       deletes.room.release(BATCH - messages.size());
       for (Message message : messages) {
@@ -143,15 +141,14 @@ public final class SqsLoops implements BareLoops {
   }
 
   private void call(Call call, Runnable done) {
-    calls.execute(
-        () -> {
-          try {
-            call.run();
-            done.run();
-          } catch (RuntimeException | InterruptedException e) {
-            BareLoops.fail(e);
-          }
-        });
+    calls.execute(() -> {
+      try {
+        call.run();
+        done.run();
+      } catch (RuntimeException | InterruptedException e) {
+        BareLoops.fail(e);
+      }
+    });
   }
 
   @Override

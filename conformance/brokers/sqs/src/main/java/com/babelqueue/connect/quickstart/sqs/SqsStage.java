@@ -60,9 +60,8 @@ final class SqsStage extends TestBrokerStage<SqsTestBroker> {
     Map<String, String> attributes = new TreeMap<>();
     message
         .messageAttributes()
-        .forEach(
-            (name, value) ->
-                attributes.put(name, value.stringValue() + " (" + value.dataType() + ")"));
+        .forEach((name, value) ->
+            attributes.put(name, value.stringValue() + " (" + value.dataType() + ")"));
     return new SeenMessage(message.body(), attributes);
   }
 

@@ -45,12 +45,11 @@ public final class MessageAttributes {
     Map<String, MessageAttributeValue> attributes = new HashMap<>();
     message.headers().forEach((name, value) -> attributes.put(name, value(value)));
     if (message.projection().get(SECTION) instanceof Map<?, ?> projected) {
-      projected.forEach(
-          (name, typed) -> {
-            Map<?, ?> attribute = (Map<?, ?>) typed;
-            attributes.put(
-                (String) name, value((String) attribute.get(TYPE), (String) attribute.get(TEXT)));
-          });
+      projected.forEach((name, typed) -> {
+        Map<?, ?> attribute = (Map<?, ?>) typed;
+        attributes.put(
+            (String) name, value((String) attribute.get(TYPE), (String) attribute.get(TEXT)));
+      });
     }
     return attributes;
   }
@@ -73,16 +72,15 @@ public final class MessageAttributes {
     Map<String, Object> headers = new HashMap<>();
     message
         .messageAttributes()
-        .forEach(
-            (name, value) -> {
-              if (value.binaryValue() != null) {
-                headers.put(name, value.binaryValue().asByteArray());
-              } else if (CONTRACT.contains(name)) {
-                projected.put(name, typed(value.dataType(), value.stringValue()));
-              } else {
-                headers.put(name, value.stringValue());
-              }
-            });
+        .forEach((name, value) -> {
+          if (value.binaryValue() != null) {
+            headers.put(name, value.binaryValue().asByteArray());
+          } else if (CONTRACT.contains(name)) {
+            projected.put(name, typed(value.dataType(), value.stringValue()));
+          } else {
+            headers.put(name, value.stringValue());
+          }
+        });
     return new NativeMessage(message.body().getBytes(UTF_8), projection(projected), headers);
   }
 }

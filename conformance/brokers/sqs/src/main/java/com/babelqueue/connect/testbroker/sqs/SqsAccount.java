@@ -77,11 +77,10 @@ public final class SqsAccount implements AutoCloseable {
   /** The same, or else one on a moto of its own. */
   public static SqsAccount requestedOrMoto() {
     return requested()
-        .orElseGet(
-            () -> {
-              SqsServer moto = Moto.start();
-              return at(moto.address(), moto.stop());
-            });
+        .orElseGet(() -> {
+          SqsServer moto = Moto.start();
+          return at(moto.address(), moto.stop());
+        });
   }
 
   /** An account on a server of the tests. */

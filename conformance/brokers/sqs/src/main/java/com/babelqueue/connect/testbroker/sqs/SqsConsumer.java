@@ -53,13 +53,12 @@ public final class SqsConsumer {
   /** Receives up to ten messages, for the first of which it waits a second. */
   List<Message> receive(int count) {
     return client
-        .receiveMessage(
-            r ->
-                r.queueUrl(url)
-                    .maxNumberOfMessages(count)
-                    .waitTimeSeconds(1)
-                    .messageAttributeNames("All")
-                    .messageSystemAttributeNames(MessageSystemAttributeName.ALL))
+        .receiveMessage(r ->
+            r.queueUrl(url)
+                .maxNumberOfMessages(count)
+                .waitTimeSeconds(1)
+                .messageAttributeNames("All")
+                .messageSystemAttributeNames(MessageSystemAttributeName.ALL))
         .messages();
   }
 

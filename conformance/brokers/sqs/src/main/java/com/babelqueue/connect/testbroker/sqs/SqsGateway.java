@@ -311,12 +311,11 @@ public final class SqsGateway {
     groups.forEach(this::enter);
     try {
       Answer answer = each(BATCH, call, entry -> refusal(body(entry)));
-      lateness.forEach(
-          (text, by) -> {
-            if (entries.stream().anyMatch(entry -> body(entry).contains(text))) {
-              LockSupport.parkNanos(by.toNanos());
-            }
-          });
+      lateness.forEach((text, by) -> {
+        if (entries.stream().anyMatch(entry -> body(entry).contains(text))) {
+          LockSupport.parkNanos(by.toNanos());
+        }
+      });
       return answer;
     } finally {
       groups.forEach(group -> groupsUnderWay.merge(group, -1, Integer::sum));

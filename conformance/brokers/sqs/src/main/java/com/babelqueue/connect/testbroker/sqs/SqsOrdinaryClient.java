@@ -79,13 +79,12 @@ final class SqsOrdinaryClient implements OrdinaryClient {
       message.headers().forEach((name, value) -> attributes.put(name, attribute(value)));
       broker
           .client()
-          .sendMessage(
-              request ->
-                  request
-                      .queueUrl(url)
-                      .messageBody(new String(message.bytes(), UTF_8))
-                      .messageGroupId((String) message.properties().get(GROUP))
-                      .messageAttributes(attributes));
+          .sendMessage(request ->
+              request
+                  .queueUrl(url)
+                  .messageBody(new String(message.bytes(), UTF_8))
+                  .messageGroupId((String) message.properties().get(GROUP))
+                  .messageAttributes(attributes));
     }
   }
 
@@ -112,15 +111,14 @@ final class SqsOrdinaryClient implements OrdinaryClient {
     Map<String, Object> headers = new HashMap<>();
     received
         .messageAttributes()
-        .forEach(
-            (name, attribute) -> {
-              Object value =
-                  attribute.binaryValue() == null
-                      ? attribute.stringValue()
-                      : attribute.binaryValue().asByteArray();
-              boolean plain = attribute.dataType().matches("String|Binary");
-              headers.put(name, plain ? value : new Labeled(attribute.dataType(), value));
-            });
+        .forEach((name, attribute) -> {
+          Object value =
+              attribute.binaryValue() == null
+                  ? attribute.stringValue()
+                  : attribute.binaryValue().asByteArray();
+          boolean plain = attribute.dataType().matches("String|Binary");
+          headers.put(name, plain ? value : new Labeled(attribute.dataType(), value));
+        });
     return new OrdinaryMessage(
         received.body().getBytes(UTF_8),
         Collections.singletonMap(

@@ -135,12 +135,11 @@ final class SqsRelay implements AutoCloseable {
     ArrayNode local = JSON.createArrayNode();
     for (JsonNode url : listed) {
       String real = lastSegment(url.asText());
-      urls.forEach(
-          (queue, known) -> {
-            if (queue.startsWith(wanted) && lastSegment(known).equals(real)) {
-              local.add(localUrl(queue));
-            }
-          });
+      urls.forEach((queue, known) -> {
+        if (queue.startsWith(wanted) && lastSegment(known).equals(real)) {
+          local.add(localUrl(queue));
+        }
+      });
     }
     return local;
   }
@@ -159,22 +158,20 @@ final class SqsRelay implements AutoCloseable {
             .timeout(LIMIT)
             .POST(HttpRequest.BodyPublishers.ofByteArray(body));
     AwsV4HttpSigner.create()
-        .sign(
-            signing ->
-                signing
-                    .identity(credentials)
-                    .request(unsigned)
-                    .payload(() -> new ByteArrayInputStream(body))
-                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "sqs")
-                    .putProperty(AwsV4HttpSigner.REGION_NAME, region))
+        .sign(signing ->
+            signing
+                .identity(credentials)
+                .request(unsigned)
+                .payload(() -> new ByteArrayInputStream(body))
+                .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "sqs")
+                .putProperty(AwsV4HttpSigner.REGION_NAME, region))
         .request()
-        .forEachHeader(
-            (name, values) -> {
-              // The JDK's client writes this one itself.
-              if (!name.equalsIgnoreCase("Host")) {
-                request.header(name, values.get(0));
-              }
-            });
+        .forEachHeader((name, values) -> {
+          // The JDK's client writes this one itself.
+          if (!name.equalsIgnoreCase("Host")) {
+            request.header(name, values.get(0));
+          }
+        });
     try {
       HttpResponse<byte[]> response =
           client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());

@@ -241,16 +241,15 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   /** Returns those of a group's offsets that {@link #takeOver} would add, by partition. */
   public Map<Integer, Long> offsetsWithoutLedger(Map<TopicPartition, OffsetAndMetadata> ofGroup) {
     Map<Integer, Long> offsets = new HashMap<>();
-    ofGroup.forEach(
-        (partition, committed) -> {
-          // A connector without a ledger commits its version as metadata; a manually set offset
-          // has none.
-          if (partition.topic().equals(range.topic())
-              && committed.metadata().matches("\\d+\\.\\d+\\.\\d+\\S*")
-              && !containsAllBefore(partition.partition(), committed.offset())) {
-            offsets.put(partition.partition(), committed.offset());
-          }
-        });
+    ofGroup.forEach((partition, committed) -> {
+      // A connector without a ledger commits its version as metadata; a manually set offset
+      // has none.
+      if (partition.topic().equals(range.topic())
+          && committed.metadata().matches("\\d+\\.\\d+\\.\\d+\\S*")
+          && !containsAllBefore(partition.partition(), committed.offset())) {
+        offsets.put(partition.partition(), committed.offset());
+      }
+    });
     return offsets;
   }
 

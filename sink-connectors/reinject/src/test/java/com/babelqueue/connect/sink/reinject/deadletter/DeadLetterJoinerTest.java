@@ -242,10 +242,9 @@ class DeadLetterJoinerTest {
 
     assertThat(letters).extracting(DeadLetterJoinerTest::body).containsExactly("ab", "whole");
     assertThat(letters)
-        .allSatisfy(
-            letter ->
-                assertThat(letter.stored().key())
-                    .isEqualTo(kept == null ? null : kept.getBytes(UTF_8)));
+        .allSatisfy(letter ->
+            assertThat(letter.stored().key())
+                .isEqualTo(kept == null ? null : kept.getBytes(UTF_8)));
   }
 
   private void part(String id, String body, String part) {

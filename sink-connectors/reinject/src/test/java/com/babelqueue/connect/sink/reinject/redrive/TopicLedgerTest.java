@@ -203,14 +203,13 @@ class TopicLedgerTest {
   void repeatsAnEntryAfterAnOutageAndReportsARefusal() throws Exception {
     Queue<BrokerException> failures = new ArrayDeque<>();
     TopicLedger ledger =
-        read(
-            (record, result) -> {
-              if (failures.isEmpty()) {
-                writer.write(record, result);
-              } else {
-                result.accept(failures.remove());
-              }
-            });
+        read((record, result) -> {
+          if (failures.isEmpty()) {
+            writer.write(record, result);
+          } else {
+            result.accept(failures.remove());
+          }
+        });
     assertThat(ledger.tryLock(0)).isTrue();
 
     BrokerException refusal = BrokerException.misconfigured("ledger", "denied", null);
