@@ -230,7 +230,6 @@ final class ProcessingList {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality")
   private long moveLast(int count) {
     if (fence.isActive()) {
       return (Long)
@@ -298,6 +297,7 @@ final class ProcessingList {
     };
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private Supplier<List<Boolean>> remove(
       List<UnacknowledgedElements.Removal> removals, long settlement, String previous) {
     // Name only the keys in use: a node that is migrating the slot refuses a script with a missing
