@@ -230,6 +230,7 @@
                   <artifact>org.apache.kafka:kafka-storage</artifact>
                   <includes>
                     <include>org/apache/kafka/storage/internals/log/**</include>
+                    <include>org/apache/kafka/server/log/remote/storage/RemoteLogManagerConfig*</include>
                   </includes>
                 </filter>
                 <filter>
