@@ -64,8 +64,10 @@ public record TlsFault(Kind kind, @Nullable String said) {
   }
 
   private static @Nullable Kind ofTls(Throwable failure, String said) {
-    if (said.startsWith(ALERT)) {
-      String alert = said.substring(ALERT.length());
+    // Java 25 puts the alert's name in front, too.
+    int at = said.indexOf(ALERT);
+    if (at >= 0) {
+      String alert = said.substring(at + ALERT.length());
       if (ABOUT_CLIENT_CERTIFICATE.contains(alert)) {
         return Kind.CLIENT_CERTIFICATE;
       }

@@ -33,6 +33,18 @@ class TlsFaultTest {
     assertThat(kind(new SSLException(said))).isEqualTo(Optional.ofNullable(kind));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "certificate_required, CLIENT_CERTIFICATE",
+    "protocol_version, PROTOCOL",
+    "internal_error,"
+  })
+  void anAlertMayBeginWithItsNameAsOnJava25(String alert, Kind kind) {
+    String said = "(" + alert + ") Received fatal alert: " + alert;
+
+    assertThat(kind(new SSLHandshakeException(said))).isEqualTo(Optional.ofNullable(kind));
+  }
+
   @Test
   void aCertificateIsNotTrustedOrAnotherHosts() {
     assertThat(kind(refused(new CertificateException(new CertPathValidatorException("expired")))))
