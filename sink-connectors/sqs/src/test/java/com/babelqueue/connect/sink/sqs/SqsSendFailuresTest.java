@@ -164,14 +164,14 @@ class SqsSendFailuresTest {
     broker.createQueue("finishing");
     SqsGateway gateway = broker.gateway();
     gateway.answerLate("\"number\":0,", Duration.ofSeconds(1));
-    gateway.refuseCall("\"number\":10,", "ExpiredToken");
+    gateway.refuseCall("\"number\":10,", "InvalidToken");
     try (OpenSender sender =
         OpenSender.to(broker, "finishing", SqsSettings.ENDPOINT.key(), gateway.endpoint())) {
       List<SendProbe> probes = probes("finishing", 0, 20);
 
       sender.send(probes);
 
-      assertThat(sender.lost()).hasMessageContaining("ExpiredToken");
+      assertThat(sender.lost()).hasMessageContaining("InvalidToken");
       assertThat(probes.subList(0, 10)).allMatch(SendProbe::isDone);
     }
   }
