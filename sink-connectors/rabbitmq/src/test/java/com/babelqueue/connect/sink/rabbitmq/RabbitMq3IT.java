@@ -43,7 +43,9 @@ class RabbitMq3IT {
       fixture
           .rest()
           .put("out", Stage.sinkSettings("out", COUNT, broker.sink("orders", broker.address())));
-      fixture.connectSource("orders", "rabbitmq.queues", "orders,limited,classic");
+      // Only with this policy does a source warn of delivery limits.
+      fixture.connectSource(
+          "orders", "rabbitmq.queues", "orders,limited,classic", "poison.policy", "fail");
 
       assertThat(fixture.records("orders", COUNT))
           .extracting(Envelopes::number)

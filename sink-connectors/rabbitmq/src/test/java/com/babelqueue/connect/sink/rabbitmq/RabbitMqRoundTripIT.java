@@ -26,6 +26,12 @@ class RabbitMqRoundTripIT extends RoundTripContract {
     return settings;
   }
 
+  /** The source would add the exchange and the routing key, which the records did not have. */
+  @Override
+  protected void prepare(Map<String, String> sink, Map<String, String> source) {
+    source.put("headers.exclude", "rabbitmq.exchange,rabbitmq.routing.key");
+  }
+
   @Override
   protected String keyPolicy() {
     return "group";
