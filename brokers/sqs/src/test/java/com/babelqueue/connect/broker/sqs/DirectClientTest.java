@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.sqs.internal.BatchResult;
@@ -43,7 +44,6 @@ import javax.crypto.spec.SecretKeySpec;
 import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -371,7 +371,6 @@ class DirectClientTest {
   }
 
   @Test
-  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void abortsCallsToASilentTlsServerWithoutWaitingForIt() throws Exception {
     try (TempDirectory directory = TempDirectory.create("tls")) {
       TlsMaterial tls = TlsMaterial.create(directory, TlsListener.FOR_KNOWN_CLIENTS);
@@ -379,32 +378,37 @@ class DirectClientTest {
           TcpProxy proxy =
               TcpProxy.to(InetSocketAddress.createUnresolved("127.0.0.1", secure.port()))) {
         String address = "https://localhost:" + proxy.address().getPort();
-        withProperties(
-            trusting(tls),
-            () -> {
-              try (SqsClients receiving = open(address);
-                  SqsClients sending = open(address);
-                  SqsClients idle = open(address)) {
-                delete(idle);
-                ResponseGate abandoning =
-                    length -> {
-                      proxy.stall();
-                      return CompletableFuture.failedFuture(new IllegalStateException("abandoned"));
-                    };
-                secure.next(1, 200, "{\"Messages\":[]}", Map.of());
-                Duration limit = Duration.ofSeconds(2);
-                List<SendEntry> unwritable =
-                    List.of(
-                        new SendEntry(
-                            SendMessageBatchRequestEntry.builder().id("0").build(),
-                            "x".repeat(16 << 20).getBytes(UTF_8)));
+        assertTimeoutPreemptively(
+            Duration.ofSeconds(30),
+            () ->
+                withProperties(
+                    trusting(tls),
+                    () -> {
+                      try (SqsClients receiving = open(address);
+                          SqsClients sending = open(address);
+                          SqsClients idle = open(address)) {
+                        delete(idle);
+                        ResponseGate abandoning =
+                            length -> {
+                              proxy.stall();
+                              return CompletableFuture.failedFuture(
+                                  new IllegalStateException("abandoned"));
+                            };
+                        secure.next(1, 200, "{\"Messages\":[]}", Map.of());
+                        Duration limit = Duration.ofSeconds(2);
+                        List<SendEntry> unwritable =
+                            List.of(
+                                new SendEntry(
+                                    SendMessageBatchRequestEntry.builder().id("0").build(),
+                                    "x".repeat(16 << 20).getBytes(UTF_8)));
 
-                assertThatThrownBy(() -> receiving.direct().receive(RECEIVE, limit, abandoning))
-                    .isInstanceOf(SdkException.class);
-                assertThatThrownBy(() -> sending.direct().send(URL, unwritable, limit))
-                    .isInstanceOf(ApiCallTimeoutException.class);
-              }
-            });
+                        assertThatThrownBy(
+                                () -> receiving.direct().receive(RECEIVE, limit, abandoning))
+                            .isInstanceOf(SdkException.class);
+                        assertThatThrownBy(() -> sending.direct().send(URL, unwritable, limit))
+                            .isInstanceOf(ApiCallTimeoutException.class);
+                      }
+                    }));
       }
     }
   }
