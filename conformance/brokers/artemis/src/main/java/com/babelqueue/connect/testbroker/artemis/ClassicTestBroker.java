@@ -19,7 +19,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQConnectionMetaData;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.SslContext;
+import org.apache.activemq.broker.DefaultSslContext;
 import org.apache.activemq.broker.region.DestinationStatistics;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -95,7 +95,7 @@ public final class ClassicTestBroker extends AmqpTestBroker {
     char[] password = tls.password().toCharArray();
     KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
     keys.init(KeyStore.getInstance(tls.keyStore().toFile(), password), password);
-    broker.setSslContext(new SslContext(keys.getKeyManagers(), null, null));
+    broker.setSslContext(new DefaultSslContext(keys.getKeyManagers(), null, null));
     int port = FreePorts.next();
     broker.startTransportConnector(
         broker.addConnector("amqp+ssl://" + HOST + ":" + port + "?" + query));
