@@ -113,7 +113,7 @@ final class CircleBenchmark {
       Circle circle = stage.circle(worker.getValue(), name, load, backlog);
       all.add(new Contender(worker.getKey(), worker.getValue(), circle));
     }
-    start(all, backlog);
+    start(all, load, backlog);
     long started = System.nanoTime();
     warmUp(all, limit);
     long warm = System.nanoTime();
@@ -138,11 +138,11 @@ final class CircleBenchmark {
   }
 
   /** At the same time, since one that circled during the others' start would be warmer. */
-  private void start(List<Contender> all, int backlog) throws Exception {
+  private void start(List<Contender> all, Load load, int backlog) throws Exception {
     List<Future<?>> starts = new ArrayList<>();
     for (Contender one : all) {
-      Map<String, String> source = settings("source", one.circle().name(), backlog);
-      Map<String, String> sink = settings("sink", one.circle().name(), backlog);
+      Map<String, String> source = settings("source", one.circle().name(), load, backlog);
+      Map<String, String> sink = settings("sink", one.circle().name(), load, backlog);
       starts.add(
           CompletableFuture.runAsync(
               () -> one.circle().start(source, sink), start -> new Thread(start).start()));
@@ -155,9 +155,11 @@ final class CircleBenchmark {
     }
   }
 
-  private Map<String, String> settings(String direction, String name, int backlog) {
+  private Map<String, String> settings(String direction, String name, Load load, int backlog) {
     Map<String, String> settings = new HashMap<>(init.get(direction));
     settings.putAll(stage.settings(direction, name));
+    // The other build may have other defaults.
+    settings.putAll(load.settings());
     if (broker.equals("redis")) {
       String type = options.connectorSettings().getOrDefault("redis.queue.type", "stream");
       settings.put("redis.queue.type", type);
