@@ -21,6 +21,12 @@ class CensusTest {
   }
 
   @Test
+  void namesASlowStopOnlyForDuplicatesAlone() {
+    assertThatThrownBy(of(0, 1, 2, 1)::check).hasMessageContaining("stopping sink");
+    assertThatThrownBy(of(0, 2, 2)::check).hasMessageNotContaining("stopping sink");
+  }
+
+  @Test
   void findsAChangedBody() {
     Census census = of(0, 1);
     census.add(Load.ORDERS.body().apply(2).replace("false", "true").getBytes(UTF_8));
