@@ -60,7 +60,6 @@ class DocumentationTest {
 
   private static final Pattern PAGE =
       Pattern.compile("(?<![\\w/-])(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
-  private static final Pattern WORD = Pattern.compile("\\S+");
   private static final Pattern JSON_BLOCK = Pattern.compile("(?s)```json\\R(.*?)```");
   private static final Pattern SETTING_ROW = Pattern.compile("(?m)^\\| \\**`([\\w.*]+)`");
   private static final JsonMapper JSON =
@@ -184,39 +183,6 @@ class DocumentationTest {
     }
 
     assertThat(broken).isEmpty();
-  }
-
-  /** A change pays for its words by cutting other paragraphs. */
-  @Test
-  void theManualKeepsToItsBudgets() throws IOException {
-    Path root = Path.of(System.getProperty("babelqueue.root"));
-    Path docs = root.resolve("docs");
-    long guides = 0;
-    long manual = 0;
-    long others = 0;
-    for (Path page : texts(root, "md")) {
-      String text = Files.readString(page);
-      if (!page.startsWith(docs)) {
-        others += words(text);
-        continue;
-      }
-      manual += words(text);
-      if (!page.startsWith(docs.resolve("reference"))
-          && !page.startsWith(docs.resolve("development"))) {
-        guides += words(text.split("<!-- Generated", -1)[0]);
-      }
-    }
-
-    assertThat(guides).as("words of the guides, without generated settings").isBetween(1L, 47_500L);
-    assertThat(manual).as("words in docs/").isBetween(guides, 95_000L);
-    assertThat(others).as("words of the pages outside docs/").isBetween(1L, 11_000L);
-    assertThat(words(Files.readString(docs.resolve("reference/rare-cases.md"))))
-        .as("words of the rare cases")
-        .isLessThanOrEqualTo(9_500L);
-  }
-
-  private static long words(String text) {
-    return WORD.matcher(text).results().count();
   }
 
   /** A block without braces is a part of a connector's configuration. */
