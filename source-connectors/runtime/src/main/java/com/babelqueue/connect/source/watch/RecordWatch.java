@@ -33,6 +33,7 @@ public final class RecordWatch {
           + " registry's timeout. Restart the task, and raise errors.retry.timeout";
 
   private final DeliveryTracking tracking;
+  private final ProducerAcks acks = new ProducerAcks();
   private final SpreadGroups groups;
   private final boolean tolerant;
 
@@ -166,6 +167,10 @@ public final class RecordWatch {
 
   private boolean isSafe(
       BridgeSourceRecord own, @Nullable RecordMetadata metadata, boolean onTaskThread) {
+    if (metadata != null && !acks.isAcknowledged(metadata)) {
+      stop(own, ProducerAcks.MISSING);
+      return false;
+    }
     if (metadata != null && own.progress().isHidden()) {
       stop(
           own,
