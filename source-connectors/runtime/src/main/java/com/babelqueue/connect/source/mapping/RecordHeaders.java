@@ -57,10 +57,16 @@ final class RecordHeaders {
   private final String broker;
 
   /**
-   * The metadata headers that every dead letter keeps, such as the content type. All except the
-   * user id are also message properties.
+   * The metadata headers that every dead letter keeps, such as the content type. They repeat
+   * message properties.
    */
   private final Set<String> aboutBody;
+
+  /**
+   * The headers in which a receiver says how it has encoded the body, such as Pulsar's schema. A
+   * dead letter cannot be read without them.
+   */
+  private final Set<String> bodyEncodings;
 
   /**
    * The names of the headers and metadata that determine the topic or key. Every dead letter keeps
@@ -85,10 +91,8 @@ final class RecordHeaders {
     this.metadata = SourceConfig.HEADERS_METADATA.of(config);
     this.notExcluded = new HeaderFilter(List.of("*"), SourceConfig.HEADERS_EXCLUDE.of(config));
     this.broker = binding.broker();
-    this.aboutBody =
-        Stream.of("content.type", "content.encoding", "correlation.id", "type", "user.id")
-            .map(name -> broker + "." + name)
-            .collect(Collectors.toUnmodifiableSet());
+    this.aboutBody = ofBroker("content.type", "content.encoding", "correlation.id", "type");
+    this.bodyEncodings = ofBroker("body.type", "schema", "entry", "layout");
     routingNames.addAll(config.key().headers());
     routingNames.addAll(config.keyFallback().headers());
     config
@@ -104,6 +108,12 @@ final class RecordHeaders {
     owned.add(ContractHeaders.DELAY);
     owned.add(ContractHeaders.ORIGINAL_TOPIC);
     owned.add(ContractHeaders.SINK);
+  }
+
+  private Set<String> ofBroker(String... names) {
+    return Stream.of(names)
+        .map(name -> broker + "." + name)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /**
@@ -127,10 +137,10 @@ final class RecordHeaders {
   }
 
   /**
-   * Returns all properties and headers of a message, unfiltered, for its dead letter. Header
-   * renames are applied here, since a redrive copies the headers unchanged. Metadata that
-   * determines the topic or key is appended without renaming, so that a sink can recognize and omit
-   * it.
+   * Returns a message's properties and {@linkplain #keptInDeadLetter kept} headers, for its dead
+   * letter. Header renames are applied here, since a redrive copies the headers unchanged. Metadata
+   * that determines the topic or key is appended without renaming, so that a sink can recognize and
+   * omit it.
    */
   List<NativeHeader> all(InboundMessage message) {
     return all(message, bytes);
@@ -138,8 +148,11 @@ final class RecordHeaders {
 
   private List<NativeHeader> all(InboundMessage message, Bytes written) {
     try {
+      // Filter first, so that the header of types names no header that was left out.
+      MessageHead head =
+          new MessageHead(message.head().properties(), keptInDeadLetter(message.head().headers()));
       List<NativeHeader> all =
-          new ArrayList<>(renames.apply(KafkaHeaders.write(message.head(), written, typed)));
+          new ArrayList<>(renames.apply(KafkaHeaders.write(head, written, typed)));
       for (NativeHeader header : message.delivery().metadata()) {
         // Skip metadata if the message has a header of the same name, since templates use that
         // header.
@@ -152,8 +165,19 @@ final class RecordHeaders {
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       // A dead letter is the last resort, so fall back to the plain headers, for example if a
       // header is nested too deeply.
-      return message.delivery().headers();
+      return keptInDeadLetter(message.delivery().headers());
     }
+  }
+
+  /** Applies the header filter, except to the headers that a reader or a redrive needs. */
+  private List<NativeHeader> keptInDeadLetter(List<NativeHeader> headers) {
+    return headers.stream()
+        .filter(header -> filter.carries(header.name()) || isNeededByDeadLetter(header.name()))
+        .toList();
+  }
+
+  private boolean isNeededByDeadLetter(String name) {
+    return owned.contains(name) || routingNames.contains(name) || bodyEncodings.contains(name);
   }
 
   /**
@@ -176,7 +200,9 @@ final class RecordHeaders {
     addOrigin(headers, delivery);
     for (NativeHeader header : delivery.metadata()) {
       String name = header.name();
-      if (!routingNames.contains(name) && (isAdded(name, delivery) || aboutBody.contains(name))) {
+      boolean isSender = name.equals(broker + ".user.id") && filter.carries(name);
+      if (!routingNames.contains(name)
+          && (isAdded(name, delivery) || aboutBody.contains(name) || isSender)) {
         add(headers, name, header.value());
       }
     }

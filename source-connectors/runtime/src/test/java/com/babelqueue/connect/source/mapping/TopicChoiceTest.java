@@ -18,7 +18,6 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,7 +117,7 @@ class TopicChoiceTest {
 
       assertThat(headers(letter))
           .filteredOn(header -> header.matches("(rabbitmq|pulsar)[.].*"))
-          .containsExactlyElementsOf(Stream.of("rabbitmq.app.id=own", kept).distinct().toList());
+          .containsExactly(kept);
     }
   }
 
