@@ -94,6 +94,7 @@ class AmqpConsumersIT {
   private void bridge(TestBroker broker, String queue) throws Exception {
     cluster.createTopics(queue);
     Map<String, String> source = broker.source(queue, broker.address());
+    source.putAll(broker.lookups());
     cluster.start(queue, source, "message.format", "raw", "kafka.topic", queue);
     started.add(queue);
     sink(broker, queue, queue + "-copy");

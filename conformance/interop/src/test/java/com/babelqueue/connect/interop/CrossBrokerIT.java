@@ -139,13 +139,9 @@ class CrossBrokerIT {
     broker.createQueue(queue);
     cluster.createTopics(queue);
     client.send(queue, written);
-    cluster.start(
-        queue,
-        broker.source(queue, broker.address()),
-        "message.format",
-        "raw",
-        "kafka.topic",
-        queue);
+    Map<String, String> source = new TreeMap<>(broker.source(queue, broker.address()));
+    source.putAll(broker.lookups());
+    cluster.start(queue, source, "message.format", "raw", "kafka.topic", queue);
     return meant;
   }
 

@@ -197,6 +197,7 @@ final class OrdinaryRoundTrip {
     stage.createTopic(topic);
     Map<String, String> source = Stage.settings(broker.source(queue, broker.address()));
     source.put("kafka.topic", queue);
+    source.putAll(broker.lookups());
     source.putAll(settings);
     stage.rest().put("from-" + queue, source);
     try (TopicReader reader = stage.kafka().reader(topic)) {

@@ -103,6 +103,11 @@ public interface TestBroker extends AutoCloseable {
    */
   List<NativeMessage> take(String queue, int count, Duration limit) throws Exception;
 
+  /** What a source needs beside {@link #source} to look up a queue's settings. */
+  default Map<String, String> lookups() {
+    return Map.of();
+  }
+
   /** The client for messages with properties and typed headers; empty skips their contract. */
   default Optional<OrdinaryClient> ordinary() {
     return Optional.empty();

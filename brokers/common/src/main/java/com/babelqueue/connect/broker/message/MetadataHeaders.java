@@ -19,7 +19,7 @@ public final class MetadataHeaders {
               named(
                   "artemis.",
                   "content.encoding content.type correlation.id durable expiration group.id message.id priority"
-                      + " redelivered reply.to timestamp type user.id"),
+                      + " redelivered reply.to timestamp ttl.ms type user.id"),
               // pulsar.content.encoding is not listed, so sinks keep it: the body cannot be
               // decrypted without it.
               named(
@@ -35,7 +35,7 @@ public final class MetadataHeaders {
                   "servicebus.",
                   "content.encoding content.type correlation.id dead.letter.source enqueued.time message.id"
                       + " partition.key reply.to reply.to.session.id scheduled.enqueue.time sequence.number"
-                      + " session.id subject to"),
+                      + " session.id subject to ttl.ms"),
               named("sns.", "message.id subject timestamp topic.arn"),
               named(
                   "sqs.",
@@ -43,6 +43,15 @@ public final class MetadataHeaders {
                       + " sender.id sent.timestamp sequence.number"))
           .flatMap(names -> names)
           .collect(Collectors.toUnmodifiableSet());
+
+  /**
+   * A time to live that Artemis may have given to the message. It is no property, since a sink
+   * would apply it to a queue that has no such limit.
+   */
+  public static final String ARTEMIS_TTL = "artemis.ttl.ms";
+
+  /** The same for Service Bus. */
+  public static final String SERVICE_BUS_TTL = "servicebus.ttl.ms";
 
   private static final String EXCHANGE = "rabbitmq.exchange";
 

@@ -14,12 +14,16 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Caches each entity's maximum delivery count, after which Service Bus dead-letters a message, and
  * its default time to live. The entity's first message starts a background lookup, which needs the
- * Manage permission. Until the lookup succeeds, Service Bus's defaults are assumed. Thread-safe.
+ * Manage permission. Until the lookup succeeds, Service Bus's default count is assumed, and the
+ * time to live is unknown. Thread-safe.
  */
 public final class DeliveryLimits {
   private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
-  private static final Limits DEFAULT = new Limits(10, FOREVER);
+  /** Stands for a default time to live that was not looked up, and so may be any. */
+  private static final Duration UNKNOWN = Duration.ZERO;
+
+  private static final Limits DEFAULT = new Limits(10, UNKNOWN);
 
   /** How long after its start a caller may wait for a lookup. */
   private static final long MAX_WAIT_SECONDS = 10;
@@ -54,12 +58,12 @@ public final class DeliveryLimits {
   }
 
   /**
-   * Whether a time to live is the one that the entity gives to messages without a shorter one.
-   * Waits for the lookup, since the answer also matters for the entity's first messages.
+   * Whether a time to live is known to be a producer's, because it is shorter than the entity's
+   * default. Waits for the lookup, since the answer also matters for the entity's first messages.
    */
-  public boolean isDefaultTimeToLive(EntityPath entity, long millis) {
+  public boolean isTimeToLiveOfProducer(EntityPath entity, long millis) {
     waits.computeIfAbsent(entity, this::lookUp).join();
-    return limits.getOrDefault(entity, DEFAULT).timeToLive().toMillis() == millis;
+    return millis < limits.getOrDefault(entity, DEFAULT).timeToLive().toMillis();
   }
 
   private synchronized CompletableFuture<?> lookUp(EntityPath entity) {
@@ -77,7 +81,7 @@ public final class DeliveryLimits {
                         "The maximum delivery count of {} cannot be read ({}), so "
                             + "{} is assumed for this entity and for all entities not "
                             + "yet looked up. Grant the Manage permission if an entity's "
-                            + "real maximum is lower, or if it has a default time to live",
+                            + "real maximum is lower, or if records need their producer's time to live",
                         entity,
                         failure.getClass().getSimpleName(),
                         DEFAULT.deliveries()))
@@ -106,7 +110,7 @@ public final class DeliveryLimits {
             client
                 .getTopic(entity.name())
                 .map(topic -> own.atMost(topic.getDefaultMessageTimeToLive()))
-                .onErrorReturn(own));
+                .onErrorReturn(own.atMost(UNKNOWN)));
   }
 
   private record Limits(int deliveries, Duration timeToLive) {

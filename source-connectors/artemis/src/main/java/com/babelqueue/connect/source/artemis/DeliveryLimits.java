@@ -27,10 +27,7 @@ final class DeliveryLimits {
 
   private static final int MAX_LOGGED_QUEUES = 10;
 
-  private static final String ADVICE =
-      "Give the address a dead-letter-address with a queue. Without the permission for lookups, the"
-          + " source cannot see that setting and assumes a max-delivery-attempts of "
-          + DEFAULT_ATTEMPTS;
+  private static final String ADVICE = "Give the address a dead-letter-address with a queue";
 
   private final Map<String, Limit> limits = new HashMap<>();
 
@@ -55,10 +52,11 @@ final class DeliveryLimits {
       limits.putAll(
           BrokerManagement.ask(config, management -> ask(management, queues, attachment)));
     } catch (BrokerException e) {
-      queues.forEach(queue ->
-          limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false, true, false, ExpiryDelay.NONE)));
+      queues.forEach(queue -> limits.put(queue, Limit.ASSUMED));
       LOG.info(
-          "Cannot look up max-delivery-attempts of {} through {}, so {} is assumed, and no dead-letter-address",
+          "Cannot look up the address settings of {} through {}. The task assumes a"
+              + " max-delivery-attempts of {}, leaves a message at that limit to the broker's"
+              + " dead-letter-address, and copies only the time to live of AMQP producers",
           named(queues),
           ManagementClient.ADDRESS,
           DEFAULT_ATTEMPTS);
@@ -92,7 +90,7 @@ final class DeliveryLimits {
           queues.get(i),
           new Limit(
               Math.max(0, attempts),
-              management.keepsDeadLetters(settings.get(i)),
+              management.keepsDeadLetters(settings.get(i)) ? AtLimit.KEPT : AtLimit.DROPPED,
               Stream.of("exclusive", "purgeOnNoConsumers", "autoDelete")
                   .map(described.get(i)::path)
                   .anyMatch(JsonNode::asBoolean),
@@ -108,30 +106,42 @@ final class DeliveryLimits {
         : queues.size() + " queues such as " + queues.subList(0, MAX_LOGGED_QUEUES);
   }
 
+  /** What the broker does with a message at its delivery limit. */
+  enum AtLimit {
+    /** The message goes to a dead-letter queue. */
+    KEPT,
+    DROPPED,
+    /** The settings were not looked up. A stock broker keeps the message, but another may not. */
+    UNKNOWN
+  }
+
   /**
    * A queue's delivery limit.
    *
    * @param attempts 0 for no limit
-   * @param kept whether a message at the limit is known to go to a dead-letter queue
    * @param steadyConsumer whether the queue must keep a consumer, since losing it could activate a
    *     standby consumer, or purge or delete the queue; true if the queue cannot be looked up
    * @param exclusive whether the queue is known to give all messages to one consumer
    */
   record Limit(
       int attempts,
-      boolean kept,
+      AtLimit atLimit,
       boolean steadyConsumer,
       boolean exclusive,
       ExpiryDelay expiryDelay) {
-    static final Limit NONE = new Limit(0, false, false, false, ExpiryDelay.NONE);
+    static final Limit NONE = new Limit(0, AtLimit.UNKNOWN, false, false, ExpiryDelay.OF_CLASSIC);
 
+    static final Limit ASSUMED =
+        new Limit(DEFAULT_ATTEMPTS, AtLimit.UNKNOWN, true, false, ExpiryDelay.UNKNOWN);
+
+    /** Whether the broker is known to drop a message at the limit. */
     boolean drops() {
-      return attempts > 0 && !kept;
+      return attempts > 0 && atLimit == AtLimit.DROPPED;
     }
 
     /** Describes the limit in a delivery. */
     DeliveryBuilder addTo(DeliveryBuilder delivery) {
-      delivery.deliveryLimit(attempts).keptAtLimit(kept);
+      delivery.deliveryLimit(attempts).keptAtLimit(atLimit == AtLimit.KEPT);
       return drops() ? delivery.lastDelivery(attempts, ADVICE) : delivery;
     }
   }

@@ -6,8 +6,10 @@ import com.babelqueue.connect.broker.artemis.ArtemisBody;
 import com.babelqueue.connect.broker.artemis.ArtemisHeaders;
 import com.babelqueue.connect.broker.artemis.ArtemisMetadata;
 import com.babelqueue.connect.broker.artemis.ArtemisProperties;
+import com.babelqueue.connect.broker.artemis.internal.MessageSections;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
@@ -75,8 +77,10 @@ final class DeliveryReader {
     }
     Clock clock = Clock.systemUTC();
     MessageProperties.Builder properties = ArtemisProperties.read(message, clock);
-    if (expiryDelay.explains(message, clock)) {
+    Long ttl = properties.build().ttlMillis();
+    if (ttl != null && expiryDelay.explains(MessageSections.of(message), clock)) {
       properties.set(MessageProperty.TTL_MS, null);
+      metadata.add(new NativeHeader(MetadataHeaders.ARTEMIS_TTL, ttl));
     }
     List<NativeHeader> headers = ArtemisHeaders.read(message);
     if (body.type() != null && !tooLarge) {

@@ -3,41 +3,50 @@ package com.babelqueue.connect.source.artemis;
 import com.babelqueue.connect.broker.artemis.internal.MessageSections;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import com.fasterxml.jackson.databind.JsonNode;
-import jakarta.jms.Message;
 import java.time.Clock;
 import java.util.Date;
 import java.util.stream.Stream;
 
 /**
- * The lifetime that an address gives to a message whose producer set none. That expiry belongs to
- * the queue, and must not follow the message to another one.
- *
- * @param millis negative if the address gives none, or if its settings are unknown
+ * The lifetime that a broker gives to a message whose producer set none. That expiry belongs to the
+ * queue, and must not follow the message to another one.
  */
-record ExpiryDelay(long millis) {
-  static final ExpiryDelay NONE = new ExpiryDelay(-1);
+@FunctionalInterface
+interface ExpiryDelay {
+
+  /** Of an address whose settings could not be looked up. */
+  ExpiryDelay UNKNOWN =
+      (sections, clock) -> sections.header().getTtl() == null || isConverted(sections);
+
+  /** Of ActiveMQ Classic, whose timestamp plugin leaves no sign in a message and no lookup. */
+  ExpiryDelay OF_CLASSIC = (sections, clock) -> true;
 
   /** How far the clocks of producer, broker and worker may differ. */
-  private static final long SKEW_MILLIS = 60_000;
+  long SKEW_MILLIS = 60_000;
 
-  /** Reads an address's settings, of which Artemis applies the first that is set. */
+  /** Whether the time to live of a message that has one may come from the broker. */
+  boolean explains(MessageSections sections, Clock clock);
+
+  /** Interprets an address's settings. */
   static ExpiryDelay of(JsonNode settings) {
+    long millis = millisIn(settings);
+    return (sections, clock) -> millis >= 0 && expiresAfter(millis, sections, clock);
+  }
+
+  /** Returns the first delay that is set, which is the one that Artemis applies; -1 for none. */
+  static long millisIn(JsonNode settings) {
     return Stream.of("expiryDelay", "maxExpiryDelay", "minExpiryDelay")
-        .map(name -> new ExpiryDelay(settings.path(name).asLong(-1)))
-        .filter(delay -> delay.millis >= 0)
+        .mapToLong(name -> settings.path(name).asLong(-1))
+        .filter(millis -> millis >= 0)
         .findFirst()
-        .orElse(NONE);
+        .orElse(-1);
   }
 
   /**
-   * Whether a message's expiry may come from this delay. The broker leaves no mark, so an expiry
-   * counts as its own if it lies this delay after some moment between the send and now.
+   * Whether a message's expiry lies this delay after some moment between the send and now. The
+   * broker leaves no other mark.
    */
-  boolean explains(Message message, Clock clock) {
-    if (millis < 0) {
-      return false;
-    }
-    MessageSections sections = MessageSections.of(message);
+  private static boolean expiresAfter(long millis, MessageSections sections, Clock clock) {
     Date expires = sections.properties().getAbsoluteExpiryTime();
     Number ttl = sections.header().getTtl();
     // The broker writes a TTL only when it converts a message: the time that is left.

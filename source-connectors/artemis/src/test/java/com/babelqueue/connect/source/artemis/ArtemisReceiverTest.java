@@ -547,6 +547,17 @@ class ArtemisReceiverTest extends ReceiverFixture {
             tuple(all.get(0), 10, 0), tuple(all.get(1), 3, 3), tuple(all.get(2), 0, 0));
   }
 
+  /** The broker's dead-letter address may keep the message, as that of a stock broker does. */
+  @Test
+  void anAssumedLimitHasNoLastDelivery() throws Exception {
+    sendNumbers(1);
+    openAsConsumer(queue);
+
+    assertThat(receive(1))
+        .extracting(Delivery::deliveryLimit, Delivery::isKeptAtLimit, Delivery::lastDelivery)
+        .containsExactly(tuple(10, false, 0));
+  }
+
   /** The second stands for another Connect cluster, which has a connector of the same name. */
   @Test
   void aTaskWaitsForItsPredecessorButNotForEver() throws Exception {

@@ -62,9 +62,10 @@ class ArtemisSourceGoldenTest extends ReceiverFixture {
   @Test
   void metadataHeadersListsWhatTheSourceWrites() throws Exception {
     sendSamples();
-    open(Map.of("headers.metadata", "true"));
+    broker.sendExpiringWithCore(queue, 3_600_000);
+    open(broker.administrator().login(List.of("consume " + queue)));
 
-    List<Delivery> received = receive(SAMPLES.size());
+    List<Delivery> received = receive(SAMPLES.size() + 1);
 
     ListedMetadata.assertMatches(
         "artemis",

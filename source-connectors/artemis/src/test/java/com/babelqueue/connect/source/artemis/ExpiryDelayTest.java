@@ -2,10 +2,16 @@ package com.babelqueue.connect.source.artemis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.offsets.MessageIdentity;
+import com.babelqueue.connect.testbroker.artemis.AmqpTestBroker;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
+import com.babelqueue.connect.testbroker.artemis.ClassicTestBroker;
 import com.babelqueue.connect.testbroker.artemis.EncodedMessage;
+import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import java.nio.ByteBuffer;
@@ -39,11 +45,7 @@ class ExpiryDelayTest extends ReceiverFixture {
   @Test
   void keepsAProducersExpiryBesideAnExpiryDelay() throws Exception {
     broker.configure(queue, Map.of("expiryDelay", HOUR));
-    try (MessageProducer producer =
-        broker.session().createProducer(broker.session().createQueue(queue))) {
-      producer.setTimeToLive(HOUR);
-      producer.send(broker.session().createTextMessage("own"));
-    }
+    sendWithTimeToLive(broker, HOUR);
     broker.send(queue, expiringAfter(HOUR / 2), expiringAfter(2 * HOUR));
     broker.sendExpiringWithCore(queue, HOUR / 2);
     broker.sendExpiringWithCore(queue, 2 * HOUR);
@@ -59,6 +61,71 @@ class ExpiryDelayTest extends ReceiverFixture {
     assertThat(timesToLive(2)).doesNotContainNull().startsWith(HOUR);
   }
 
+  @Test
+  void withoutLookupsKeepsOnlyTheTimeToLiveOfAnAmqpProducer() throws Exception {
+    broker.configure(queue, Map.of("expiryDelay", HOUR));
+    broker.send(queue, List.of("plain", Envelopes.of(1)));
+    broker.sendExpiringWithCore(queue, 0);
+    broker.sendExpiringWithCore(queue, HOUR / 2);
+    broker.send(queue, expiringAfter(HOUR / 2));
+    sendWithTimeToLive(broker, HOUR);
+    open(broker.administrator().login(List.of("consume " + queue)));
+
+    List<Delivery> received = receive(6);
+
+    assertThat(received)
+        .map(ExpiryDelayTest::timeToLive)
+        .containsExactly(null, null, null, null, null, HOUR);
+    assertThat(received.subList(0, 4)).map(ExpiryDelayTest::dropped).doesNotContainNull();
+    assertThat(received.subList(4, 6))
+        .map(ExpiryDelayTest::dropped)
+        .containsExactly(HOUR / 2, null);
+  }
+
+  /** Otherwise an exactly-once task would not recognize what another release has written. */
+  @Test
+  void aDroppedTimeToLiveLeavesTheDigestUnchanged() throws Exception {
+    broker.send(queue, expiringAfter(HOUR));
+    open(Map.of());
+    Delivery kept = receive(1).get(0);
+    receiver.close();
+    open(broker.administrator().login(List.of("consume " + queue)));
+    Delivery again = receive(1).get(0);
+
+    assertThat(List.of(kept, again)).map(ExpiryDelayTest::dropped).containsExactly(null, HOUR);
+    assertThat(MessageIdentity.of(again)).isEqualTo(MessageIdentity.of(kept));
+  }
+
+  @Test
+  void onClassicEveryTimeToLiveIsOnlyMetadata() throws Exception {
+    try (ClassicTestBroker classic = ClassicTestBroker.start()) {
+      classic.createQueue(queue);
+      sendWithTimeToLive(classic, HOUR);
+      open(classic.source(queue, classic.address()));
+
+      Delivery delivery = receive(1).get(0);
+      receiver.close();
+
+      assertThat(timeToLive(delivery)).isNull();
+      assertThat(dropped(delivery)).isBetween(1L, HOUR);
+    }
+  }
+
+  private void sendWithTimeToLive(AmqpTestBroker to, long millis) throws JMSException {
+    try (MessageProducer producer = to.session().createProducer(to.session().createQueue(queue))) {
+      producer.setTimeToLive(millis);
+      producer.send(to.session().createTextMessage("own"));
+    }
+  }
+
+  private static Long timeToLive(Delivery delivery) {
+    return delivery.properties().ttlMillis();
+  }
+
+  private static Long dropped(Delivery delivery) {
+    return (Long) NativeHeader.valueOf(delivery.metadata(), "artemis.ttl.ms");
+  }
+
   /** A message with a creation time and an absolute expiry time, but no TTL. */
   private static Message expiringAfter(long millis) {
     long now = System.currentTimeMillis();
@@ -70,6 +137,6 @@ class ExpiryDelayTest extends ReceiverFixture {
 
   private List<Long> timesToLive(int count) throws Exception {
     open(Map.of());
-    return receive(count).stream().map(delivery -> delivery.properties().ttlMillis()).toList();
+    return receive(count).stream().map(ExpiryDelayTest::timeToLive).toList();
   }
 }

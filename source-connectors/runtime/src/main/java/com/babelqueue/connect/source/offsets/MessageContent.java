@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.ExactText;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.LabeledValue;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.source.Delivery;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -42,6 +43,13 @@ final class MessageContent {
           "artemis.expiration");
 
   /**
+   * Metadata that the stored digests lack. It depends on a task's lookups and on the time of the
+   * delivery. A producer's header of the same name is digested.
+   */
+  private static final Set<String> UNDIGESTED_METADATA =
+      Set.of(MetadataHeaders.ARTEMIS_TTL, MetadataHeaders.SERVICE_BUS_TTL);
+
+  /**
    * Properties that are digested explicitly, because some brokers report them in neither headers
    * nor metadata. They are the same in every delivery.
    */
@@ -73,8 +81,8 @@ final class MessageContent {
                 delivery.identity(),
                 delivery.messageId(),
                 delivery.hasNullBody() ? null : delivery.body(),
-                namesAndValues(delivery.headers()),
-                namesAndValues(delivery.metadata())));
+                namesAndValues(delivery.headers(), Set.of()),
+                namesAndValues(delivery.metadata(), UNDIGESTED_METADATA)));
     for (MessageProperty property : SEPARATE_PROPERTIES) {
       Object value = delivery.properties().get(property);
       if (value != null) {
@@ -97,10 +105,11 @@ final class MessageContent {
     }
   }
 
-  private static List<@Nullable Object> namesAndValues(List<NativeHeader> headers) {
+  private static List<@Nullable Object> namesAndValues(
+      List<NativeHeader> headers, Set<String> omitted) {
     List<@Nullable Object> items = new ArrayList<>(2 * headers.size());
     for (NativeHeader header : headers) {
-      if (!PER_DELIVERY_HEADERS.contains(header.name())) {
+      if (!PER_DELIVERY_HEADERS.contains(header.name()) && !omitted.contains(header.name())) {
         items.add(header.name());
         items.add(header.value());
       }

@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.broker.servicebus.DeliveryLimits;
 import com.babelqueue.connect.broker.servicebus.ServiceBusBinding;
 import com.babelqueue.connect.broker.servicebus.ServiceBusProperties;
@@ -50,29 +51,25 @@ final class DeliveryFactory {
     }
     List<NativeHeader> headers = ServiceBusBinding.headers(message);
     MessageHead head = ServiceBusProperties.read(message);
+    MessageProperties properties = head.properties();
+    List<NativeHeader> metadata = ServiceBusBinding.metadata(message);
+    Long ttl = properties.ttlMillis();
+    // Only a producer's time to live that has not run out may follow the message to another queue.
+    if (ttl != null && "TTLExpiredException".equals(message.getDeadLetterReason())) {
+      properties = properties.without(MessageProperty.TTL_MS::equals);
+    } else if (ttl != null && !limits.isTimeToLiveOfProducer(arrival.stream().entity(), ttl)) {
+      properties = properties.without(MessageProperty.TTL_MS::equals);
+      metadata.add(new NativeHeader(MetadataHeaders.SERVICE_BUS_TTL, ttl));
+    }
     reading
-        .properties(ofProducer(head.properties(), arrival, limits))
+        .properties(properties)
         .typedHeaders(head.headers())
         .headers(headers)
-        .metadata(ServiceBusBinding.metadata(message))
+        .metadata(metadata)
         .group(ServiceBusBinding.group(message))
         .versionField(ServiceBusBinding.versionField(message))
         .attemptsField(deliveryCount)
         .overhead(NativeHeader.sizeOf(headers));
-  }
-
-  /**
-   * Removes a time to live that is the entity's default, or that has already run out. It would make
-   * the message expire on a queue that has no limit.
-   */
-  private static MessageProperties ofProducer(
-      MessageProperties properties, Arrival arrival, DeliveryLimits limits) {
-    Long ttl = properties.ttlMillis();
-    return ttl != null
-            && ("TTLExpiredException".equals(arrival.message().getDeadLetterReason())
-                || limits.isDefaultTimeToLive(arrival.stream().entity(), ttl))
-        ? properties.without(MessageProperty.TTL_MS::equals)
-        : properties;
   }
 
   /**

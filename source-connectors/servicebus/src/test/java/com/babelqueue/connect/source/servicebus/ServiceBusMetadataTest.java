@@ -12,6 +12,7 @@ import org.apache.qpid.proton.amqp.Binary;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.UnsignedInteger;
 import org.apache.qpid.proton.amqp.messaging.Data;
+import org.apache.qpid.proton.amqp.messaging.Header;
 import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
 import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.junit.jupiter.api.Test;
@@ -25,13 +26,21 @@ class ServiceBusMetadataTest {
     ServiceBusEmulator emulator = ServiceBusEmulator.start();
     try (ServiceBusTestBroker broker = ServiceBusTestBroker.on(emulator)) {
       broker.createQueue("full");
-      emulator.put("full", List.of(annotations(), properties(), new Data(new Binary(new byte[1]))));
+      emulator.put(
+          "full",
+          List.of(header(), annotations(), properties(), new Data(new Binary(new byte[1]))));
 
       try (OpenReceiver receiver = OpenReceiver.of(broker, "full")) {
         ListedMetadata.assertMatches(
             "servicebus", receiver.receiveOne().metadata(), AttemptsRule.SERVICEBUS.countHeader());
       }
     }
+  }
+
+  private static Header header() {
+    Header header = new Header();
+    header.setTtl(UnsignedInteger.valueOf(3_600_000));
+    return header;
   }
 
   private static MessageAnnotations annotations() {

@@ -1,10 +1,12 @@
 package com.babelqueue.connect.source.servicebus;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
 import com.azure.messaging.servicebus.ServiceBusReceiverClient;
 import com.azure.messaging.servicebus.models.DeadLetterOptions;
+import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
@@ -67,6 +69,38 @@ class TimeToLiveTest {
 
     assertThat(timesToLive("dead" + ServiceBusTestBroker.DEAD_LETTERS, 3))
         .containsExactly(null, null, OWN.toMillis());
+  }
+
+  @Test
+  void withoutManageEveryTimeToLiveIsOnlyMetadata() throws Exception {
+    broker.createQueue("listened", LIMITED);
+    broker.send("listened", living(OF_ENTITY), living(OWN));
+    String setting = broker.administrator().userSetting();
+    String listener = broker.administrator().login(List.of("Listen")).get(setting);
+
+    try (OpenReceiver receiver =
+        OpenReceiver.of(
+            broker,
+            "listened",
+            "servicebus.management.url",
+            broker.managementUrl(),
+            setting,
+            listener)) {
+      assertThat(receiver.receiveAll(2))
+          .extracting(
+              delivery -> delivery.properties().ttlMillis(),
+              delivery -> NativeHeader.valueOf(delivery.metadata(), "servicebus.ttl.ms"))
+          .containsExactly(tuple(null, OF_ENTITY.toMillis()), tuple(null, OWN.toMillis()));
+    }
+  }
+
+  /** Service Bus shortens a longer time to live, so this one is an earlier default. */
+  @Test
+  void dropsATimeToLiveAboveTheDefault() throws Exception {
+    broker.createQueue("lowered", LIMITED);
+    broker.send("lowered", living(OF_ENTITY.multipliedBy(2)));
+
+    assertThat(timesToLive("lowered", 1)).containsExactly((Long) null);
   }
 
   /** Service Bus writes an entity's default into the same field as a producer's value. */

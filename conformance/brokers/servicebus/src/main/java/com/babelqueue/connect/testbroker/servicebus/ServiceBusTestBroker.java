@@ -151,6 +151,11 @@ public final class ServiceBusTestBroker implements TestBroker {
   }
 
   @Override
+  public Map<String, String> lookups() {
+    return Map.of("servicebus.management.url", managementUrl());
+  }
+
+  @Override
   public Administrator administrator() {
     return new ServiceBusAdministrator(this);
   }
