@@ -46,7 +46,7 @@
             </goals>
             <configuration>
               <includes>
-                <include>**/SendProbe*</include>
+                <include>**/contract/*Probe*</include>
               </includes>
             </configuration>
           </execution>

@@ -1,8 +1,10 @@
 package com.babelqueue.connect.sink.redis;
 
+import com.babelqueue.connect.broker.message.CarrierHeaders;
 import com.babelqueue.connect.broker.redis.RedisElement;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
+import java.util.List;
 
 /**
  * Decides whether a message is pushed in a frame, which wraps the body with its headers. Consumers
@@ -29,7 +31,8 @@ final class ListElements {
       return message.body();
     }
     if (!message.isRaw()) {
-      return RedisElement.of(message.body(), message.headers());
+      boolean bare = !chosen && message.envelope() != null && !hasOwnHeaders(message);
+      return RedisElement.of(message.body(), bare ? List.of() : message.headers());
     }
     if (chosen) {
       return RedisElement.ofAny(message.body(), message.headers());
@@ -42,5 +45,15 @@ final class ListElements {
           RedisSinkConfig.FRAME_ENABLED.key());
     }
     return message.body();
+  }
+
+  /**
+   * Whether a frame would hold more than {@link CarrierHeaders}. Those do not justify a frame,
+   * since clients set properties unasked, as Spring AMQP does with priority 0.
+   */
+  private static boolean hasOwnHeaders(OutboundMessage message) {
+    return message.headers().stream()
+        .anyMatch(
+            header -> header.value() instanceof String && !CarrierHeaders.isCarrier(header.name()));
   }
 }

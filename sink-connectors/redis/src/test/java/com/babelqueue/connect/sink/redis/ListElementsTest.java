@@ -1,0 +1,54 @@
+package com.babelqueue.connect.sink.redis;
+
+import static com.babelqueue.connect.contract.PreviewProbe.record;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.PreviewProbe;
+import com.babelqueue.connect.contract.PreviewProbe.Shown;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which records become a frame. */
+class ListElementsTest {
+  private static final String ENVELOPE = Envelopes.of(1);
+
+  @ParameterizedTest
+  @ValueSource(strings = {"auto", "babelqueue"})
+  void propertiesAloneDoNotFrameAnEnvelope(String format) {
+    Shown shown =
+        sink("message.format=" + format).show(ENVELOPE, "mq_priority=0", "mq_reply_to=replies");
+
+    assertThat(shown.body()).isEqualTo(ENVELOPE);
+  }
+
+  @Test
+  void aHeaderThatNoFrameCanHoldDoesNotFrameTheProperties() {
+    SinkRecord record = record(0, null, ENVELOPE, "mq_priority=0");
+    record.headers().addBytes("signature", new byte[] {-1});
+
+    assertThat(sink("message.format=babelqueue").show(record).body()).isEqualTo(ENVELOPE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tenant", "mq_tenant", "mq_header_mq_group"})
+  void aFrameForAnOwnHeaderAlsoHoldsTheProperties(String header) {
+    assertThat(sink().show(ENVELOPE, "mq_priority=0", header + "=7").body())
+        .startsWith("{\"__bq_frame\"")
+        .contains("\"mq_priority\":\"0\"", '"' + header + "\":\"7\"");
+  }
+
+  @Test
+  void framesOnRequestKeepTheProperties() {
+    assertThat(sink("redis.frame.enabled=true").show(ENVELOPE, "mq_priority=0").body())
+        .startsWith("{\"__bq_frame\":1,\"headers\":{\"mq_priority\":\"0\"}");
+  }
+
+  private static PreviewProbe sink(String... lines) {
+    return PreviewProbe.of(new RedisSinkPreview(), new RedisSinkConnector())
+        .with("redis.uri=redis://127.0.0.1:1", "redis.queue=orders")
+        .with(lines);
+  }
+}
