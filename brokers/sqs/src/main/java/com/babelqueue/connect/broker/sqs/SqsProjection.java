@@ -57,8 +57,11 @@ public record SqsProjection(
   public static SqsProjection packed(
       @Nullable Envelope envelope, List<NativeHeader> headers, byte @Nullable [] encoded) {
     SqsProjection all = of(envelope, headers);
-    // A header with a reserved name is never packed, so it alone must not cost an attribute.
-    return encoded == null && all.dropped().stream().allMatch(header -> isReserved(header.name()))
+    // Packing hides a header from other consumers. A reserved name, which is never packed, does not
+    // justify that. Nor does a property beside an envelope, since clients set properties unasked.
+    Predicate<String> dispensable =
+        name -> isReserved(name) || (envelope != null && CarrierHeaders.isCarrier(name));
+    return encoded == null && all.dropped().stream().map(Dropped::name).allMatch(dispensable)
         ? all
         : of(envelope, headers, SqsProjection::isReserved, MAX_ATTRIBUTES - 1)
             .packing(
