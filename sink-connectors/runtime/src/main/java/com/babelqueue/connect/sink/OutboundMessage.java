@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.idempotency.IdempotencyKeys;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.config.NameTemplate;
+import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;
 import java.time.Duration;
 import java.util.List;
@@ -214,13 +215,19 @@ public final class OutboundMessage {
     return variables.apply(SinkConfig.VARIABLE_HEADER + name);
   }
 
+  /** Whether the record asks to be delivered even if its id was seen before (HDR-10). */
+  public boolean isReplay() {
+    return header(ContractHeaders.REPLAY_BYPASS) != null;
+  }
+
   /**
-   * Returns the id by which a broker detects duplicates: {@code meta.id}, or else a stable digest
-   * of the body and the record's position. The position alone is ambiguous, since other clusters
-   * and recreated topics have the same offsets.
+   * Returns the id by which a broker detects duplicates: {@code meta.id}, or for a {@linkplain
+   * #isReplay replay} and any other message a stable digest of the body and the record's position.
+   * The position alone is ambiguous, since other clusters and recreated topics have the same
+   * offsets.
    */
   public String deduplicationId() {
-    String id = envelope == null ? null : envelope.id();
+    String id = envelope == null || isReplay() ? null : envelope.id();
     return id == null ? DigestedId.of(location() + ' ' + new String(body, ISO_8859_1)) : id;
   }
 

@@ -4,9 +4,6 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.idempotency.Deduplicator;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.broker.retry.StoreRetries;
-import com.babelqueue.connect.envelope.AsciiWhitespace;
-import com.babelqueue.connect.envelope.ContractHeaders;
-import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.SinkMetrics;
 import java.time.Duration;
@@ -15,7 +12,6 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +84,7 @@ public final class DuplicateDetection {
       return true;
     }
     Deduplicator.Verdict verdict =
-        asksForReplay(pending.record)
+        pending.message.isReplay()
             ? deduplicator.admitAnyway(id, pending)
             : deduplicator.admit(id, pending);
     return switch (verdict) {
@@ -105,12 +101,6 @@ public final class DuplicateDetection {
         yield false;
       }
     };
-  }
-
-  /** Whether the record has the replay bypass header (HDR-10). */
-  private static boolean asksForReplay(SinkRecord record) {
-    String bypass = HeaderText.lastText(record.headers(), ContractHeaders.REPLAY_BYPASS);
-    return !AsciiWhitespace.isBlank(bypass);
   }
 
   /**

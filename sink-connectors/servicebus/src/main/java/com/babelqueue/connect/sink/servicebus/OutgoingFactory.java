@@ -1,6 +1,8 @@
 package com.babelqueue.connect.sink.servicebus;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
+import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
@@ -14,6 +16,7 @@ import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.settings.TemplateVariables;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -64,13 +67,14 @@ final class OutgoingFactory {
               + " evaluates to an illegal name for this record's queue or topic");
       return null;
     }
+    MessageHead head = head(message);
     ServiceBusProjection projection =
         ServiceBusProjection.of(
             message.body(),
             new Fields(
                 message.envelope(),
-                message.headers(),
-                properties(message),
+                head.headers(),
+                head.properties(),
                 message.isRaw(),
                 message.renderGroup(config.sessionId()),
                 message.renderGroup(config.partitionKey()),
@@ -96,6 +100,25 @@ final class OutgoingFactory {
       made.setTimeToLive(Duration.ofMillis(Long.parseLong(ttl)));
     }
     return new Outgoing(send, made, group(send, made), projection.headerBytes());
+  }
+
+  /**
+   * Returns a message's properties and headers. A replay gets an id of its own, since duplicate
+   * detection would drop it, and a sender cannot see whether an entity has that. An envelope has
+   * its former id in the body; another message gets it as a header.
+   */
+  private static MessageHead head(OutboundMessage message) {
+    MessageProperties properties = properties(message);
+    if (!message.isReplay()) {
+      return new MessageHead(properties, message.headers());
+    }
+    List<NativeHeader> headers = new ArrayList<>(message.headers());
+    String formerId = properties.text(MessageProperty.ID);
+    if (formerId != null && NativeHeader.valueOf(headers, MessageProperty.ID.header()) == null) {
+      headers.add(new NativeHeader(MessageProperty.ID.header(), formerId));
+    }
+    return new MessageHead(
+        properties.toBuilder().set(MessageProperty.ID, message.deduplicationId()).build(), headers);
   }
 
   /**

@@ -280,6 +280,23 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
   }
 
   @Test
+  void deliversAReplayOnceAndDropsARepeat() throws Exception {
+    broker.createQueue("replay", EntityOptions.standard().withDuplicateDetection());
+    open("replay");
+
+    for (boolean replay : List.of(false, true, true, false)) {
+      OutboundMessage.Builder message =
+          SendProbe.envelope("replay", Envelopes.of(1).getBytes(UTF_8));
+      if (replay) {
+        message.variables(Map.of("header.bq-replay-bypass", "1")::get);
+      }
+      deliver(SendProbe.of(message.build()));
+    }
+
+    assertThat(broker.ready("replay")).isEqualTo(2);
+  }
+
+  @Test
   void aPartitionDoesNotWaitForTheAnswerToAnother() throws Exception {
     try (TcpProxy proxy = TcpProxy.to("127.0.0.1", emulator.address().getPort())) {
       String through = emulator.connectionString(new InetSocketAddress("localhost", proxy.port()));

@@ -177,7 +177,10 @@ final class EntryFactory {
     }
     String group = Objects.requireNonNullElse(group(send.message()), queue.name());
     request.messageGroupId(group);
-    if (!SqsSinkConfig.CONTENT_DEDUPLICATION.of(config)) {
+    if (send.message().isReplay()) {
+      // An explicit id also overrides the queue's content-based deduplication.
+      request.messageDeduplicationId(send.message().deduplicationId());
+    } else if (!SqsSinkConfig.CONTENT_DEDUPLICATION.of(config)) {
       request.messageDeduplicationId(FifoIds.legal(deduplicationId(send.message())));
     }
     return new BatchEntry(send, queue, group, request, body, bytes);

@@ -58,7 +58,8 @@ public final class SqsSinkConfig extends SinkConfig {
               "On FIFO queues, a template for the deduplication id, such as"
                   + " ${header.event-id}. SQS drops a message whose id it has seen in the last"
                   + " five minutes, so different messages need different ids. If this is unset or"
-                  + " a variable has no value, an envelope's meta.id is used. Ordinary messages then get a digest of their body and offset.");
+                  + " a variable has no value, an envelope's meta.id is used. Ordinary messages then get a digest of their body and offset."
+                  + " A record with the header bq-replay-bypass always gets that digest.");
 
   static final Setting<Boolean> CONTENT_DEDUPLICATION =
       Setting.flag("sqs.content.based.deduplication", false)

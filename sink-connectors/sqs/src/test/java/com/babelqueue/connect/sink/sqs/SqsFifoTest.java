@@ -11,6 +11,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.DigestedId;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
+import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SystemTest;
@@ -26,6 +27,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName;
 import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
@@ -135,6 +138,25 @@ class SqsFifoTest {
                     .close());
 
     assertThat(failure.setting()).isEqualTo(SqsSinkConfig.CONTENT_DEDUPLICATION.key());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deliversAReplayOnceAndDropsARepeat(boolean byContent) throws Exception {
+    String queue = "replay-" + byContent + ".fifo";
+    broker.createQueue(queue, Map.of(QueueAttributeName.CONTENT_BASED_DEDUPLICATION, "true"));
+    try (OpenSender sender =
+        OpenSender.to(broker, queue, SqsSinkConfig.CONTENT_DEDUPLICATION.key(), "" + byContent)) {
+      for (boolean replay : List.of(false, true, true, false)) {
+        OutboundMessage.Builder message = OpenSender.message(queue, Envelopes.of(1));
+        if (replay) {
+          message.variables(Map.of("header.bq-replay-bypass", "1")::get);
+        }
+        assertThat(sender.outcome(message).kind()).isEqualTo(Kind.SENT);
+      }
+
+      assertThat(broker.ready(queue)).isEqualTo(2);
+    }
   }
 
   /** Two clusters may feed a queue, and a topic that is made anew begins at 0 again. */
