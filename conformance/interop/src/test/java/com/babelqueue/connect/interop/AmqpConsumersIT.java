@@ -97,7 +97,7 @@ class AmqpConsumersIT {
     source.putAll(broker.lookups());
     cluster.start(queue, source, "message.format", "raw", "kafka.topic", queue);
     started.add(queue);
-    sink(broker, queue, queue + "-copy");
+    sink(broker, queue, queue + "-copy", "message.persistent", "${header.mq_persistent}");
   }
 
   private void sink(TestBroker broker, String topic, String queue, String... pairs)

@@ -157,6 +157,8 @@ class CrossBrokerIT {
         broker.sink(queue, broker.address()),
         "message.format",
         "raw",
+        "message.persistent",
+        "${header.mq_persistent}",
         "topics",
         String.join(",", topics));
     Map<String, OrdinaryMessage> received =

@@ -53,6 +53,7 @@ class PikaAndRedisPyIT {
     source.putAll(Map.of("kafka.topic", queue, "message.format", "raw"));
     Map<String, String> sink = broker.sink(queue + "-copy");
     sink.putAll(Map.of("topics", queue, "message.format", "raw"));
+    sink.put("message.persistent", "${header.mq_persistent}");
     started.addAll(List.of(queue, queue + "-copy"));
     cluster.start(queue, source, pairs);
     cluster.start(queue + "-copy", sink, pairs);

@@ -213,7 +213,11 @@ final class OrdinaryRoundTrip {
   }
 
   private List<OrdinaryMessage> write(String topic, String queue, int count) throws Exception {
-    startSink(topic, queue, Map.of());
+    // The test's client for Artemis uses AMQP, and expects its own types.
+    startSink(
+        topic,
+        queue,
+        broker.name().equals("artemis") ? Map.of("artemis.core.message.ids", "false") : Map.of());
     try {
       List<OrdinaryMessage> taken = client.take(queue, count, LIMIT);
       assertThat(stage.rest().status("to-" + queue).failure()).as("failure of the sink").isEmpty();
@@ -229,6 +233,7 @@ final class OrdinaryRoundTrip {
     Map<String, String> sink =
         Stage.sinkSettings(topic, MESSAGES, broker.sink(queue, broker.address()));
     sink.put("message.format", "raw");
+    sink.put("message.persistent", "${header.mq_persistent}");
     sink.putAll(more);
     stage.rest().put("to-" + queue, sink);
   }

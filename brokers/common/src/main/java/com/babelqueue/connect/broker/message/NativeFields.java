@@ -182,6 +182,11 @@ public final class NativeFields {
         : null;
   }
 
+  /** Whether the broker has a field that holds this value of a property exactly. */
+  public boolean holds(MessageProperty property, Object value) {
+    return Objects.deepEquals(fit(property, value), value);
+  }
+
   private @Nullable Object fit(MessageProperty property, Object value) {
     Function<Object, @Nullable Object> field = fields.get(property);
     return field == null ? null : field.apply(value);

@@ -74,9 +74,10 @@ final class HeadMapper {
               : new MessageHead(MessageProperties.NONE, headers.of(record, envelope));
       properties =
           overrides.apply(
-              raw ? RawBody.describe(own.properties(), record.value(), body) : own.properties(),
+              raw ? ofOrdinary(own.properties(), record, body) : own.properties(),
               body,
               render,
+              template -> positions.render(template, record, variables.forGroups()),
               noGroup);
     } catch (IllegalArgumentException e) {
       return new RecordError(RecordError.PROPERTY, String.valueOf(e.getMessage()));
@@ -107,6 +108,18 @@ final class HeadMapper {
         typed ? fit(properties, own.headers()) : withUnchangedHeaders(properties, own.headers());
     message.properties(head.properties()).headers(head.headers()).ids(render);
     return null;
+  }
+
+  /**
+   * Returns an ordinary message's properties, without a flag that would make it transient on this
+   * broker. The flag may be a client's default that the first queue ignored, as a quorum queue
+   * does.
+   */
+  private MessageProperties ofOrdinary(MessageProperties own, SinkRecord record, byte[] body) {
+    MessageProperties described = RawBody.describe(own, record.value(), body);
+    return Boolean.FALSE.equals(own.persistent()) && fields.holds(MessageProperty.PERSISTENT, false)
+        ? described.without(MessageProperty.PERSISTENT::equals)
+        : described;
   }
 
   private MessageHead fit(MessageProperties properties, List<NativeHeader> own) {

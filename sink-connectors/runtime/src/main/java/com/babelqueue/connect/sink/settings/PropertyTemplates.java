@@ -47,12 +47,17 @@ public final class PropertyTemplates {
           Setting.text(key(property), null, check(property))
               .low(
                   "Message " + property.key().replace('.', ' '),
-                  describe(property)
-                      + " Overrides the record header "
-                      + property.header()
-                      + ", unless a template variable has no value. An empty setting omits the property."));
+                  describe(property) + precedence(property)));
     }
     section.add(MessageDelay.SETTING);
+  }
+
+  private static String precedence(MessageProperty property) {
+    return property == MessageProperty.PERSISTENT
+        ? ""
+        : " Overrides the record header "
+            + property.header()
+            + ", unless a template variable has no value. An empty setting omits the property.";
   }
 
   private static String describe(MessageProperty property) {
@@ -67,7 +72,9 @@ public final class PropertyTemplates {
       case PRIORITY -> "The message priority.";
       case TTL_MS -> "The time to live in ms, counted from the send or the end of a delay.";
       case APP_ID -> "The application id.";
-      case PERSISTENT -> "Whether the broker stores the message on disk (the default).";
+      case PERSISTENT ->
+          "Whether RabbitMQ and Artemis store the message on disk, so that it survives a restart. If this is unset or a template variable has no value, they do."
+              + " ${header.mq_persistent} copies the original message's flag.";
       case GROUP -> "The message group or session, such as ${key}.";
       case REPLY_TO_GROUP -> "The group or session for replies.";
       case TO -> "The To address; it does not choose the destination.";
