@@ -38,6 +38,7 @@ public final class OutboundMessage {
   private final UnaryOperator<String> variables;
   private final @Nullable Function<NameTemplate, @Nullable String> ids;
   private final @Nullable Long idTimestamp;
+  private final UnaryOperator<String> groupVariables;
   private final Consumer<NameTemplate> onMissingGroup;
 
   private OutboundMessage(Builder builder) {
@@ -56,6 +57,7 @@ public final class OutboundMessage {
     this.variables = builder.variables;
     this.ids = builder.ids;
     this.idTimestamp = builder.idTimestamp;
+    this.groupVariables = Objects.requireNonNullElse(builder.groupVariables, variables);
     this.onMissingGroup = builder.onMissingGroup;
   }
 
@@ -183,8 +185,8 @@ public final class OutboundMessage {
   }
 
   /**
-   * Renders a group, session, partition key or routing key. The task warns of the first record that
-   * lacks a value for a variable.
+   * Renders a group, session or partition key, in which a key or header that is not UTF-8 is
+   * hexadecimal. The task warns of the first record that lacks a value for a variable.
    *
    * @param template the template, or null if none is set; the result is then null
    */
@@ -192,7 +194,7 @@ public final class OutboundMessage {
     if (template == null) {
       return null;
     }
-    String group = render(template);
+    String group = template.render(groupVariables);
     if (group == null) {
       onMissingGroup.accept(template);
     }
@@ -261,6 +263,7 @@ public final class OutboundMessage {
     private UnaryOperator<String> variables = variable -> null;
     private @Nullable Function<NameTemplate, @Nullable String> ids;
     private @Nullable Long idTimestamp;
+    private @Nullable UnaryOperator<String> groupVariables;
     private Consumer<NameTemplate> onMissingGroup = template -> {};
 
     private Builder(String destination, byte[] body, Object location) {
@@ -329,9 +332,11 @@ public final class OutboundMessage {
     }
 
     /**
-     * Sets the callback that {@link OutboundMessage#renderGroup} calls if a variable has no value.
+     * Sets the variables of {@link OutboundMessage#renderGroup}, which default to {@link
+     * #variables}, and the callback for a variable without a value.
      */
-    public Builder onMissingGroup(Consumer<NameTemplate> warn) {
+    public Builder groups(UnaryOperator<String> values, Consumer<NameTemplate> warn) {
+      this.groupVariables = values;
       this.onMissingGroup = warn;
       return this;
     }

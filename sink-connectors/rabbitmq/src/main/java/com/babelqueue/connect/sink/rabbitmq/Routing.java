@@ -86,7 +86,7 @@ final class Routing {
    */
   private String routingKey(OutboundMessage message) throws UnfitMessageException {
     NameTemplate template = config.routingKey();
-    String rendered = message.renderGroup(template);
+    String rendered = template == null ? null : message.render(template);
     if (template == null || rendered == null) {
       return "";
     }

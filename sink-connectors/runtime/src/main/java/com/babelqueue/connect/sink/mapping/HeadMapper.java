@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +59,7 @@ final class HeadMapper {
       byte[] body,
       @Nullable Envelope envelope,
       boolean raw,
-      UnaryOperator<String> variables,
+      RecordVariables variables,
       Consumer<NameTemplate> noGroup) {
     boolean typed = typedFormat || raw;
     Function<NameTemplate, @Nullable String> render =

@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -229,7 +228,7 @@ public final class MessageMapper {
       int attempts) {
     boolean raw =
         envelope == null && (format != MessageFormat.BABELQUEUE || record.value() == null);
-    UnaryOperator<String> variables = new RecordVariables(record, origin, body, envelope, raw);
+    RecordVariables variables = new RecordVariables(record, origin, body, envelope, raw, false);
     String target = destination.render(variables);
     if (target == null || AsciiWhitespace.isBlank(target)) {
       RecordError error =
@@ -258,14 +257,15 @@ public final class MessageMapper {
           new RecordError(RecordError.DELAY, given + " is not a number of milliseconds");
       return new MessageMappingResult.Errant(error, envelope, attempts);
     }
-    Consumer<NameTemplate> noGroup = template -> missingGroups.warn(template, origin, variables);
+    RecordVariables ofGroups = variables.forGroups();
+    Consumer<NameTemplate> noGroup = template -> missingGroups.warn(template, origin, ofGroups);
     OutboundMessage.Builder message =
         OutboundMessage.to(target, body, origin)
-            .route(route == null ? null : route.render(variables))
+            .route(routingKey(variables))
             .key(RecordKey.bytes(record))
             .delay(delay == 0 ? null : Duration.ofMillis(delay))
             .variables(variables)
-            .onMissingGroup(noGroup);
+            .groups(ofGroups, noGroup);
     RecordError unfit = head.addTo(message, record, body, envelope, raw, variables, noGroup);
     if (unfit != null) {
       return new MessageMappingResult.Errant(unfit, envelope, attempts);
@@ -274,6 +274,17 @@ public final class MessageMapper {
       message.envelope(envelope, attempts);
     }
     return new MessageMappingResult.Message(message.build());
+  }
+
+  private @Nullable String routingKey(RecordVariables variables) {
+    if (route == null) {
+      return null;
+    }
+    String key = route.render(variables);
+    if (key == null) {
+      missingGroups.warn(route, variables.origin(), variables);
+    }
+    return key;
   }
 
   /** Returns the values of all schema version headers, for the version gate (GATE-11). */

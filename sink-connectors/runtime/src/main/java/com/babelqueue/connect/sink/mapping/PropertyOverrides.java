@@ -1,13 +1,16 @@
 package com.babelqueue.connect.sink.mapping;
 
 import com.babelqueue.connect.broker.message.BodyKind;
+import com.babelqueue.connect.broker.message.HexText;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.envelope.Utf8;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.settings.PropertyTemplates;
 import com.babelqueue.connect.sink.settings.TemplateVariables;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -21,11 +24,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class PropertyOverrides {
 
+  /** The properties that name a group, session or ordering key. */
+  private static final Set<MessageProperty> GROUPS =
+      EnumSet.of(
+          MessageProperty.GROUP, MessageProperty.REPLY_TO_GROUP, MessageProperty.PARTITION_KEY);
+
   private final Map<MessageProperty, NameTemplate> templates;
+  private final NativeFields fields;
   private final boolean keepsKind;
 
   PropertyOverrides(SinkConfig config) {
     this.templates = PropertyTemplates.of(config);
+    this.fields = config.nativeFields();
     this.keepsKind =
         PropertyTemplates.OWN_KIND.equals(
             config.getString(PropertyTemplates.key(MessageProperty.BODY_KIND)));
@@ -55,12 +65,14 @@ final class PropertyOverrides {
   /**
    * Returns a message's properties with the overrides applied.
    *
+   * @param renderGroup renders with {@link RecordVariables#forGroups}
    * @throws IllegalArgumentException if a template gives an invalid value
    */
   MessageProperties apply(
       MessageProperties own,
       byte[] body,
       Function<NameTemplate, @Nullable String> render,
+      Function<NameTemplate, @Nullable String> renderGroup,
       Consumer<NameTemplate> noGroup) {
     if (templates.isEmpty()) {
       return own;
@@ -69,7 +81,10 @@ final class PropertyOverrides {
     templates.forEach((property, template) -> {
       String text = render.apply(template);
       if (text == null) {
-        if (property == MessageProperty.GROUP || property == MessageProperty.PARTITION_KEY) {
+        String encoded = GROUPS.contains(property) ? renderGroup.apply(template) : null;
+        if (encoded != null) {
+          changed.set(property, binaryGroup(property, encoded));
+        } else if (property == MessageProperty.GROUP || property == MessageProperty.PARTITION_KEY) {
           noGroup.accept(template);
         }
         return;
@@ -96,5 +111,14 @@ final class PropertyOverrides {
       }
     });
     return changed.build();
+  }
+
+  /**
+   * Returns a group that was rendered from bytes: the bytes themselves if they are the whole group
+   * and the broker's field holds them, as Pulsar's key does. Otherwise returns the text.
+   */
+  private Object binaryGroup(MessageProperty property, String encoded) {
+    byte[] bytes = HexText.bytes(encoded);
+    return HexText.isEncoded(encoded) && fields.holds(property, bytes) ? bytes : encoded;
   }
 }

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink.mapping;
 
 import com.babelqueue.connect.broker.message.BodyPath;
+import com.babelqueue.connect.broker.message.HexText;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.Envelope;
@@ -11,11 +12,28 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** The values of the template variables for one record. Immutable. */
+/**
+ * The values of the template variables for one record. Immutable.
+ *
+ * @param encodesBytes whether a key or header that is not UTF-8 has a value, its {@link HexText}
+ */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record RecordVariables(
-    SinkRecord record, RecordOrigin origin, byte[] body, @Nullable Envelope envelope, boolean raw)
+    SinkRecord record,
+    RecordOrigin origin,
+    byte[] body,
+    @Nullable Envelope envelope,
+    boolean raw,
+    boolean encodesBytes)
     implements UnaryOperator<String> {
+
+  /**
+   * Returns the variables for a group, session or ordering key. Such a value only has to differ
+   * between keys, so any bytes will do; in a name or an id, they would mean something to others.
+   */
+  RecordVariables forGroups() {
+    return new RecordVariables(record, origin, body, envelope, raw, true);
+  }
 
   /** Returns a variable's value, or null if it is missing or blank. */
   @Override
@@ -59,8 +77,11 @@ record RecordVariables(
     return text(HeaderText.last(record.headers(), name));
   }
 
-  /** Returns a value's text; null for null and for bytes that are not text. */
-  private static @Nullable String text(@Nullable Object value) {
-    return HeaderMapper.textOrBytes(value) instanceof String text ? text : null;
+  private @Nullable String text(@Nullable Object value) {
+    Object plain = HeaderMapper.textOrBytes(value);
+    if (plain instanceof byte[] bytes) {
+      return encodesBytes ? HexText.of(bytes) : null;
+    }
+    return (String) plain;
   }
 }
