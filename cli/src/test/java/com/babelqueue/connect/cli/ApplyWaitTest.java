@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @SystemTest
 class ApplyWaitTest {
   private static final String CONFIG =
-      "{\"connector.class\":\"RedisSource\",\"kafka.topic\":\"orders\",\"name\":\"%s\"}";
+      "{\"connector.class\":\"RedisSource\",\"redis.list.push\":\"right\",\"kafka.topic\":\"orders\",\"name\":\"%s\"}";
 
   private static final String STATUS =
       """

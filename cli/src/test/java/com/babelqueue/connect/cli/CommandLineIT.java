@@ -212,6 +212,8 @@ class CommandLineIT {
         topics=moved
         redis.host.and.ports=%s:%s
         redis.queue=moved
+        redis.list.push=right
+        redis.frame.enabled=envelopes
         message.format=raw
         validate.connection.timeout.ms=60000
         consumer.override.isolation.level=read_committed

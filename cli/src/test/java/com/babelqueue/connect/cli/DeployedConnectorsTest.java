@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DeployedConnectorsTest {
   private static final String SOURCE =
       "{'name':'in','connector.class':'RedisSource','redis.queues':'orders','kafka.topic':'orders',"
+          + "'redis.list.push':'right',"
           + "'connector.plugin.version':'1.2.0','validate.connection.timeout.ms':'60000'}";
 
   @TempDir Path folder;
@@ -79,7 +80,8 @@ class DeployedConnectorsTest {
   @Test
   void checkAndApplyWarnOfALoopAndOfASecondSource() throws IOException {
     String sink =
-        "{'name':'out','connector.class':'RedisSink','topics':'orders','redis.queue':'orders'}";
+        "{'name':'out','connector.class':'RedisSink','topics':'orders','redis.queue':'orders',"
+            + "'redis.list.push':'right','redis.frame.enabled':'envelopes'}";
     String loop = "topic orders -> out -> queue orders -> in -> topic orders";
     String second = SOURCE.replace("'in'", "'second'");
 

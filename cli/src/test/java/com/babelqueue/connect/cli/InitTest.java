@@ -55,9 +55,6 @@ class InitTest {
               "config-examples",
               broker + "-" + direction + ".json");
       JsonNode example = new ObjectMapper().readTree(file.toFile());
-      if ((broker + " " + direction).matches("(pulsar|artemis) source")) {
-        ((ObjectNode) example.path("config")).put("kafka.key", "group");
-      }
 
       assertThat(InProcess.piped("init", direction, broker).exits(0).json()).isEqualTo(example);
 
@@ -105,6 +102,9 @@ class InitTest {
     "sqs --queue q.fifo --set sqs.message.group.id=, sqs.message.group.id,",
     "sqs --queue q, sqs.message.group.id,",
     "redis --name n --set topics=${env:T}, errors.deadletterqueue.topic.name, n.sink.dlq",
+    "redis --set redis.list.push=left, redis.list.push, left",
+    "redis --set redis.queue.type=stream, redis.list.push,",
+    "redis --set redis.laravel=true, redis.frame.enabled,",
     "redis --set errors.deadletterqueue.topic.name=, errors.tolerance,"
   })
   void writesTheStarterSettingsThatSuitASink(String words, String key, String value) {
@@ -171,6 +171,10 @@ class InitTest {
           source redis | redis.list.push=left | --set redis.list.push=right
           source redis | redis.list.push=left | --set redis.laravel=true
           sink redis | redis.list.push=left | --set redis.queue.type=stream
+          sink redis | lose their headers | --set redis.frame.enabled=true
+          sink redis | lose their headers | --set message.format=babelqueue
+          source rabbitmq --set dropped.records=reject | rabbitmq.dead.letters.by.policy=true | --set rabbitmq.dead.letters.by.policy=true
+          source artemis --set poison.policy=reject | artemis.dead.letter.address.exists=true | --set poison.policy=fail
           source redis --set redis.queue.type=stream | consumer group orders-from-redis | --set redis.stream.group=
           source sqs --queue orders,payments | --topic '${queue}' | --topic all
           source redis --queue orders-* | --topic '${queue}' | --topic ${queue}

@@ -150,6 +150,7 @@ class PreviewFromTopicIT {
           connector.class=com.babelqueue.connect.source.redis.RedisSourceConnector
           redis.host.and.ports=%s:%d
           redis.queues=first,in
+          redis.list.push=right
           kafka.topic=orders
           kafka.bootstrap.servers=%s
           message.format=babelqueue
@@ -224,6 +225,7 @@ class PreviewFromTopicIT {
             connector.class=RedisSource
             redis.host.and.ports=127.0.0.1:1
             redis.queues=in
+            redis.list.push=right
             kafka.topic=payments
             message.format=raw
             headers.rename=tenant=x-tenant

@@ -40,6 +40,7 @@ class PreviewOutcomesIT {
             connector.class=RedisSource
             redis.host.and.ports=127.0.0.1:1
             redis.queues=orders
+            redis.list.push=right
             kafka.topic=orders
             message.format=raw
             key.converter=org.apache.kafka.connect.converters.ByteArrayConverter

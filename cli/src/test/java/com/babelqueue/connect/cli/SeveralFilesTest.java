@@ -33,9 +33,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class SeveralFilesTest {
   private static final String SOURCE =
-      "connector.class=RedisSource\nredis.queues=jobs\nkafka.topic=orders\nmessage.format=raw\n";
+      "connector.class=RedisSource\nredis.queues=jobs\nredis.list.push=right\nkafka.topic=orders\nmessage.format=raw\n";
   private static final String SINK =
-      "connector.class=RedisSink\nredis.queue=jobs\ntopics=orders\nmessage.format=raw\n";
+      "connector.class=RedisSink\nredis.queue=jobs\nredis.list.push=right\nredis.frame.enabled=envelopes\ntopics=orders\nmessage.format=raw\n";
 
   @TempDir Path folder;
   private HttpServer server;
@@ -237,7 +237,7 @@ class SeveralFilesTest {
     Path file =
         write(
             "n.properties",
-            "connector.class=PulsarSource\npulsar.topics=b\npulsar.subscription.name=babelqueue");
+            "connector.class=PulsarSource\nkafka.key=none\npulsar.topics=b\npulsar.subscription.name=babelqueue");
 
     assertThat(run("apply", file, "--dry-run", option).exits(0).toString())
         .contains("a will no longer be read")

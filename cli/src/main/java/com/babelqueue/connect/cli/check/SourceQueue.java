@@ -90,15 +90,12 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
    */
   private boolean isSkipped(QueueAddress queue) {
     ConnectorSettings view = source.view();
-    boolean rejects =
-        Stream.of(Keys.POISON_POLICY, "oversize.policy", Keys.DROPPED_RECORDS)
-            .anyMatch(key -> view.is(key, "reject"));
     boolean skipsDeadLetters = !view.is("queues.include.dead.letters", "true");
     boolean byName =
         switch (address.broker()) {
           case "redis" ->
               skipsDeadLetters && (queue.name().endsWith(".dlq") || isDeadLetterQueue(queue));
-          case "pulsar" -> rejects && isDeadLetterQueue(queue);
+          case "pulsar" -> view.rejects() && isDeadLetterQueue(queue);
           case "servicebus" -> queue.name().matches(".*/(\\$deadletterqueue|subscriptions/.*)");
           default -> false;
         };

@@ -14,17 +14,7 @@ final class Assumptions {
    * @param topicChosen whether the user has named the topic
    */
   static List<String> of(ConnectorSettings settings, boolean topicChosen) {
-    List<String> lines = settings.isSource() ? ofSource(settings, topicChosen) : ofSink(settings);
-    if (settings.broker().equals(BrokerFacts.REDIS)
-        && !settings.broker().readsStreams(settings)
-        && !settings.has("redis.list.push")
-        && !settings.is("redis.laravel", "true")) {
-      lines.add(
-          "The file is for a list that is filled with RPUSH and read with LPOP. For "
-              + "Celery, Sidekiq and others that use LPUSH, add --set redis.list.push=left, or "
-              + "the newest message is consumed first.");
-    }
-    return lines;
+    return settings.isSource() ? ofSource(settings, topicChosen) : ofSink(settings);
   }
 
   private static List<String> ofSource(ConnectorSettings source, boolean topicChosen) {

@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.init;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.broker.rules.BrokerFact;
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.DemandRules;
@@ -402,9 +403,13 @@ public final class InitCommand implements Callable<Integer> {
    */
   private Map<String, String> config(String queueName, String topicName) throws IOException {
     Map<String, String> config = example();
+    List<String> starterKeys =
+        List.of(
+            broker.subscriptionKey(),
+            broker.get(BrokerFact.PUSH_KEY),
+            broker.get(BrokerFact.FRAME_KEY));
     config.replaceAll((key, value) ->
-        key.equals(Keys.CLASS)
-                || (key.startsWith(broker + ".") && !key.equals(broker.subscriptionKey()))
+        key.equals(Keys.CLASS) || (key.startsWith(broker + ".") && !starterKeys.contains(key))
             ? value
             : "");
     if (chosenFormat() == ConfigFormat.strimzi) {

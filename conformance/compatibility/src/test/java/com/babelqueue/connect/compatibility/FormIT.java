@@ -111,11 +111,19 @@ class FormIT {
         .isEmpty();
   }
 
-  /** Setting one of these to the value that applies without it changes what the connector does. */
+  /**
+   * Setting one of these to the value that applies without it changes what the connector does, or
+   * answers a question that validation must ask the user.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
         "redis-sink redis.frame.enabled",
+        "redis-sink redis.list.push",
+        "redis-source redis.list.push",
+        "artemis-source kafka.key",
+        "pulsar-source kafka.key",
+        "pulsar-source pulsar.subscription.name",
         "artemis-sink artemis.priority",
         "artemis-sink artemis.time.to.live.ms",
         "servicebus-source servicebus.session.idle.timeout.ms",

@@ -54,6 +54,10 @@ class UpgradeIT {
           "sink-connectors/rabbitmq",
           "sink-connectors/redis");
 
+  /** The settings that no release demanded, and without which a stored connector must go on. */
+  private static final List<String> DEMANDED_IN_VALIDATION =
+      List.of("redis.list.push", "redis.frame.enabled");
+
   private static final Duration LIMIT = Stage.LIMIT;
   private static final String HEAP = "384m";
 
@@ -205,6 +209,7 @@ class UpgradeIT {
 
     void start(ConnectRest worker) {
       Map<String, String> settings = Stage.settings(broker.source(name, proxy.address()));
+      settings.keySet().removeAll(DEMANDED_IN_VALIDATION);
       settings.putAll(ProducerGate.settings(gate));
       settings.putAll(format);
       settings.put("kafka.topic", name);
@@ -306,6 +311,7 @@ class UpgradeIT {
       broker.createQueue(name);
       Map<String, String> settings =
           Stage.sinkSettings(name, 1_000, broker.sink(name, broker.address()));
+      settings.keySet().removeAll(DEMANDED_IN_VALIDATION);
       settings.putAll(format);
       settings.put("validate.connection", "false");
       if (exactlyOnce) {

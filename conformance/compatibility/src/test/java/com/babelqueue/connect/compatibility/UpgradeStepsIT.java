@@ -8,7 +8,6 @@ import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.PluginJar;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,10 +65,10 @@ class UpgradeStepsIT {
         }
         Files.write(folder.resolve("samples.jsonl"), samples);
         ObjectNode stepped = example.deepCopy();
-        addSteps(stepped.withObjectProperty("config"), type.group(1), type.group(2));
-        // The old release gets the steps too, since they are taken before the upgrade.
+        addStepsBefore(stepped.withObjectProperty("config"), module);
         Process before =
             preview("before", last.file(Release.COMMAND_LINE), last.plugin(module), stepped);
+        addStepsAfter(stepped.withObjectProperty("config"), module);
         Process after =
             preview(
                 "after",
@@ -77,9 +76,9 @@ class UpgradeStepsIT {
                 PluginJar.of(module),
                 stepped);
 
-        JsonNode expected = withNewDeadLetterTimes(withoutNewHeaders(result("before", before)));
+        JsonNode expected = result("before", before);
         assertThat(expected.findValuesAsText("outcome")).as("%s", file).hasSameSizeAs(samples);
-        JsonNode actual = withoutNewHeaders(result("after", after));
+        JsonNode actual = result("after", after);
         for (int i = 0; i < expected.size(); i++) {
           softly
               .assertThat(actual.path(i).toString())
@@ -93,20 +92,27 @@ class UpgradeStepsIT {
     assertThat(compared).isGreaterThan(40);
   }
 
-  /** Adds the lines of the changelog's table that keep a connector's behaviour. */
-  private static void addSteps(ObjectNode config, String direction, String broker) {
-    config.putIfAbsent("message.format", config.textNode("babelqueue"));
-    if (direction.equals("sink")) {
-      config.putIfAbsent("null.values", config.textNode("skip"));
-      return;
+  /** Adds the lines of the changelog's table that the last release accepts too. */
+  private static void addStepsBefore(ObjectNode config, String module) {
+    if (isPlainList(config, module)) {
+      config.putIfAbsent("redis.list.push", config.textNode("right"));
+    } else if (module.matches("source-connectors/(artemis|pulsar)")) {
+      config.putIfAbsent("kafka.key", config.textNode("none"));
     }
-    config.putIfAbsent("kafka.timestamp", config.textNode("created_at"));
-    if (broker.equals("pulsar")) {
-      config.putIfAbsent("pulsar.subscription.name", config.textNode("babelqueue"));
+  }
+
+  /** Adds the lines that the changelog asks for after the upgrade. */
+  private static void addStepsAfter(ObjectNode config, String module) {
+    if (isPlainList(config, module) && module.startsWith("sink")) {
+      config.putIfAbsent("redis.frame.enabled", config.textNode("envelopes"));
     }
-    if (config.has("transforms.json.schema.file")) {
-      config.put("transforms.json.unknown.members", "drop");
-    }
+  }
+
+  private static boolean isPlainList(ObjectNode config, String module) {
+    return module.endsWith("redis")
+        && config.path("redis.queue.type").asText("list").equals("list")
+        && !config.path("redis.laravel").asBoolean()
+        && !config.path("message.format").asText().equals("babelqueue");
   }
 
   private static List<String> samples(String module) throws IOException {
@@ -162,33 +168,6 @@ class UpgradeStepsIT {
         .redirectOutput(folder.resolve(label + ".out").toFile())
         .redirectError(folder.resolve(label + ".err").toFile())
         .start();
-  }
-
-  /** Removes the headers that name a message's route, which the changelog announces. */
-  private static JsonNode withoutNewHeaders(JsonNode results) {
-    for (JsonNode headers : results.findValues("headers")) {
-      if (headers instanceof ArrayNode list) {
-        list.removeIf(header ->
-            header.path("name").asText().matches("rabbitmq.exchange|rabbitmq.routing.key"));
-      }
-    }
-    return results;
-  }
-
-  /**
-   * Gives dead letters the preview's current time in place of an old envelope's. No step restores
-   * the old time, with which Kafka deleted them on arrival.
-   */
-  private static JsonNode withNewDeadLetterTimes(JsonNode results) {
-    for (JsonNode result : results) {
-      for (JsonNode record : result.path("records")) {
-        if (result.path("outcome").asText().equals("dead_letter")
-            && record.path("timestamp").asText().equals(OLD.toString())) {
-          ((ObjectNode) record).put("timestamp", "2000-01-01T00:00:00Z");
-        }
-      }
-    }
-    return results;
   }
 
   /** The option that names the samples' queue or topic if the connector has only a pattern. */

@@ -105,9 +105,7 @@ record AddressSetting(BrokerKind kind, String speaks, String lines) {
           pair[0],
           pair[1].replace("AT", "127.0.0.1:" + port).replace("REDIS", "127.0.0.1:" + redisPort));
     }
-    if (settings.get("connector.class").endsWith("PulsarSourceConnector")) {
-      settings.put("pulsar.subscription.name", "wrong-ports");
-    }
+    settings.putAll(kind.choices(source));
     return settings;
   }
 

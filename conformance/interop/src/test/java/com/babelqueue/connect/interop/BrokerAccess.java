@@ -2,7 +2,6 @@ package com.babelqueue.connect.interop;
 
 import com.babelqueue.connect.harness.BrokerChoice;
 import com.babelqueue.connect.harness.TestBroker;
-import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -38,9 +37,8 @@ abstract class BrokerAccess implements AutoCloseable {
   /** The settings of a source that reads a queue. */
   final Map<String, String> source(String queue) {
     Map<String, String> settings = settings(kind.sourceClass(), kind.sourceQueueKey(), queue);
-    if (kind == BrokerKind.PULSAR) {
-      settings.put("pulsar.subscription.name", PulsarTestBroker.SUBSCRIPTION);
-    } else if (queue.endsWith(".fifo")) {
+    settings.putAll(kind.choices(true));
+    if (queue.endsWith(".fifo")) {
       settings.put("kafka.key", "none");
     }
     return settings;
@@ -49,6 +47,7 @@ abstract class BrokerAccess implements AutoCloseable {
   /** The settings of a sink that writes a queue. */
   final Map<String, String> sink(String queue) {
     Map<String, String> settings = settings(kind.sinkClass(), kind.sinkQueueKey(), queue);
+    settings.putAll(kind.choices(false));
     settings.putAll(sinkOnly());
     return settings;
   }

@@ -103,4 +103,21 @@ enum BrokerKind {
         broker,
         new Address("sb://localhost", Map.of("AZURE_SERVICEBUS_CONNECTION_STRING", connection)));
   }
+
+  /** Returns the answers to what validation demands of each source or sink of this broker. */
+  Map<String, String> choices(boolean source) {
+    return switch (this) {
+      case REDIS ->
+          source
+              ? Map.of("redis.list.push", "right")
+              : Map.of("redis.list.push", "right", "redis.frame.enabled", "envelopes");
+      case ARTEMIS -> source ? Map.of("kafka.key", "none") : Map.of();
+      case PULSAR ->
+          source
+              ? Map.of(
+                  "kafka.key", "none", "pulsar.subscription.name", PulsarTestBroker.SUBSCRIPTION)
+              : Map.of();
+      default -> Map.of();
+    };
+  }
 }

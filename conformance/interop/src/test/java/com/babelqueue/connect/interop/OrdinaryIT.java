@@ -141,7 +141,6 @@ class OrdinaryIT {
     // Their own tasks are now the queues' consumers and the group's members.
     assertThat(site.check(source)).isEmpty();
     assertThat(site.check(sink)).isEmpty();
-    assertThat(site.logged("different partitions of topic " + topic)).isEmpty();
   }
 
   /**
@@ -261,23 +260,6 @@ class OrdinaryIT {
     assertThat(site.init(Stream.concat(init.stream(), Stream.of("--topic=latest")).toList()))
         .doesNotContainKey("kafka.key");
     assertThat(site.init(init)).containsEntry("kafka.key", "group");
-  }
-
-  @Test
-  void groupsWithoutAKeyAreWarnedOfOnceTheyAreSpread() throws Exception {
-    String queue = createQueue(sqs, "spread");
-    Map<String, String> source = readme("orders-from-sqs", sqs);
-    source.putAll(Map.of("sqs.queues", queue, "kafka.topic", "spread"));
-    source.put("kafka.key", "none");
-
-    assertThat(site.check(source)).isEmpty();
-
-    OrderedQueues.send(sqs, queue, "one", bodies("one", 600));
-    site.post(source);
-    assertThat(site.records("spread", 600)).hasSize(600);
-    assertThat(site.logged("different partitions of topic spread"))
-        .singleElement(STRING)
-        .contains("queue spread.fifo", "kafka.key=group");
   }
 
   @Test
@@ -462,6 +444,7 @@ class OrdinaryIT {
       stream.createQueue("used");
       Map<String, String> source = site.init("source", stream.redis(), "used", "used");
       source.putAll(stream.settings());
+      source.remove("redis.list.push");
       assertThat(site.check(source)).isEmpty();
 
       stream.send("used", List.of("{}"));

@@ -44,6 +44,8 @@ class SecondPostIT {
   private static final Map<String, String> ANSWERS =
       Map.of(
           "kafka.key", "group",
+          "redis.list.push", "right",
+          "redis.frame.enabled", "envelopes",
           "pulsar.subscription.name", PulsarTestBroker.SUBSCRIPTION,
           "message.format", "raw");
 
@@ -106,7 +108,10 @@ class SecondPostIT {
     source.remove("servicebus.sessions.enabled");
     source.put("kafka.topic", topic);
 
-    assertThat(postTwice(topic, source).contains("kafka.key")).isEqualTo(isOrdered(broker));
+    List<String> choices = postTwice(topic, source);
+
+    assertThat(choices.contains("kafka.key")).isEqualTo(grouped);
+    assertThat(choices.contains("redis.list.push")).isEqualTo(broker.name().equals("redis"));
 
     assertThat(bodies(topic + ".dlq", 1)).containsExactly(INVALID);
     assertThat(bodies(topic, 3)).containsExactlyInAnyOrderElementsOf(sent.subList(1, 4));
@@ -125,9 +130,14 @@ class SecondPostIT {
     values.add(INVALID);
     site.fill(topic, Duration.ZERO, 13, i -> keys.get(i % 12).getBytes(UTF_8), values::get);
     Map<String, String> sink = new HashMap<>(broker.sink(queue, broker.address()));
+    sink.keySet().removeAll(ANSWERS.keySet());
     sink.put("topics", topic);
 
-    assertThat(postTwice(topic, sink)).isEmpty();
+    assertThat(postTwice(topic, sink))
+        .isEqualTo(
+            broker.name().equals("redis")
+                ? List.of("redis.list.push", "redis.frame.enabled")
+                : List.of());
 
     assertThat(bodies(topic + ".sink.dlq", 1)).containsExactly(INVALID);
     if (isOrdered(broker)) {

@@ -69,8 +69,9 @@ final class BrokerRow {
       definition.configKeys().get(stream).validator.ensureValid(stream, facts.get("STREAM_VALUE"));
     }
     if (facts.containsKey("DEFAULT_SUBSCRIPTION")) {
-      assertThat(definition.defaultValues())
-          .containsEntry(facts.get("SUBSCRIPTION_KEY"), facts.get("DEFAULT_SUBSCRIPTION"));
+      example.remove(facts.get("SUBSCRIPTION_KEY"));
+      assertThat(call(configure(example), "subscriptionName"))
+          .isEqualTo(facts.get("DEFAULT_SUBSCRIPTION"));
     }
   }
 

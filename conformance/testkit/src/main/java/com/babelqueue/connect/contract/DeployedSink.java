@@ -58,8 +58,12 @@ final class DeployedSink extends DeployedConnector {
   @Override
   Map<String, String> ownSettings() {
     String destination = routed == null ? "${topic}" + kind.suffix : queue.name;
-    return Stage.sinkSettings(
-        topic, IN_FLIGHT, kind.sink.orElseThrow().apply(destination, link.address()));
+    Map<String, String> own =
+        Stage.sinkSettings(
+            topic, IN_FLIGHT, kind.sink.orElseThrow().apply(destination, link.address()));
+    // The last release, with which a run may begin, refuses the value "envelopes".
+    own.replace("redis.frame.enabled", Boolean.toString(routed == null));
+    return own;
   }
 
   @Override

@@ -113,6 +113,7 @@ final class LeastRightsRun {
     settings.putAll(broker.administrator().login(rights));
     settings.put("kafka.topic", BACK);
     settings.put("poison.policy", "reject");
+    settings.putAll(broker.administrator().keepsRejected());
     return settings;
   }
 

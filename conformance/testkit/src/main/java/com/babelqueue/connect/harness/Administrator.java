@@ -19,6 +19,14 @@ public interface Administrator {
   String createQueue(String name) throws Exception;
 
   /**
+   * The settings with which a source that may not look it up learns that the broker keeps what it
+   * rejects from a queue of {@link #createQueue}; none by default.
+   */
+  default Map<String, String> keepsRejected() {
+    return Map.of();
+  }
+
+  /**
    * Makes a new user who may do these things and nothing else.
    *
    * @param rights as the docs list them

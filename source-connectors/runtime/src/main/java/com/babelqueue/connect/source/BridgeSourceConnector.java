@@ -60,6 +60,9 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
   private static final Duration DEPTH_WAIT = Duration.ofMillis(1_500);
 
+  /** How many of a wildcard's matches stand for all, since asking about each would time out. */
+  private static final int SAMPLED_MATCHES = 20;
+
   private Map<String, String> settings = Map.of();
 
   /** The parsed settings, with example names in place of each wildcard. */
@@ -88,6 +91,17 @@ public abstract class BridgeSourceConnector extends SourceConnector {
    */
   protected abstract void tryConnection(SourceConfig parsed)
       throws BrokerException, InterruptedException;
+
+  /**
+   * Refuses a source that rejects messages, but cannot see whether the broker keeps them. Only
+   * validation calls this, so a running source goes on. Any thread.
+   *
+   * @param queues the named queues and some of the wildcards' matches. While nothing matches,
+   *     example names stand for the wildcards
+   * @throws BrokerException naming the setting with which the user confirms that they are kept
+   */
+  protected void requireVisibleDeadLetters(SourceConfig parsed, List<String> queues)
+      throws BrokerException {}
 
   /**
    * Asks the broker whether all queues have sessions. Callable from any thread.
@@ -379,6 +393,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     public void connect(SourceConfig parsed) throws BrokerException, InterruptedException {
       if (!patterns.any()) {
         tryConnection(parsed);
+        checkRejecting(parsed, parsed.queues());
       } else if (!patterns.names().isEmpty()) {
         // Test only the named queues, which must exist now. Tasks probe the wildcard matches before
         // reading them.
@@ -431,6 +446,15 @@ public abstract class BridgeSourceConnector extends SourceConnector {
         if (missing != null && !CheckKey.TASKS.isAskedIn(posted)) {
           throw BrokerException.misconfigured(missing.setting(), missing.line(), null);
         }
+        List<String> sample = new ArrayList<>(patterns.names());
+        matches.stream().limit(SAMPLED_MATCHES).forEach(sample::add);
+        checkRejecting(parsed, matches.isEmpty() ? parsed.queues() : sample);
+      }
+    }
+
+    private void checkRejecting(SourceConfig parsed, List<String> queues) throws BrokerException {
+      if (parsed.rejects() && !ConnectionKeys.isStatusCheck(parsed)) {
+        requireVisibleDeadLetters(parsed, queues);
       }
     }
 

@@ -102,6 +102,7 @@ public abstract class SourceConfig extends BridgeConfig {
 
   public static final Setting<String> KEY =
       Setting.text(Keys.KAFKA_KEY, Keys.NO_KEY, KeySelector.CHOICES)
+          .withHiddenDefault()
           .high(
               "Record key",
               "The record key: none, id (the message id, or an envelope's meta.id), "
@@ -110,7 +111,8 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "property:NAME, header:NAME, body.PATH (a value in a JSON body, such as "
                   + "body.customer.id) or data.PATH (a value in an envelope's data). If a "
                   + "message lacks the value, kafka.key.fallback applies. In a topic with "
-                  + "several partitions, order is kept only per key.");
+                  + "several partitions, order is kept only per key. It must be set on Artemis and "
+                  + "Pulsar, and for FIFO queues and sessions. Elsewhere, unset means none.");
 
   static final Setting<Duration> DEPTH_INTERVAL =
       Setting.number("queue.depth.interval.ms", 30_000, Range.atLeast(0))

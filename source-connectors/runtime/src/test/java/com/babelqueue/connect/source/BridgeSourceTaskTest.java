@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.harness.ConnectErrorMetrics;
-import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.source.engine.EngineWalk;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -17,8 +16,6 @@ import java.util.List;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import javax.management.openmbean.TabularData;
-import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -72,28 +69,6 @@ class BridgeSourceTaskTest {
     task.stop();
 
     assertThat(broker.settledBodies()).hasSize(3_000);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"a a a, -1, 1", "a b c, -1, 0", "a a a, 4, 0"})
-  void aGroupWithoutAKeyInSeveralPartitionsIsOneWarning(String groups, int keyBytes, int warnings)
-      throws Exception {
-    for (String group : groups.split(" ", -1)) {
-      broker.sendOdd(TestEnvelopes.numbered(1), reading -> reading.orderedGroup(group));
-    }
-    task.start(TestSourceConfig.settings());
-
-    try (LogCapture log = LogCapture.of("went to different partitions of topic orders")) {
-      for (int partition = 0; partition < 3; ) {
-        for (SourceRecord record : task.pollSome()) {
-          task.commitRecord(
-              record,
-              new RecordMetadata(new TopicPartition("orders", partition++), 0, 0, 0, keyBytes, 0));
-        }
-      }
-
-      assertThat(log.lines()).hasSize(warnings);
-    }
   }
 
   @Test

@@ -12,12 +12,21 @@ final class BrokerDemands {
 
   static List<Demand> of(ConnectorSettings settings) {
     List<Demand> missing = new ArrayList<>();
+    BrokerFacts broker = settings.broker();
+    if (mayUseOtherClientsList(settings)) {
+      missing.add(pushEnd(broker));
+      if (!settings.isSource()) {
+        missing.add(frames(broker));
+      }
+      missing.removeIf(demand -> settings.has(demand.setting()));
+    }
     if (!settings.isSource()) {
       return missing;
     }
-    BrokerFacts broker = settings.broker();
     if (broker.readsGroups(settings) && lacksKey(settings)) {
       missing.add(key(settings));
+    } else if (broker.hasOptionalGroups() && lacksKey(settings)) {
+      missing.add(keyForOptionalGroups(settings));
     }
     if (mayMeetIdenticalMessages(settings) && !settings.has(Keys.IDENTICAL_MESSAGES)) {
       missing.add(identicalMessages());
@@ -29,24 +38,61 @@ final class BrokerDemands {
     return missing;
   }
 
+  /**
+   * Whether the connector uses a Redis list whose conventions it cannot know. Laravel and the
+   * BabelQueue SDKs each have fixed ones.
+   */
+  static boolean mayUseOtherClientsList(ConnectorSettings settings) {
+    return settings.broker().usesLists(settings)
+        && settings.is("redis.laravel", "", "false")
+        && settings.takesOrdinaryMessages();
+  }
+
+  private static Demand pushEnd(BrokerFacts redis) {
+    return Demand.inValidation(
+        redis.get(BrokerFact.PUSH_KEY),
+        "with the wrong end of the list, a backlog is consumed newest first. right is for RPUSH and"
+            + " LPOP. left is for LPUSH and RPOP, as in Celery and Sidekiq. A connector that has run"
+            + " without the setting used right");
+  }
+
+  private static Demand frames(BrokerFacts redis) {
+    return Demand.inValidation(
+        redis.get(BrokerFact.FRAME_KEY),
+        "a list element keeps its headers only in a JSON frame, which consumers must unwrap. true"
+            + " frames every message that has headers. false frames none, and drops the headers."
+            + " envelopes frames only BabelQueue envelopes, and drops the headers of other messages."
+            + " A sink that has run without the setting used envelopes");
+  }
+
   static boolean lacksKey(ConnectorSettings source) {
     return !source.has(Keys.KAFKA_KEY) && !source.transforms().setsKey();
   }
 
   static Demand key(ConnectorSettings source) {
+    return Demand.atStart(
+        Keys.KAFKA_KEY, "the source reads messages in ordered groups. " + keyChoices(source));
+  }
+
+  private static Demand keyForOptionalGroups(ConnectorSettings source) {
+    return Demand.inValidation(
+        Keys.KAFKA_KEY,
+        "producers may give their messages a group or key, whose order the broker keeps. "
+            + keyChoices(source)
+            + ". A source that has run without the setting used none");
+  }
+
+  private static String keyChoices(ConnectorSettings source) {
     String forOrder =
         new SourceTopics(source).createsCompactedTarget()
             ? "The topic is compacted, and keeps only the last record of each key, so choose a key such as id or body.PATH."
             : "group keeps each group's order. A compacted topic would keep only each group's last"
                 + " message, so there choose a key such as id or body.PATH.";
-    return Demand.atStart(
-        Keys.KAFKA_KEY,
-        "the source reads messages in ordered groups. "
-            + forOrder
-            + (source.has(Keys.KEY_CONVERTER)
-                ? ""
-                : " A key also needs key.converter, such as " + ConverterRules.BYTES + ".")
-            + " none sets no key, so in a topic with several partitions the groups lose their order");
+    return forOrder
+        + (source.has(Keys.KEY_CONVERTER)
+            ? ""
+            : " A key also needs key.converter, such as " + ConverterRules.BYTES + ".")
+        + " none sets no key, so in a topic with several partitions the groups lose their order";
   }
 
   private static boolean mayMeetIdenticalMessages(ConnectorSettings source) {

@@ -28,11 +28,18 @@ public enum BrokerFact {
   READS_GROUPS_VALUE,
   /** The source's key for the queue to which it moves the messages that it rejects. */
   DEAD_LETTER_KEY,
+  /**
+   * The source's key with which a user confirms that the broker keeps rejected messages, where the
+   * source may be unable to look that up.
+   */
+  KEEPS_REJECTED_KEY,
   BINDINGS_KEY,
   EXCHANGE_KEY,
   ROUTING_KEY,
   /** The key that selects a RabbitMQ virtual host or a Redis database. */
   NAMESPACE_KEY,
+  /** The key that names the end of a Redis list to which new messages are pushed. */
+  PUSH_KEY,
   /** The sink's key that lets the elements of a Redis list carry headers and properties. */
   FRAME_KEY,
   /**

@@ -22,9 +22,11 @@ import static com.babelqueue.connect.broker.rules.BrokerFact.DEFAULT_SUBSCRIPTIO
 import static com.babelqueue.connect.broker.rules.BrokerFact.DELETE_KEY;
 import static com.babelqueue.connect.broker.rules.BrokerFact.EXCHANGE_KEY;
 import static com.babelqueue.connect.broker.rules.BrokerFact.FRAME_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.KEEPS_REJECTED_KEY;
 import static com.babelqueue.connect.broker.rules.BrokerFact.NAMESPACE_KEY;
 import static com.babelqueue.connect.broker.rules.BrokerFact.OFFSET_GUARANTEE;
 import static com.babelqueue.connect.broker.rules.BrokerFact.PATTERN_KEY;
+import static com.babelqueue.connect.broker.rules.BrokerFact.PUSH_KEY;
 import static com.babelqueue.connect.broker.rules.BrokerFact.READS_GROUPS_KEY;
 import static com.babelqueue.connect.broker.rules.BrokerFact.READS_GROUPS_VALUE;
 import static com.babelqueue.connect.broker.rules.BrokerFact.REMOVE_COMMAND;
@@ -98,6 +100,8 @@ public record BrokerFacts(
           Map.of(
               STREAM_KEY,
               "rabbitmq.stream.offset",
+              KEEPS_REJECTED_KEY,
+              "rabbitmq.dead.letters.by.policy",
               BINDINGS_KEY,
               "rabbitmq.queue.bindings",
               EXCHANGE_KEY,
@@ -205,6 +209,8 @@ public record BrokerFacts(
               "redis.dead.letter.list",
               NAMESPACE_KEY,
               "redis.database",
+              PUSH_KEY,
+              "redis.list.push",
               FRAME_KEY,
               "redis.frame.enabled",
               OFFSET_GUARANTEE,
@@ -226,6 +232,8 @@ public record BrokerFacts(
               "artemis.subscription",
               SELECTOR_KEY,
               "artemis.selector",
+              KEEPS_REJECTED_KEY,
+              "artemis.dead.letter.address.exists",
               OFFSET_GUARANTEE,
               "effectively-once",
               REMOVE_COMMAND,
@@ -318,6 +326,11 @@ public record BrokerFacts(
     return facts.containsKey(STREAM_VALUE)
         ? source.is(get(STREAM_KEY), get(STREAM_VALUE))
         : source.has(get(STREAM_KEY));
+  }
+
+  /** Whether a source or sink is known to use Redis lists. */
+  public boolean usesLists(ConnectorSettings settings) {
+    return facts.containsKey(PUSH_KEY) && settings.is(get(STREAM_KEY), "", "list");
   }
 
   public String readsGroupsKey() {

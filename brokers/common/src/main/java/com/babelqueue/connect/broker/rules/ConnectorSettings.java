@@ -146,6 +146,12 @@ public final class ConnectorSettings {
     return is(MessageFormat.SETTING.key(), "", "auto", "raw");
   }
 
+  /** Whether a source has the broker dead-letter some messages, by any of its policies. */
+  public boolean rejects() {
+    return Stream.of(Keys.POISON_POLICY, "oversize.policy", Keys.DROPPED_RECORDS)
+        .anyMatch(key -> is(key, "reject"));
+  }
+
   /** Whether Connect drops a record on which a transform, a converter or Kafka fails. */
   public boolean toleratesErrors() {
     return is(Keys.TOLERANCE, "all");

@@ -15,8 +15,6 @@ public final class GroupRules {
 
   private static final String GROUP_HEADER = MessageProperty.GROUP.header();
   static final String ANY_GROUP = "message.group";
-  private static final String SET_KEY =
-      "Set kafka.key=group, with a key.converter such as ByteArrayConverter.";
 
   /**
    * Counts from a sample of the records that a sink reads.
@@ -42,15 +40,6 @@ public final class GroupRules {
   }
 
   private GroupRules() {}
-
-  /** Returns the warning for a task that has seen one group go to several partitions. */
-  public static Finding ofSpreadGroup(String queue, String topic) {
-    return Finding.warning(
-        Keys.KAFKA_KEY,
-        "Messages of one group or session of queue %s went to different partitions of topic %s, since their records have no key, so consumers can get them out of order"
-            .formatted(queue, topic),
-        SET_KEY);
-  }
 
   /** Returns a note if a sink writes to a FIFO queue and its settings choose no group. */
   private static Optional<Finding> ofSingleGroup(ConnectorSettings sink) {

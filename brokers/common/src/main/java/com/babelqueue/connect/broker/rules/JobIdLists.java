@@ -19,18 +19,43 @@ public final class JobIdLists {
   private static final Pattern RQ = Pattern.compile("rq:.+|.*:rq:queue:.+");
   private static final Pattern DRAMATIQ = Pattern.compile("(.*:)?\\{?dramatiq[^:]*:.+");
 
+  /** Matches the frameworks' queues under their default prefixes, which no other list has. */
+  private static final Pattern CERTAIN =
+      Pattern.compile("(bull|\\{bull}):.+:wait|rq:queue:.+|dramatiq:[^:]+");
+
   private JobIdLists() {}
 
-  static Stream<Finding> ofSink(ConnectorSettings sink, String setting) {
-    String cause =
-        "List %s looks like a queue of %s, which holds only job ids. A job worker would mistake each message for the id of a job without data";
-    String remedy = "If so, write to another list, from which your own code adds the jobs";
+  /**
+   * Refuses the lists that are certain to hold job ids, and warns a sink of those that may. A
+   * source's task warns of the latter itself, with {@link #warningOfKey}.
+   */
+  static List<Finding> ofNames(ConnectorSettings settings) {
+    if (!settings.broker().usesLists(settings)) {
+      return List.of();
+    } else if (settings.isSource()) {
+      return settings.list(SETTING).stream()
+          .filter(JobIdLists::isCertain)
+          .map(key -> ofSource(key, frameworkOf(key).orElseThrow()))
+          .toList();
+    }
+    String destination = BrokerFacts.REDIS.destinationKey();
+    return Stream.concat(ofSink(settings, destination), ofSink(settings, destination + ".allowed"))
+        .toList();
+  }
+
+  private static Stream<Finding> ofSink(ConnectorSettings sink, String setting) {
     return sink.list(setting).stream()
-        .filter(key -> !BrokerFacts.REDIS.readsStreams(sink))
         // Colons within a template variable are not part of the key.
         .map(key -> key.replaceAll("\\$\\{[^}]*}", "*"))
-        .flatMap(key -> frameworkOf(key).map(name -> cause.formatted(key, name)).stream())
-        .map(text -> Finding.warning(setting, text, remedy));
+        .flatMap(key ->
+            frameworkOf(key).stream()
+                .map(framework ->
+                    finding(
+                        setting,
+                        key,
+                        framework,
+                        "A job worker would mistake each message for the id of a job without data",
+                        "write to another list, from which your own code adds the jobs")));
   }
 
   /**
@@ -54,17 +79,21 @@ public final class JobIdLists {
   }
 
   /**
-   * Returns the warning for a source that lists this key; empty unless it looks like a job-id list.
-   * A wildcard needs none, since it skips such lists.
+   * Returns the warning for a source that lists a key which may be a job-id list. A wildcard needs
+   * none, since it skips such lists, and {@link #ofNames} reports the certain ones.
    */
   public static Optional<Finding> warningOfKey(String key) {
-    return key.contains("*")
+    return key.contains("*") || isCertain(key)
         ? Optional.empty()
-        : frameworkOf(key).map(framework -> warning(key, framework));
+        : frameworkOf(key).map(framework -> ofSource(key, framework));
   }
 
   public static boolean looksLikeOne(String key) {
     return frameworkOf(key).isPresent();
+  }
+
+  private static boolean isCertain(String key) {
+    return CERTAIN.matcher(key).matches();
   }
 
   private static Optional<String> frameworkOf(String key) {
@@ -93,11 +122,22 @@ public final class JobIdLists {
                     .formatted(setting, key)));
   }
 
-  public static Finding warning(String key, String framework) {
-    return Finding.warning(
+  /** Returns the finding for a source that reads a list of this framework. */
+  public static Finding ofSource(String key, String framework) {
+    return finding(
         SETTING,
-        "List %s looks like a queue of %s, which holds only job ids. The source would write the ids to Kafka and leave the jobs orphaned, so that no worker runs them"
-            .formatted(key, framework),
-        "If so, take the list out of " + SETTING);
+        key,
+        framework,
+        "Reading it would write the ids to Kafka and leave the jobs orphaned, so that no worker runs them",
+        "take the list out of " + SETTING);
+  }
+
+  private static Finding finding(
+      String setting, String key, String framework, String harm, String remedy) {
+    String cause = "List %s %s a queue of %s, which holds only job ids. %s";
+    return isCertain(key)
+        ? Finding.refusal(setting, cause.formatted(key, "is named as", framework, harm), remedy)
+        : Finding.warning(
+            setting, cause.formatted(key, "looks like", framework, harm), "If so, " + remedy);
   }
 }

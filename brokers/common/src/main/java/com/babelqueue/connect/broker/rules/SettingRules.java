@@ -34,12 +34,11 @@ public final class SettingRules {
   public static List<Finding> ofConnector(ConnectorSettings settings, boolean oldWorker) {
     List<Finding> found = new ArrayList<>(FilterRules.of(settings));
     found.addAll(DemandRules.of(settings));
+    found.addAll(JobIdLists.ofNames(settings));
     if (settings.isSource()) {
       RequestsInFlight.warning(settings, oldWorker).ifPresent(found::add);
       unusedTasks(settings).ifPresent(found::add);
     } else if (settings.broker().isListed()) {
-      JobIdLists.ofSink(settings, "redis.queue").forEach(found::add);
-      JobIdLists.ofSink(settings, "redis.queue.allowed").forEach(found::add);
       for (MessageProperty property : MessageProperty.ALL) {
         String key = "message." + property.key();
         // Do not warn of an empty value, which always has an effect: it removes the property's
@@ -82,12 +81,11 @@ public final class SettingRules {
     if (property.key().matches("ttl.ms|priority|persistent|group|partition.key|body.kind")) {
       return " on " + sink.broker() + ", which has no such field and ignores the header " + header;
     }
-    boolean list =
-        sink.broker().equals(BrokerFacts.REDIS) && sink.is("redis.queue.type", "", "list");
+    boolean list = sink.broker().usesLists(sink);
     if (list && (sink.is("redis.laravel", "true") || sink.is("redis.frame.enabled", "false"))) {
       return ": the list's elements are bare bodies, without headers or properties";
-    } else if (list && !sink.has("redis.frame.enabled") && sink.takesOrdinaryMessages()) {
-      return " on ordinary messages in a list without redis.frame.enabled=true";
+    } else if (list && sink.is("redis.frame.enabled", "", "envelopes")) {
+      return " in a list without redis.frame.enabled=true, except on envelopes with other headers";
     }
     List<String> included = ConnectorSettings.entries(sink.text(Keys.HEADERS_INCLUDE, "*"));
     boolean sent = new HeaderFilter(included, sink.list(Keys.HEADERS_EXCLUDE)).carries(header);

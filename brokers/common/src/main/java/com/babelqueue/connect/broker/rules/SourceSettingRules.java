@@ -76,7 +76,11 @@ public final class SourceSettingRules {
             : "Write "
                 + core
                 + ". Changing the selector drops the messages that wait in the subscription";
-    return Optional.of(Finding.warning("artemis.selector", cause.formatted(name), remedy));
+    // A subscription discards what its selector does not match. JMSXGroupID does match the
+    // messages of AMQP producers, so such a source may work.
+    return Optional.of(
+        Finding.refusal("artemis.selector", cause.formatted(name), remedy)
+            .warningIf(core == null || name.equals("JMSXGroupID")));
   }
 
   /**

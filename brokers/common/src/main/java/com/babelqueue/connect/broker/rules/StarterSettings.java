@@ -39,8 +39,12 @@ public final class StarterSettings {
                 () -> notes.add("Choose a " + key + " that suits the transforms."));
       }
     }
+    if (BrokerDemands.mayUseOtherClientsList(settings)) {
+      addForList();
+    }
     if (settings.isSource()) {
       addForSource(name);
+      noteRejecting();
     } else {
       add(Keys.ISOLATION, "read_committed");
       if (!settings.isReinjector()) {
@@ -57,6 +61,37 @@ public final class StarterSettings {
   /** Returns sentences on the cases in which the lines do not suffice, or must be changed. */
   public List<String> notes() {
     return Collections.unmodifiableList(notes);
+  }
+
+  private void addForList() {
+    String push = settings.broker().get(BrokerFact.PUSH_KEY);
+    if (lacks(push)) {
+      add(push, "right");
+      notes.add(
+          "%1$s=right is for a list that is filled with RPUSH and read with LPOP. Celery, Sidekiq and others that use LPUSH need %1$s=left, or the newest message is consumed first."
+              .formatted(push));
+    }
+    String frames = settings.broker().get(BrokerFact.FRAME_KEY);
+    if (!settings.isSource() && lacks(frames)) {
+      add(frames, "envelopes");
+      notes.add(
+          "With %1$s=envelopes, messages other than BabelQueue envelopes lose their headers. %1$s=true keeps them in a JSON frame, which consumers must unwrap."
+              .formatted(frames));
+    }
+  }
+
+  /** Announces a demand that validation can make only once it has connected to the broker. */
+  private void noteRejecting() {
+    String confirmation = settings.broker().get(BrokerFact.KEEPS_REJECTED_KEY);
+    boolean choosesPolicy =
+        chosen.contains(Keys.POISON_POLICY) && !settings.has(Keys.POISON_POLICY);
+    if (!confirmation.isEmpty()
+        && !settings.is(confirmation, "true")
+        && (settings.rejects() || choosesPolicy)) {
+      notes.add(
+          "If the source cannot look up its queues' dead-letter destination, reject also needs %s=true. Check first that the destination exists."
+              .formatted(confirmation));
+    }
   }
 
   private void addForSource(String name) {

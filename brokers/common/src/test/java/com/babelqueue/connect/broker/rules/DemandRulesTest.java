@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DemandRulesTest {
-  private static final String PARSE = "RedisSource t=ParseJson t.schema.file=order.json";
+  private static final String PARSE = "RabbitMqSource t=ParseJson t.schema.file=order.json";
 
   /** Reads a connector's class, and then its settings; {@code t} is its one transform. */
   private static Map<String, String> connector(String words) {
@@ -55,39 +55,39 @@ class DemandRulesTest {
           """
           SqsSource t=com.babelqueue.connect.transforms.ExtractPayload | message.format | auto
           RabbitMqSink t=com.babelqueue.connect.transforms.RouteByUrn | message.format | babelqueue
-          RedisSink t=InsertHeader t.predicate=p predicates.p.type=UrnMatches | message.format | auto
-          RedisSource t=ExtractField$Value t.field=data | message.format | babelqueue
-          RedisSource poison.policy=reject t=MaskField$Value t.fields=id,data.card | message.format | babelqueue
-          RedisSource t=ParseJson t.schema.json={"properties":{"job":{}}} t.unknown.members=drop | message.format | raw
+          RabbitMqSink t=InsertHeader t.predicate=p predicates.p.type=UrnMatches | message.format | auto
+          RabbitMqSource t=ExtractField$Value t.field=data | message.format | babelqueue
+          RabbitMqSource poison.policy=reject t=MaskField$Value t.fields=id,data.card | message.format | babelqueue
+          RabbitMqSource t=ParseJson t.schema.json={"properties":{"job":{}}} t.unknown.members=drop | message.format | raw
           SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${header.bq-job} | message.format | auto
-          RedisSource t=ParseJson t.schema.json={"$ref":"#/$defs/e","$defs":{"e":{"allOf":[{"properties":{"meta":{}}}]}}} t.unknown.members=drop | message.format | auto
-          RedisSource t=ParseJson t.schema.json={"type":"record","fields":[{"name":"data"}]} t.unknown.members=drop | message.format | auto
+          RabbitMqSource t=ParseJson t.schema.json={"$ref":"#/$defs/e","$defs":{"e":{"allOf":[{"properties":{"meta":{}}}]}}} t.unknown.members=drop | message.format | auto
+          RabbitMqSource t=ParseJson t.schema.json={"type":"record","fields":[{"name":"data"}]} t.unknown.members=drop | message.format | auto
           SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${body.urn} | message.format | auto
           SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${body.attempts} | message.format | auto
           SqsSource t=org.example.Filter t.filter.condition=$[?(@.job)] | message.format | auto
           SqsSource poison.policy=reject t=org.example.CipherField t.field_config=[{"name":"data.card"}] | message.format | auto
-          RedisSource t=ParseJson t.schema.json={"fields":[{"name":"payload","aliases":["data"]}]} t.unknown.members=drop | message.format | auto
-          RedisSource t=ParseJson t.schema.json={"required":["urn"]} t.unknown.members=drop | message.format | auto
-          RedisSource t=ReplaceField$Value t.include=id | poison.policy | reject
-          RedisSource envelope.accept.empty.list=true | message.format | babelqueue
+          RabbitMqSource t=ParseJson t.schema.json={"fields":[{"name":"payload","aliases":["data"]}]} t.unknown.members=drop | message.format | auto
+          RabbitMqSource t=ParseJson t.schema.json={"required":["urn"]} t.unknown.members=drop | message.format | auto
+          RabbitMqSource t=ReplaceField$Value t.include=id | poison.policy | reject
+          RabbitMqSource envelope.accept.empty.list=true | message.format | babelqueue
           SqsSink envelope.accept.nonconforming=true | message.format | babelqueue
-          ArtemisSource poison.sdk.format=true | message.format | babelqueue
+          ArtemisSource kafka.key=none poison.sdk.format=true | message.format | babelqueue
           PulsarSink poison.policy=forward | message.format | raw
-          RedisSource kafka.key=data.customer | message.format | babelqueue
-          RedisSource kafka.key=group kafka.key.fallback=data.customer | message.format | auto
+          RabbitMqSource kafka.key=data.customer | message.format | babelqueue
+          RabbitMqSource kafka.key=group kafka.key.fallback=data.customer | message.format | auto
           ReinjectSink mode=redrive | message.format | babelqueue
           SqsSource sqs.queues=bills,orders.fifo | kafka.key | none
           SqsSource sqs.queues=*.fifo t=org.example.MaySetKeys | kafka.key | group
           ServiceBusSource servicebus.sessions.enabled=true | kafka.key | group
           PulsarSource pulsar.subscription.name=s pulsar.subscription.type=Key_Shared | kafka.key | group
           RabbitMqSource exactly.once.support=required | identical.messages | may-duplicate
-          RedisSource exactly.once.support=required message.format=raw | identical.messages | may-lose
-          ArtemisSource exactly.once.support=required message.format=auto | identical.messages | may-lose
+          RedisSource redis.list.push=left exactly.once.support=required message.format=raw | identical.messages | may-lose
+          ArtemisSource kafka.key=none exactly.once.support=required message.format=auto | identical.messages | may-lose
           SqsSource t=ParseJson t.schema.file=order.avsc | transforms.t.unknown.members | drop
           SqsSource t=ParseJson t.schema.json={} | transforms.t.unknown.members | fail
           SqsSource message.format=auto t=ExtractPayload t.format=struct | transforms.t.unknown.members | fail
           RabbitMqSource t=org.apache.kafka.connect.transforms.MaskField$Value | poison.policy | reject
-          RedisSource t=ReplaceField$Value t.exclude=card | poison.policy | dead-letter-topic
+          RabbitMqSource t=ReplaceField$Value t.exclude=card | poison.policy | dead-letter-topic
           SqsSource t=org.example.EncryptField | poison.policy | fail
           """)
   void demandsAChoiceInValidationAndAtTheStart(String words, String setting, String choice) {
@@ -114,17 +114,17 @@ class DemandRulesTest {
         "RabbitMqSource exactly.once.support=required rabbitmq.stream.offset=first",
         "RedisSource exactly.once.support=required redis.queue.type=stream",
         "RedisSource exactly.once.support=required redis.queue.type=${env:TYPE}",
-        "ArtemisSource envelope.accept.empty.list=false poison.sdk.format=false",
-        "RedisSource t=ParseJson",
-        "RedisSource message.format=auto t=ReconcileAttempts t.write=body t.header.type=bytes",
-        "RedisSource t=ExtractField$Value t.field=metadata",
-        "RedisSource poison.policy=reject t=MaskField$Value t.fields=data_source",
-        "RedisSource t=org.example.Filter t.filter.condition=$[?(@.id=='urn:isbn:1')]",
-        "RedisSource t=RegexRouter t.regex=data t.replacement=job",
-        "RedisSource t=InsertHeader t.predicate=p predicates.p.type=HasHeaderKey predicates.p.name=bq-error-reason",
-        "RedisSink t=ExtractField$Value t.field=data",
-        "RedisSink t=ParseJson t.schema.file=order.json t.behavior=drop t.unknown.members=fail",
-        "RedisSource t=ReplaceField$Value t.renames=a:b",
+        "ArtemisSource kafka.key=none envelope.accept.empty.list=false poison.sdk.format=false",
+        "RabbitMqSource t=ParseJson",
+        "RabbitMqSource message.format=auto t=ReconcileAttempts t.write=body t.header.type=bytes",
+        "RabbitMqSource t=ExtractField$Value t.field=metadata",
+        "RabbitMqSource poison.policy=reject t=MaskField$Value t.fields=data_source",
+        "RabbitMqSource t=org.example.Filter t.filter.condition=$[?(@.id=='urn:isbn:1')]",
+        "RabbitMqSource t=RegexRouter t.regex=data t.replacement=job",
+        "RabbitMqSource t=InsertHeader t.predicate=p predicates.p.type=HasHeaderKey predicates.p.name=bq-error-reason",
+        "RabbitMqSink t=ExtractField$Value t.field=data",
+        "RabbitMqSink t=ParseJson t.schema.file=order.json t.behavior=drop t.unknown.members=fail",
+        "RabbitMqSource t=ReplaceField$Value t.renames=a:b",
         "ReinjectSink t=ProjectHeaders",
         "PulsarSink pulsar.topic=orders"
       })
@@ -135,7 +135,7 @@ class DemandRulesTest {
   @ParameterizedTest
   @ValueSource(strings = {"ProjectHeaders", "AnnotateDeadLetter", "ExtractPayload"})
   void demandsAHeaderConverterBesideBinaryHeaders(String transform) {
-    String text = "RedisSource message.format=auto t=" + transform;
+    String text = "RabbitMqSource message.format=auto t=" + transform;
     String bytes = text + " t.header.type=bytes";
 
     assertThat(error(bytes)).startsWith("header.converter must be set").contains("ByteArray");
@@ -148,7 +148,7 @@ class DemandRulesTest {
   @CsvSource({"_,fields=meta_user", "-,fields=data-card", "__,renames=data__card:card"})
   void demandsTheFormatForFlattenedMembersOfAnEnvelope(String delimiter, String naming) {
     Map<String, String> source =
-        connector("RedisSource poison.policy=reject t=MaskField$Value t." + naming);
+        connector("RabbitMqSource poison.policy=reject t=MaskField$Value t." + naming);
     source.put("transforms", "flat,t");
     source.put("transforms.flat.type", "org.apache.kafka.connect.transforms.Flatten$Value");
     source.put("transforms.flat.delimiter", delimiter);
@@ -165,7 +165,7 @@ class DemandRulesTest {
   })
   void allowsAPrefixBeforeAMemberOnlyWithHoistField(String chain, String field, String missing) {
     Map<String, String> source =
-        connector("RedisSource poison.policy=reject t=MaskField$Value t.fields=" + field);
+        connector("RabbitMqSource poison.policy=reject t=MaskField$Value t.fields=" + field);
     source.put("transforms", chain);
     source.put("transforms.hoist.type", "org.apache.kafka.connect.transforms.HoistField$Value");
     source.put("transforms.flat.type", "org.apache.kafka.connect.transforms.Flatten$Value");
@@ -184,14 +184,14 @@ class DemandRulesTest {
         "{'fields':[{'name':'employee','type':{'fields':[{'name':'job'}]}}]}"
       })
   void demandsNoFormatForASchemaWithAnEnvelopesWordElsewhere(String schema) {
-    String source = "RedisSource t=ParseJson t.unknown.members=drop t.schema.json=";
+    String source = "RabbitMqSource t=ParseJson t.unknown.members=drop t.schema.json=";
 
     assertThat(refusals(source + schema.replace('\'', '"'))).isEmpty();
   }
 
   @Test
   void readsASchemaThatIsNestedAsDeeplyAsTheParserAllows() {
-    String source = "RedisSource t=ParseJson t.unknown.members=drop t.schema.json=";
+    String source = "RabbitMqSource t=ParseJson t.unknown.members=drop t.schema.json=";
 
     assertThat(refusals(source + "[".repeat(995) + "]".repeat(995))).isEmpty();
   }
@@ -201,7 +201,7 @@ class DemandRulesTest {
   void demandsTheFormatForASchemaFileOfEnvelopes(String encoding, @TempDir Path folder)
       throws IOException {
     Path file = folder.resolve("schema.json");
-    Map<String, String> source = connector("RedisSource t=ParseJson t.unknown.members=drop");
+    Map<String, String> source = connector("RabbitMqSource t=ParseJson t.unknown.members=drop");
     source.put("transforms.t.schema.file", file.toString());
     Charset charset = Charset.forName(encoding);
 
@@ -218,12 +218,6 @@ class DemandRulesTest {
         .startsWith("message.format and kafka.key and poison.policy must be set")
         .contains("Choose message.format: ", "Choose kafka.key: ", "Choose poison.policy: ")
         .contains("also needs key.converter", "reject, which is recommended");
-  }
-
-  @Test
-  void demandsAPulsarSubscriptionOnlyInValidation() {
-    assertThat(error("PulsarSource")).contains("babelqueue continues its subscription");
-    assertThatCode(() -> DemandRules.enforce(connector("PulsarSource"))).doesNotThrowAnyException();
   }
 
   @Test
@@ -253,7 +247,7 @@ class DemandRulesTest {
   @ValueSource(
       strings = {
         PARSE + " t.behavior=drop t.unknown.members=fail",
-        "PulsarSource pulsar.subscription.name=s pulsar.consumer.readCompacted=true"
+        "PulsarSource kafka.key=none pulsar.subscription.name=s pulsar.consumer.readCompacted=true"
       })
   void refusesAChoiceThatIsNeverRight(String words) {
     assertThatThrownBy(() -> DemandRules.enforce(connector(words))).hasMessage(error(words));

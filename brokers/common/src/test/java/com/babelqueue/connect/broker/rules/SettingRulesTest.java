@@ -29,21 +29,21 @@ class SettingRulesTest {
           Pulsar | message.type=t headers.include=tenant | drops mq_type
           Pulsar | message.type=t headers.include=${env:HEADERS} |
           Artemis | message.type=t headers.exclude=mq_* |
-          Redis | message.type=t | on ordinary messages
+          Redis | message.type=t | except on envelopes with other headers
           Redis | message.type=t .frame.enabled=true |
-          Redis | message.type=t message.format=babelqueue |
+          Redis | message.type=t message.format=babelqueue | except on envelopes with other headers
           Redis | message.type=t message.format=babelqueue .frame.enabled=false | bare bodies
           Redis | message.type=t .laravel=true .frame.enabled=true | bare bodies
           Redis | message.type=t .queue.type=stream |
-          Redis | message.id=${key} | on ordinary messages
+          Redis | message.id=${key} | except on envelopes with other headers
           Redis | message.id=${key} idempotency.store=memory |
           Artemis | message.priority=1 .priority=4 | artemis.priority overrides it
           RabbitMq | message.ttl.ms=5 .property.expiration=7 | rabbitmq.property.expiration overrides it
           ServiceBus | message.group=${partition} .session.id=${key} |
           Nats | message.ttl.ms=5 |
-          Redis | .queue=bull:mail:wait | BullMQ, which holds only job ids
-          Redis | .queue=rq:queue:${topic} | RQ, which holds only job ids
-          Redis | .queue=${header.to} .queue.allowed=orders,dramatiq:* | Dramatiq
+          Redis | .queue=shop:mail:wait | BullMQ, which holds only job ids
+          Redis | .queue=rq:${topic} | RQ, which holds only job ids
+          Redis | .queue=${header.to} .queue.allowed=orders,shop:dramatiq:* | Dramatiq
           Redis | .queue=bull:mail:events .queue.type=stream |
           Redis | .queue=${env:STAGE}:wait |
           """)
@@ -54,6 +54,11 @@ class SettingRulesTest {
     for (String pair : pairs.split(" ", -1)) {
       String[] parts = pair.split("=", 2);
       sink.put((pair.startsWith(".") ? prefix : "") + parts[0], parts[1]);
+    }
+
+    if (broker.equals("Redis")) {
+      sink.put("redis.list.push", "right");
+      sink.putIfAbsent("redis.frame.enabled", "envelopes");
     }
 
     assertThat(SettingRules.of(new ConnectorSettings(sink), false))

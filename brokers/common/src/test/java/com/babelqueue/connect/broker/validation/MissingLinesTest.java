@@ -70,21 +70,19 @@ class MissingLinesTest {
           SqsSource topic.creation.default.partitions=3 | topic.creation.default.partitions |
           SqsSource exactly.once.support=required | transaction.boundary | connector
           RedisSource redis.queue.type=stream | redis.stream.group | my orders
-          ArtemisSource kafka.topic=a | kafka.key | group
-          ArtemisSource kafka.topic=a topic.creation.default.cleanup.policy=compact | kafka.key |
           RabbitMqSource | kafka.key |
-          RedisSource t=InsertHeader | header.converter | .*StringConverter
-          RedisSource headers.format=text | header.converter | .*StringConverter
-          RedisSource message.format=auto t=ProjectHeaders | header.converter | .*StringConverter
-          RedisSource message.format=auto t=ProjectHeaders t.header.type=bytes | header.converter | .*ByteArrayConverter
-          RedisSource kafka.key=id t=ParseJson | value.converter |
-          RedisSink topics=a,b | errors.deadletterqueue.topic.name | a.sink.dlq
-          RedisSink topics=a errors.deadletterqueue.topic.name=mine | errors.tolerance | all
-          RedisSink topics=a,a.sink.dlq | errors.tolerance |
-          RedisSink topics.regex=a.* | errors.deadletterqueue.topic.name | my.orders.sink.dlq
-          RedisSink topics.regex=.*orders.* | errors.tolerance |
-          RedisSink topics.regex=( | errors.tolerance |
-          RedisSink topics=a errors.tolerance=none | errors.deadletterqueue.topic.name |
+          RabbitMqSource t=InsertHeader | header.converter | .*StringConverter
+          RabbitMqSource headers.format=text | header.converter | .*StringConverter
+          RabbitMqSource message.format=auto t=ProjectHeaders | header.converter | .*StringConverter
+          RabbitMqSource message.format=auto t=ProjectHeaders t.header.type=bytes | header.converter | .*ByteArrayConverter
+          RabbitMqSource kafka.key=id t=ParseJson | value.converter |
+          RabbitMqSink topics=a,b | errors.deadletterqueue.topic.name | a.sink.dlq
+          RabbitMqSink topics=a errors.deadletterqueue.topic.name=mine | errors.tolerance | all
+          RabbitMqSink topics=a,a.sink.dlq | errors.tolerance |
+          RabbitMqSink topics.regex=a.* | errors.deadletterqueue.topic.name | my.orders.sink.dlq
+          RabbitMqSink topics.regex=.*orders.* | errors.tolerance |
+          RabbitMqSink topics.regex=( | errors.tolerance |
+          RabbitMqSink topics=a errors.tolerance=none | errors.deadletterqueue.topic.name |
           SqsSink topics=a sqs.queue=a.fifo | sqs.message.group.id | ..key.
           SqsSink topics=a sqs.queue=a.fifo message.group=g | sqs.message.group.id |
           SqsSink topics=a sqs.queue=a | sqs.message.group.id |
@@ -104,13 +102,33 @@ class MissingLinesTest {
   @CsvSource({
     "SqsSource sqs.queues=a.fifo, kafka.key",
     "SqsSource sqs.queues=a.fifo value.converter=ByteArrayConverter, kafka.key",
-    "PulsarSource, pulsar.subscription.name",
-    "RedisSource exactly.once.support=required, identical.messages",
+    "PulsarSource kafka.key=none, pulsar.subscription.name",
+    "PulsarSource pulsar.subscription.name=s, kafka.key",
+    "ArtemisSource, kafka.key",
+    "RedisSource, redis.list.push",
+    "RedisSink topics=a redis.list.push=left, redis.frame.enabled",
+    "RabbitMqSource exactly.once.support=required, identical.messages",
     "ReinjectSink topics=a.dlq mode=redrive, message.format"
   })
   void listsAChoiceWithoutFillingItIn(String words, String key) {
     assertThat(errors(words).get(0)).contains("\"key.converter\"").endsWith(key + ".");
     assertThat(lines(errors(words))).doesNotContainKey(key);
+  }
+
+  @Test
+  void listsAllChoicesOfAListAtOnce() {
+    assertThat(errors("RedisSink topics=a").toString())
+        .contains("Choose redis.list.push: ", "Choose redis.frame.enabled: ")
+        .contains("choose their values: redis.list.push, redis.frame.enabled.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RabbitMqSource oversize.policy=reject, rabbitmq.dead.letters.by.policy=true",
+    "ArtemisSource t=MaskField$Value, artemis.dead.letter.address.exists=true"
+  })
+  void announcesWhatRejectMayNeed(String words, String line) {
+    assertThat(errors(words).toString()).contains(line);
   }
 
   @ParameterizedTest

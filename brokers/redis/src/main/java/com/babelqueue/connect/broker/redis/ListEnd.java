@@ -14,11 +14,14 @@ public enum ListEnd {
 
   public static final Setting<ListEnd> PUSH =
       Setting.oneOf("redis.list.push", RIGHT)
-          .medium(
+          .withHiddenDefault()
+          .high(
               "Push end",
               "The end of a list that new messages are pushed to; consumers pop from the opposite end."
                   + " Use right for RPUSH/LPOP (BabelQueue, Laravel) and left for LPUSH/RPOP"
-                  + " (Celery, Sidekiq). With the wrong end, a backlog is consumed newest first.");
+                  + " (Celery, Sidekiq). With the wrong end, a backlog is consumed newest first."
+                  + " It must be set, except with redis.laravel=true or message.format=babelqueue,"
+                  + " where unset means right.");
 
   public ListEnd opposite() {
     return this == LEFT ? RIGHT : LEFT;

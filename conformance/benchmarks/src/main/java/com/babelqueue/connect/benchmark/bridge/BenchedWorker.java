@@ -99,6 +99,8 @@ final class BenchedWorker implements AutoCloseable {
   static Map<String, String> sink(TestBroker broker, InetSocketAddress address, String name) {
     Map<String, String> settings = new HashMap<>(broker.sink(name, address));
     settings.put("topics", name);
+    // The last release, which may be the other build, refuses the value "envelopes".
+    settings.replace("redis.frame.enabled", "true");
     return settings;
   }
 

@@ -31,16 +31,16 @@ public final class RedisSinkConfig extends SinkConfig {
               "The key of the list or stream to write to, or a template such as queues:${topic}. A record"
                   + " that lacks a value for a template variable is dead-lettered.");
 
-  static final Setting<Boolean> FRAME_ENABLED =
-      Setting.flag("redis.frame.enabled", true)
+  static final Setting<Frames> FRAME_ENABLED =
+      Setting.oneOf("redis.frame.enabled", Frames.ENVELOPES)
           .withHiddenDefault()
-          .medium(
+          .high(
               "Write frames",
-              "Whether a message with headers is wrapped in a JSON frame (__bq_frame),"
-                  + " which consumers must unwrap. Without a frame, a list loses the headers. A"
-                  + " message without headers is framed only if its body looks like a frame."
-                  + " If unset, only BabelQueue"
-                  + " envelopes are framed.");
+              "Which messages a list gets in a JSON frame (__bq_frame), which keeps their headers and"
+                  + " which consumers must unwrap: all (true), none (false), or only BabelQueue envelopes that"
+                  + " have a header besides the mq_ ones (envelopes). The other messages lose their headers. A message without headers is"
+                  + " framed only if its body looks like a frame. It must be set, except with"
+                  + " redis.laravel=true or message.format=babelqueue, where unset means envelopes.");
 
   /** The element size limit. Its default is that of the server's {@code proto-max-bulk-len}. */
   static final Setting<Integer> MAX_ELEMENT_BYTES =
@@ -163,5 +163,12 @@ public final class RedisSinkConfig extends SinkConfig {
   /** Returns the client name that the server shows unless {@code redis.client.name} is set. */
   String clientName() {
     return "babelqueue-" + connectorName() + "-" + taskId();
+  }
+
+  /** The values of {@link #FRAME_ENABLED}. */
+  enum Frames {
+    TRUE,
+    FALSE,
+    ENVELOPES
   }
 }

@@ -61,8 +61,7 @@ public final class RedisSinkConnector extends BridgeSinkConnector {
           .ifPresent(problem -> problems.add(RedisSinkConfig.QUEUE.key(), problem));
     }
     boolean framed =
-        config.originals().containsKey(RedisSinkConfig.FRAME_ENABLED.key())
-            && RedisSinkConfig.FRAME_ENABLED.of(config)
+        RedisSinkConfig.FRAME_ENABLED.of(config) == RedisSinkConfig.Frames.TRUE
             && !config.isLaravel();
     if (config.nullValues() == SinkConfig.NullValues.SEND && !config.writesStreams() && !framed) {
       problems.add(

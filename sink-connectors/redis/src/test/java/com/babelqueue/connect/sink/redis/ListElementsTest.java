@@ -9,6 +9,7 @@ import com.babelqueue.connect.contract.PreviewProbe.Shown;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which records become a frame. */
@@ -44,6 +45,22 @@ class ListElementsTest {
   void framesOnRequestKeepTheProperties() {
     assertThat(sink("redis.frame.enabled=true").show(ENVELOPE, "mq_priority=0").body())
         .startsWith("{\"__bq_frame\":1,\"headers\":{\"mq_priority\":\"0\"}");
+  }
+
+  /** An empty value is unset, as on a sink that has run since before validation demanded it. */
+  @ParameterizedTest
+  @CsvSource({
+    "true, true, true",
+    "TRUE, true, true",
+    "false, false, false",
+    "envelopes, true, false",
+    "'', true, false"
+  })
+  void theSettingChoosesWhoseHeadersAreKept(String value, boolean ofEnvelope, boolean ofOrdinary) {
+    PreviewProbe sink = sink("redis.frame.enabled=" + value, "message.format=auto");
+
+    assertThat(sink.show(ENVELOPE, "tenant=7").body().contains("tenant")).isEqualTo(ofEnvelope);
+    assertThat(sink.show("order 1", "tenant=7").body().contains("tenant")).isEqualTo(ofOrdinary);
   }
 
   private static PreviewProbe sink(String... lines) {

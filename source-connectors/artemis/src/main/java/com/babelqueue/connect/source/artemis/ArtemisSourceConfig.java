@@ -46,6 +46,15 @@ public final class ArtemisSourceConfig extends SourceConfig {
                   + "are discarded instead. Changing a subscription's selector makes Artemis "
                   + "recreate the subscription and drop its messages.");
 
+  static final Setting<Boolean> DEAD_LETTER_ADDRESS_EXISTS =
+      Setting.flag("artemis.dead.letter.address.exists", false)
+          .low(
+              "Dead-letter address exists",
+              "Set to true to confirm that each queue has a dead-letter address with a queue, "
+                  + "without which the broker drops rejected messages. A source that rejects "
+                  + "messages needs this if it cannot look the address up: without the management "
+                  + "permissions, or on ActiveMQ Classic.");
+
   public static final ConfigDef CONFIG_DEF = define();
 
   private final ArtemisSettings broker;
@@ -62,7 +71,9 @@ public final class ArtemisSourceConfig extends SourceConfig {
 
   private static ConfigDef define() {
     ConfigDef def = new ConfigDef();
-    new ConfigSection(def, "Artemis").add(QUEUES, SUBSCRIPTION, SELECTOR, QueueListing.REFRESH);
+    new ConfigSection(def, "Artemis")
+        .add(QUEUES, SUBSCRIPTION, SELECTOR, QueueListing.REFRESH)
+        .addWith(REJECTING, DEAD_LETTER_ADDRESS_EXISTS);
     ArtemisSettings.define(def);
     return defineCommon(def, ArtemisPrefetch.SET_ASIDE * ArtemisPrefetch.MAX_WINDOW);
   }

@@ -68,7 +68,7 @@ final class TrialConsumerCheck {
     Attachment attachment = Prefixes.resolve(connection, config, failures);
     List<String> names = config.queues().stream().map(attachment::nameOf).toList();
     tryConsumers(attachment, harmless(names));
-    DeadLetterAddresses.check(connection, config, attachment);
+    DeadLetterAddresses.require(connection, config, attachment);
   }
 
   /**

@@ -37,7 +37,7 @@ class ClassicValidationTest {
     "artemis.password, wrong, artemis.password",
     "artemis.selector, region =, artemis.selector",
     "artemis.selector, region = 'eu',",
-    "poison.policy, reject,"
+    "poison.policy, reject, artemis.dead.letter.address.exists"
   })
   void validationNamesTheKeyAtFault(String key, String value, String blamed) {
     Map<String, String> settings =

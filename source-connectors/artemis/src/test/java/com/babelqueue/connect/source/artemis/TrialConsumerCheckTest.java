@@ -12,7 +12,10 @@ import com.babelqueue.connect.contract.LeastRights;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,8 +118,67 @@ class TrialConsumerCheckTest extends ReceiverFixture {
     new ArtemisSourceConnector().describeQueues(config(settings), survey);
 
     assertThat(bodies(receive(1))).containsExactly("1");
-    assertThat(validate(settings)).hasSize(2).allMatch(line -> line.contains("CREATE_ADDRESS"));
+    assertThatThrownBy(() -> validate(settings)).hasMessageContaining("CREATE_ADDRESS");
+    settings.putAll(broker.administrator().keepsRejected());
+    assertThat(validate(settings)).singleElement().asString().contains("CREATE_ADDRESS");
     assertThat(survey.result().unseen()).singleElement().asString().contains("CREATE_ADDRESS");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"poison.policy", "oversize.policy", "dropped.records"})
+  void onlyValidationAsksToConfirmADeadLetterAddressThatItCannotSee(String policy)
+      throws Exception {
+    Map<String, String> settings = reading("@", null);
+    settings.put(policy, "reject");
+    settings.putAll(broker.administrator().login(List.of("consume #")));
+    sendNumbers(1);
+
+    assertThatThrownBy(() -> validate(settings))
+        .hasMessageContaining("artemis.dead.letter.address.exists=true");
+    open(settings);
+    assertThat(bodies(receive(1))).containsExactly("1");
+
+    settings.putAll(broker.administrator().keepsRejected());
+    assertThat(validate(settings)).noneMatch(line -> line.contains("dead-letter"));
+  }
+
+  @Test
+  void aConfirmationDoesNotHideAMissingDeadLetterAddress() throws Exception {
+    broker.configure(queue, Map.of("deadLetterAddress", "nowhere"));
+    Map<String, String> settings = reading("@", null);
+    settings.put("poison.policy", "reject");
+    settings.putAll(broker.administrator().keepsRejected());
+
+    assertThatThrownBy(() -> validate(settings)).hasMessageContaining("no dead-letter address");
+  }
+
+  /**
+   * The names that validation refuses in a subscription's selector are those that match nothing.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "JMSPriority, false",
+    "JMSDeliveryMode, false",
+    "JMSTimestamp, false",
+    "JMSExpiration, false",
+    "JMSMessageID, false",
+    "JMSXGroupID, true",
+    "AMQPriority, true"
+  })
+  void aSubscriptionsSelectorKnowsOnlySomeJmsNames(String name, boolean known) throws Exception {
+    Map<String, String> settings = reading("topic://@-prices", "readers");
+    settings.put("artemis.selector", name + " IS NOT NULL");
+    open(settings);
+
+    Session session = broker.session();
+    Message message = session.createTextMessage("1");
+    message.setStringProperty("JMSXGroupID", "g");
+    try (MessageProducer producer =
+        session.createProducer(session.createTopic(named("@-prices")))) {
+      producer.send(message, DeliveryMode.PERSISTENT, 7, 600_000);
+    }
+
+    assertThat(broker.unsettled(named("readers.@-prices:global"))).isEqualTo(known ? 1 : 0);
   }
 
   @Test

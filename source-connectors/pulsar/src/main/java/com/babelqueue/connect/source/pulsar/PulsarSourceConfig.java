@@ -70,6 +70,7 @@ public final class PulsarSourceConfig extends SourceConfig {
 
   private static final Setting<String> SUBSCRIPTION_NAME =
       Setting.text("pulsar.subscription.name", DEFAULT_SUBSCRIPTION, new ConfigDef.NonEmptyString())
+          .withHiddenDefault()
           .high(
               "Subscription",
               "The subscription's name. It must be set, since sources with the same name each get only some of the messages. The subscription is created if missing.");

@@ -100,6 +100,18 @@ record QueueProperties(
         && !refusal(queue, DEAD_LETTER_EXCHANGE, Map.of(), connection, failures).isEmpty();
   }
 
+  /** Whether {@link #of} cannot reveal a queue's properties, even once the queue exists. */
+  static boolean areHidden(String queue, Connection connection, RabbitMqFailures failures)
+      throws BrokerException {
+    if (!isRabbitMq(connection)) {
+      return true;
+    }
+    // For a missing queue, RabbitMQ checks the permission, and then refuses the argument's type.
+    String refusal = refusal(queue, DEAD_LETTER_EXCHANGE, Map.of(), connection, failures);
+    return refusal.isEmpty()
+        || (refusal.contains("inequivalent") && of(queue, false, connection, failures).isEmpty());
+  }
+
   private static QueueProperties of(Map<String, String> known) {
     return new QueueProperties(
         Boolean.parseBoolean(known.get(AUTO_DELETE)),

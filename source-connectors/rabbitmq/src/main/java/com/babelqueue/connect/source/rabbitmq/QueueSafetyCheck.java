@@ -122,6 +122,24 @@ final class QueueSafetyCheck {
         });
   }
 
+  /** Checks that the source can see whether these queues have a dead-letter exchange. */
+  void requireVisibleArguments(List<String> queues) throws BrokerException {
+    int hidden =
+        ask(queues, queue -> QueueProperties.areHidden(queue, connection, failures)).indexOf(true);
+    if (hidden >= 0) {
+      throw BrokerException.misconfigured(
+          RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY.key(),
+          ("must be true beside %s=reject, since the source cannot see whether queues such as %s have a dead-letter exchange."
+                  + " Without one, RabbitMQ drops rejected messages. Grant the configure permission, or check that each queue has"
+                  + " a dead-letter exchange and set %s=true. A source that has run without the setting rejected messages without this check")
+              .formatted(
+                  config.rejectingSetting(),
+                  queues.get(hidden),
+                  RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY),
+          null);
+    }
+  }
+
   private <T, R> List<R> ask(List<T> all, ParallelCalls.Question<T, R> question)
       throws BrokerException {
     return ParallelCalls.ask(

@@ -50,7 +50,8 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.flag("rabbitmq.dead.letters.by.policy", false)
           .low(
               "Dead letters by policy",
-              "Set to true if a RabbitMQ policy gives the queues a dead-letter exchange. "
+              "Set to true if the queues have a dead-letter exchange that the source cannot see, "
+                  + "because a policy sets it or the user lacks the configure permission. "
                   + "The connector cannot verify this, and RabbitMQ drops rejected messages if "
                   + "the exchange is missing. If this is false and "
                   + POISON_POLICY
@@ -58,7 +59,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
                   + OVERSIZE_POLICY
                   + " or "
                   + DROPPED_RECORDS
-                  + " is reject, each queue needs the argument x-dead-letter-exchange. True also leaves messages at a quorum queue's delivery limit to RabbitMQ.");
+                  + " is reject, the source must see the argument x-dead-letter-exchange on each queue. True also leaves messages at a quorum queue's delivery limit to RabbitMQ.");
 
   static final Setting<String> DELIVERY_LIMIT_BY_POLICY =
       Setting.text("rabbitmq.delivery.limit.by.policy", "", DeliveryLimit.VALIDATOR)

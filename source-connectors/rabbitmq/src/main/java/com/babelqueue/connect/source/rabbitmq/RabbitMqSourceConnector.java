@@ -77,6 +77,17 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
+  protected void requireVisibleDeadLetters(SourceConfig parsed, List<String> queues)
+      throws BrokerException {
+    RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
+    if (!RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY.of(config)) {
+      new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")
+          .look((connection, failures) ->
+              new QueueSafetyCheck(config, failures, connection).requireVisibleArguments(queues));
+    }
+  }
+
+  @Override
   protected QueueListing listing() {
     return new RabbitMqQueueListing();
   }

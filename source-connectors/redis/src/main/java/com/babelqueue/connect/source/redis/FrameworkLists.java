@@ -79,7 +79,7 @@ final class FrameworkLists {
     int length = Math.min(element.length, SEARCHED_BYTES);
     String start = new String(element, 0, length, ISO_8859_1);
     if (queue.contains(":") && UUID.matcher(start).matches()) {
-      return Optional.of(JobIdLists.warning(queue, "Dramatiq"));
+      return Optional.of(JobIdLists.ofSource(queue, "Dramatiq"));
     }
     String ends = start + new String(element, element.length - length, length, ISO_8859_1);
     if (ends.contains("\"delivery_info\"") && ends.contains("\"delivery_tag\"")) {

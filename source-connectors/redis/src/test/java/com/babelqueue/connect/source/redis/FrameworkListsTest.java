@@ -32,10 +32,8 @@ class FrameworkListsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "bull:mail:wait, false, 'BullMQ, which holds only job ids'",
     "shop:mail:wait, false, 'BullMQ, which holds only job ids'",
-    "rq:queue:default, false, 'RQ, which holds only job ids'",
-    "dramatiq:default, false, 'Dramatiq, which holds only job ids'",
+    "rq:orders, false, 'RQ, which holds only job ids'",
     "celery, false, redis.list.push=left",
     "orders, true, laravel_database_queues:orders"
   })
@@ -49,7 +47,19 @@ class FrameworkListsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"bull:mail:wait", "rq:queue:default", "dramatiq:default"})
+  @CsvSource({"bull:mail:wait", "rq:queue:default", "dramatiq:default", "bull:*:wait"})
+  void validationRefusesAListOfJobIds(String queue) {
+    Map<String, String> settings = new HashMap<>(broker.source(queue, broker.address()));
+    settings.putAll(Map.of("name", "jobs", "kafka.topic", "jobs"));
+
+    assertThat(ConfigErrors.of(new RedisSourceConnector(), settings))
+        .singleElement()
+        .asString()
+        .contains("redis.queues", queue, "orphaned");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop:mail:wait", "shop:rq:queue:default", "dramatiq-shop:default"})
   void aTaskWarnsOnceBeforeItTakesAnId(String queue) throws Exception {
     broker.createQueue(queue);
     broker.send(queue, List.of("1"));

@@ -34,7 +34,6 @@ public final class RecordWatch {
 
   private final DeliveryTracking tracking;
   private final ProducerAcks acks = new ProducerAcks();
-  private final SpreadGroups groups;
   private final boolean tolerant;
 
   /** Whether each record's progress through the transforms must be tracked. */
@@ -81,7 +80,6 @@ public final class RecordWatch {
   public RecordWatch(SourceConfig config, DeliveryTracking tracking) {
     ConnectorSettings settings = ConnectorSettings.of(config);
     this.tracking = tracking;
-    this.groups = new SpreadGroups(config.taskId() + " of " + config.connectorName());
     this.tolerant = settings.toleratesErrors();
     boolean mayGarble = ConverterRules.mayWriteAddresses(settings);
     this.mayWriteToString = mayGarble && !settings.transforms().endsInText();
@@ -135,9 +133,6 @@ public final class RecordWatch {
       SourceRecord record, @Nullable RecordMetadata metadata, boolean onTaskThread) {
     if (!(record instanceof BridgeSourceRecord own)) {
       return true;
-    }
-    if (metadata != null && own.progress().letterHeaders == null) {
-      groups.written(own.message().delivery(), metadata);
     }
     return isSafe(own, metadata, onTaskThread) && isLastReport(own, metadata != null);
   }

@@ -76,6 +76,7 @@ public abstract class AmqpTestBroker implements TestBroker {
     Map<String, String> settings = connection(at);
     settings.put("connector.class", "com.babelqueue.connect.source.artemis.ArtemisSourceConnector");
     settings.put("artemis.queues", queues);
+    settings.put("kafka.key", "none");
     return settings;
   }
 

@@ -26,6 +26,11 @@ record ArtemisAdministrator(ArtemisTestBroker broker, ArtemisManagement manageme
   }
 
   @Override
+  public Map<String, String> keepsRejected() {
+    return Map.of("artemis.dead.letter.address.exists", "true");
+  }
+
+  @Override
   public Map<String, String> login(List<String> rights) throws JMSException {
     return Map.of(userSetting(), createUser(PASSWORD, rights), "artemis.password", PASSWORD);
   }

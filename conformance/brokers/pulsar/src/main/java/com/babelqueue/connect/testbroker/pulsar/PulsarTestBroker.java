@@ -193,6 +193,7 @@ public final class PulsarTestBroker implements TestBroker {
         new HashMap<>(
             connector("source.pulsar.PulsarSourceConnector", "pulsar.topics", queues, at));
     settings.put("pulsar.subscription.name", SUBSCRIPTION);
+    settings.put("kafka.key", "none");
     return settings;
   }
 

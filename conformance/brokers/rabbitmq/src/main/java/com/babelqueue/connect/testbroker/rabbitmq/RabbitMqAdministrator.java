@@ -38,6 +38,11 @@ record RabbitMqAdministrator(RabbitMqTestBroker broker) implements Administrator
   }
 
   @Override
+  public Map<String, String> keepsRejected() {
+    return Map.of("rabbitmq.dead.letters.by.policy", "true");
+  }
+
+  @Override
   public Map<String, String> login(List<String> rights) {
     String user = "user-" + System.nanoTime();
     broker.addUser(

@@ -89,6 +89,7 @@ public final class RedisStreamBroker implements TestBroker {
   @Override
   public Map<String, String> source(String queues, InetSocketAddress at) {
     Map<String, String> settings = redis.source(queues, at);
+    settings.remove("redis.list.push");
     settings.putAll(settings());
     return settings;
   }
@@ -96,6 +97,8 @@ public final class RedisStreamBroker implements TestBroker {
   @Override
   public Map<String, String> sink(String queue, InetSocketAddress at) {
     Map<String, String> settings = redis.sink(queue, at);
+    settings.remove("redis.list.push");
+    settings.remove("redis.frame.enabled");
     settings.put("redis.queue.type", "stream");
     return settings;
   }

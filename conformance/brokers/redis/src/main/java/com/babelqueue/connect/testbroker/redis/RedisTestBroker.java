@@ -191,16 +191,18 @@ public final class RedisTestBroker implements TestBroker {
 
   @Override
   public Map<String, String> source(String queues, InetSocketAddress at) {
-    return connector("source.redis.RedisSourceConnector", "redis.queues", queues, at);
+    Map<String, String> settings =
+        connector("source.redis.RedisSourceConnector", "redis.queues", queues, at);
+    settings.put("redis.list.push", "right");
+    return settings;
   }
 
   @Override
   public Map<String, String> sink(String queue, InetSocketAddress at) {
     Map<String, String> settings =
         connector("sink.redis.RedisSinkConnector", "redis.queue", queue, at);
-    if (asksForFrames) {
-      settings.put("redis.frame.enabled", "true");
-    }
+    settings.put("redis.list.push", "right");
+    settings.put("redis.frame.enabled", asksForFrames ? "true" : "envelopes");
     return settings;
   }
 
