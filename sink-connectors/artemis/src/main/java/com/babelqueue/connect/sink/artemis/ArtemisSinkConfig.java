@@ -71,10 +71,11 @@ public final class ArtemisSinkConfig extends SinkConfig {
   static final Setting<Boolean> CORE_IDS =
       Setting.flag("artemis.core.message.ids", true)
           .low(
-              "Ids for Core consumers",
-              "Whether a message id from an Artemis Core producer is sent as an AMQP uuid,"
-                  + " so that Core consumers see the original JMSMessageID. Set false for AMQP"
-                  + " consumers, which see the original id only if it is sent as text.");
+              "Core consumers",
+              "Whether messages are adapted to consumers that use Artemis' Core protocol. Timestamp and UUID properties,"
+                  + " with which such a consumer never gets a message, are then sent as text. A Core producer's"
+                  + " JMSMessageID is sent as an AMQP uuid, so that it stays the same. Set false if all consumers"
+                  + " use AMQP: they then see the original id, and the property types of an AMQP producer.");
 
   /** The maximum time to live. The client adds it to the current time, which must not overflow. */
   private static final long MAX_TIME_TO_LIVE = Long.MAX_VALUE / 2;

@@ -405,11 +405,10 @@ final class SendingConnection {
       return ArtemisProperties.forClassic(head);
     }
     if (ArtemisSinkConfig.CORE_IDS.of(config)) {
-      head = ArtemisProperties.withCoreId(head);
+      return ArtemisProperties.forCore(ArtemisProperties.withCoreId(head));
     }
-    // A record with the body kind header came from an AMQP 1.0 message, so its consumers support
-    // all AMQP types. Records without that header are converted to the types that Core consumers
-    // support.
+    // The consumers use AMQP. A record with the body kind header came from an AMQP 1.0 message, so
+    // they expect its types. Other records get the types that every client supports.
     return message.header(MessageProperty.BODY_KIND.header()) == null
         ? ArtemisProperties.forCore(head)
         : head;

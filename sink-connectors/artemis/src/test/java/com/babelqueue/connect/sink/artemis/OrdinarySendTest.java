@@ -34,6 +34,8 @@ import org.apache.qpid.proton.amqp.Decimal64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.NullSource;
 
 /** Ordinary messages as JMS and Core consumers see them. */
 @SystemTest
@@ -47,6 +49,10 @@ class OrdinarySendTest extends SenderFixture {
     return SendProbe.of(
         OutboundMessage.to(queue, body, "orders-0@0")
             .raw(null)
+            .variables(variable ->
+                variable.equals("header.mq_body_kind")
+                    ? head.properties().text(MessageProperty.BODY_KIND)
+                    : null)
             .properties(head.properties())
             .headers(head.headers())
             .build());
@@ -210,10 +216,12 @@ class OrdinarySendTest extends SenderFixture {
    * Artemis converts a message for such a consumer, and does not deliver one that it cannot
    * convert.
    */
-  @Test
-  void aCoreConsumerGetsHeadersOfEveryType() throws Exception {
+  @ParameterizedTest
+  @NullSource
+  @EnumSource(names = {"TEXT", "BYTES"})
+  void aCoreConsumerGetsHeadersOfEveryType(BodyKind kind) throws Exception {
     open(RAW);
-    deliver(raw(queue, new byte[] {'a'}, MessageProperties.builder(), ofEveryType()));
+    deliver(raw(queue, new byte[] {'a'}, with(MessageProperty.BODY_KIND, kind), ofEveryType()));
 
     assertThat(broker.takeWithCore(queue, LIMIT).orElseThrow())
         .containsEntry("decimal", 0.1)
