@@ -219,11 +219,7 @@ class OrdinaryIT {
     if (broker != rabbit) {
       String setting = broker == sqs ? "sqs.message.group.id" : "servicebus.session.id";
       sink.put(setting, "${key}");
-      assertThat(site.check(sink))
-          .singleElement(STRING)
-          .startsWith((broker == sqs ? "note " : "warning ") + setting)
-          .contains("not text", "${partition}");
-      sink.put("message.group", "${partition}");
+      assertThat(site.check(sink)).isEmpty();
     }
 
     assertThat(site.apply(sink)).isEmpty();
@@ -305,7 +301,7 @@ class OrdinaryIT {
     assertThat(site.check(sink))
         .singleElement(STRING)
         .startsWith("warning servicebus.session.id")
-        .contains("servicebus.session.id=${key}", "LongConverter");
+        .contains("servicebus.session.id=${key}");
 
     long posted = System.currentTimeMillis();
     site.post(sink);

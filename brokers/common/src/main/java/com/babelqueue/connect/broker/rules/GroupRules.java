@@ -1,7 +1,6 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.message.MessageProperty;
-import com.babelqueue.connect.envelope.HeaderText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,21 +20,18 @@ public final class GroupRules {
    *
    * @param ungrouped the records without a group header
    * @param keyless the ungrouped records without a key
-   * @param binary the ungrouped records whose key is not UTF-8
    */
-  public record Sample(int size, int ungrouped, int keyless, int binary) {
+  public record Sample(int size, int ungrouped, int keyless) {
     public static Sample of(List<ConsumerRecord<byte[], byte[]>> records) {
       int ungrouped = 0;
       int keyless = 0;
-      int binary = 0;
       for (ConsumerRecord<byte[], byte[]> record : records) {
         if (record.headers().lastHeader(GROUP_HEADER) == null) {
           ungrouped++;
           keyless += record.key() == null ? 1 : 0;
-          binary += record.key() != null && HeaderText.of(record.key()) == null ? 1 : 0;
         }
       }
-      return new Sample(records.size(), ungrouped, keyless, binary);
+      return new Sample(records.size(), ungrouped, keyless);
     }
   }
 
@@ -65,10 +61,10 @@ public final class GroupRules {
     boolean mayAddGroup =
         sink.asMap().values().stream().anyMatch(value -> value.contains(GROUP_HEADER))
             || sink.transforms().steps().stream().anyMatch(TransformChain.Step::isForeign);
-    return (sessions || isFifo(sink))
-        && !mayAddGroup
+    return !mayAddGroup
         && (template(sink).isEmpty()
-            || (template(sink).contains(KEY) && !sink.transforms().maySetKey()));
+            ? sessions || isFifo(sink)
+            : sessions && template(sink).contains(KEY) && !sink.transforms().maySetKey());
   }
 
   /**
@@ -79,46 +75,22 @@ public final class GroupRules {
    */
   public static Optional<Finding> ofSink(
       ConnectorSettings sink, @Nullable String sessions, Sample sample) {
-    String setting = sink.broker().groupKey();
-    boolean undecoded = sink.text(Keys.KEY_CONVERTER).contains("ByteArray");
-    int binary = undecoded ? sample.binary() : 0;
-    String decode =
-        "Some keys are not text, so %s has no value for them: set key.converter to the converter that decodes them, such as LongConverter, or use ${partition}."
-            .formatted(KEY);
     if (sessions == null) {
-      if (template(sink).isEmpty()) {
-        if (sample.ungrouped() <= sample.keyless()) {
-          return Optional.empty();
-        }
-        return ofSingleGroup(sink)
-            .map(note ->
-                binary == 0
-                    ? note
-                    : Finding.note(setting, note.cause(), note.remedy() + " " + decode));
-      }
-      String cause = "%d of %d recent records would share one message group of %s";
-      return binary == 0
-          ? Optional.empty()
-          : Optional.of(
-              Finding.note(
-                  setting, cause.formatted(binary, sample.size(), destination(sink)), decode));
+      return sample.ungrouped() > sample.keyless() ? ofSingleGroup(sink) : Optional.empty();
     }
     List<String> remedies = new ArrayList<>();
     if (template(sink).isEmpty()) {
-      remedies.add("Set %s=%s.".formatted(setting, KEY));
-    }
-    if (binary > 0) {
-      remedies.add(decode);
+      remedies.add("Set %s=%s.".formatted(sink.broker().groupKey(), KEY));
     }
     if (sample.keyless() > 0 && !sink.transforms().maySetKey()) {
       remedies.add(
           "Some records have no key: for those records, set %s=${partition}.".formatted(ANY_GROUP));
     }
-    return ofSessions(sink, sessions, sample, binary, String.join(" ", remedies));
+    return ofSessions(sink, sessions, sample, String.join(" ", remedies));
   }
 
   private static Optional<Finding> ofSessions(
-      ConnectorSettings sink, String entity, Sample sample, int binary, String remedy) {
+      ConnectorSettings sink, String entity, Sample sample, String remedy) {
     String setting = sink.broker().groupKey();
     String refuses = entity + " has sessions, so it refuses a message without a session id";
     if (template(sink).isEmpty() && sample.size() == 0) {
@@ -128,7 +100,7 @@ public final class GroupRules {
               refuses + ", and only records with the header " + GROUP_HEADER + " get one",
               remedy));
     }
-    int refused = template(sink).isEmpty() ? sample.ungrouped() : binary + sample.keyless();
+    int refused = template(sink).isEmpty() ? sample.ungrouped() : sample.keyless();
     return refused == 0
         ? Optional.empty()
         : Optional.of(
