@@ -260,6 +260,14 @@ public final class Delivery {
     return lastDelivery;
   }
 
+  /**
+   * How many more deliveries the broker makes before it drops the message. Negative if it never
+   * does, or if the message has outlived its assumed {@link #lastDelivery}.
+   */
+  public int deliveriesLeft() {
+    return lastDelivery == 0 ? -1 : lastDelivery - deliveryCount;
+  }
+
   /** How a user corrects a wrongly assumed {@link #lastDelivery}. */
   public String limitAdvice() {
     return limitAdvice;

@@ -135,6 +135,7 @@ final class DeliveryProcessor {
     metrics.received.add(received.size());
     metrics.receivedNow();
     metrics.latestMessageAge = mapper.ageOf(received.get(received.size() - 1));
+    lastDeliveries.received(received);
     List<InFlightMessage> mapped = new ArrayList<>(received.size());
     Consumer<InFlightMessage> offer = message -> admit(message, mapped);
     for (Delivery delivery : received) {
@@ -157,11 +158,17 @@ final class DeliveryProcessor {
 
   /** Handles a message that Kafka does not have yet. */
   private void admit(InFlightMessage message, List<InFlightMessage> mapped) {
+    if (lastDeliveries.wasRescued(message)) {
+      metrics.redeliveriesSkipped.increment();
+      tracking.record(message, "");
+      settlements.acknowledge(message);
+      return;
+    }
     RecordMappingResult letter = lastDeliveries.deadLetterOf(message);
     if (letter != null) {
       message.savedFromDrop = true;
       process(message, letter, mapped);
-    } else if (!lastDeliveries.defers(message)) {
+    } else if (!lastDeliveries.deferral().defers(message)) {
       offerToGroup(message, mapped);
     }
   }
@@ -182,7 +189,7 @@ final class DeliveryProcessor {
     List<InFlightMessage> mapped = new ArrayList<>();
     failOnError(() -> {
       stopped.advance(this);
-      lastDeliveries.due().forEach(message -> offerToGroup(message, mapped));
+      lastDeliveries.deferral().due().forEach(message -> offerToGroup(message, mapped));
       groups.advance(message -> map(message, mapped), this::endHold);
       if (!mapped.isEmpty()) {
         write(mapped);
@@ -213,6 +220,10 @@ final class DeliveryProcessor {
 
   /** Handles a message once Connect has reported all its records. */
   void reported(InFlightMessage message) {
+    if (message.isFromMemory()) {
+      lastDeliveries.kept().reported(message);
+      return;
+    }
     if (!message.isInKafka()) {
       metrics.dropped.increment();
     }
@@ -393,6 +404,7 @@ final class DeliveryProcessor {
   }
 
   private void failAtLimit(InFlightMessage message) {
+    lastDeliveries.failsAt(message);
     handoff.fail(
         ConnectErrors.data(
             ("Task %s stops at %s, which stays on its queue: it has used %d of %d "
@@ -583,7 +595,7 @@ final class DeliveryProcessor {
     }
   }
 
-  private static List<SourceRecord> recordsOf(RecordMappingResult result) {
+  static List<SourceRecord> recordsOf(RecordMappingResult result) {
     if (result instanceof RecordMappingResult.Produce produced) {
       return List.of(produced.record());
     }

@@ -137,6 +137,18 @@ final class InFlightMessage extends WatchedMessage {
     this.receivedAt = receivedAt;
   }
 
+  /** Wraps a delivery of an earlier run, which cannot be settled; see {@link KeptMessages}. */
+  static InFlightMessage fromMemory(Delivery delivery) {
+    InFlightMessage message = new InFlightMessage(delivery, -1, 0);
+    message.closed();
+    return message;
+  }
+
+  @Override
+  public boolean isFromMemory() {
+    return number < 0;
+  }
+
   State state() {
     return state;
   }

@@ -46,6 +46,10 @@ final class Isolation {
   private int rounds;
 
   private boolean on;
+
+  /** See {@link #demand}. */
+  private boolean demanded;
+
   private long firstDeliveries;
 
   /** The ticker value at which the connection was opened or isolation ended. */
@@ -59,7 +63,17 @@ final class Isolation {
   }
 
   boolean isOn() {
-    return on;
+    return on || demanded;
+  }
+
+  /**
+   * Sets whether the task isolates even on a healthy connection, as {@link LastDeliveries} asks.
+   */
+  void demand(boolean oneAtATime) {
+    if (demanded != oneAtATime) {
+      demanded = oneAtATime;
+      receiver.isolate(isOn());
+    }
   }
 
   void opened() {
@@ -82,7 +96,7 @@ final class Isolation {
       on = false;
       rounds = Math.min(rounds + 1, MAX_DOUBLINGS);
       since = ticker.getAsLong();
-      receiver.isolate(false);
+      receiver.isolate(demanded);
     } else {
       losses = 0;
       emptyLosses = 0;

@@ -1,154 +1,281 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.settings.TaskSettings;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.engine.InFlightMessage.State;
+import com.babelqueue.connect.source.engine.MessageHistory.Failure;
+import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.mapping.RecordMappingResult;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the messages that a broker would drop at their delivery limit if the task failed again
- * (SOURCE-14). Each restart of a failed task uses up a delivery of every message in flight, and
- * Connect does not tell a task which record failed it. So the last deliveries escalate:
+ * Saves the messages that a broker would drop at their delivery limit (SOURCE-20). Each restart of
+ * a failed task uses up a delivery of every message in flight.
  *
- * <ol>
- *   <li>Near the limit, each record gets its own transaction. The messages ahead of a failing one
- *       are then acknowledged, which brings that message to the head of its queue.
- *   <li>At the limit, the head of the queue becomes a dead letter, if the task's last run failed
- *       with the same settings. A repaired or healthy task needs no dead-letter topic yet.
- *   <li>On its last delivery, every message becomes a dead letter.
- * </ol>
+ * <p>The rule that prevents a loss needs no memory: a message on its last delivery becomes a dead
+ * letter. But a dead letter holds the original message, which no transform has masked. So the
+ * worker remembers a {@link FailedRun}, and the next run's {@link Phase}s keep all but the failing
+ * messages away from their last delivery.
  *
- * <p>A message beyond its last delivery shows that the assumed limit does not apply, and is
- * ordinary. Owned by the engine's thread.
+ * <p>Owned by the engine's thread.
  */
 final class LastDeliveries {
-  /** The time within which a broker delivers the messages that the previous task had received. */
-  static final Duration ARRIVAL = Duration.ofSeconds(1);
+  /** The time without a redelivery after which none is expected from the last run's queue. */
+  private static final Duration QUIET_PERIOD = Duration.ofSeconds(3);
 
   /**
-   * The lowest limit at which the head becomes a dead letter early. A few failures also precede an
-   * ordinary repair outside the settings, such as a corrected schema file.
+   * The lowest limit at which a failing message becomes a dead letter one delivery early, so that
+   * it stays on its queue if Kafka refuses the dead letter. With a lower limit, that delivery is
+   * worth more for a repair outside the settings, such as a corrected schema file.
    */
-  private static final int MIN_LIMIT_FOR_HEAD = 10;
+  private static final int MIN_LIMIT_FOR_SPARE = 10;
+
+  private static final EscapingLogger LOG = EscapingLogger.of(LastDeliveries.class);
+
+  /** A run passes through these in order, and leaves out those that it does not need. */
+  private enum Phase {
+    /** The task writes its {@link KeptMessages}, and receives nothing. */
+    RESCUING,
+    /**
+     * The last run failed near the limit, so the task receives one message at a time until the
+     * redeliveries end. Doing so after every failure would cost order and speed.
+     */
+    ISOLATING,
+    /** The task receives as much as its limits allow. */
+    RECEIVING
+  }
 
   private final String task;
+  private final List<String> queues;
   private final int settingsHash;
-  private final boolean followsFailure;
   private final RecordMapper mapper;
   private final RecordHandoff handoff;
+  private final InFlightMessages inFlight;
   private final LongSupplier ticker;
+  private final MessageHistory history;
+  private final KeptMessages kept;
+  private final Deferral deferral;
 
-  /** The queues that drop messages, and whose first message this task has seen. */
-  private final Set<String> begun = new HashSet<>();
+  private final boolean failedNearLimit;
 
-  /**
-   * The messages that wait for the dead letters, in order. One of them may fail the task, while a
-   * message on its last delivery is still on its way from another queue.
-   */
-  private final List<InFlightMessage> deferred = new ArrayList<>();
+  /** Whether the settings have changed since the last run failed, which may have repaired it. */
+  private final boolean changed;
 
-  private Deferral deferral = Deferral.NOT_BEGUN;
+  private Phase phase;
 
-  /** The ticker value at which the deferral ends, unless more dead letters follow. */
-  private long deferUntil;
+  /** The ticker value since which the task could have received a redelivery, and has not. */
+  private long quietSince;
 
-  /** A task defers only once, since restarts bring their redeliveries at its start. */
-  private enum Deferral {
-    NOT_BEGUN,
-    ON,
-    OVER
-  }
+  /** How many queues take turns while the task isolates. */
+  private int turns;
 
   LastDeliveries(
-      SourceConfig config, RecordMapper mapper, RecordHandoff handoff, LongSupplier ticker) {
+      SourceConfig config,
+      RecordMapper mapper,
+      RecordHandoff handoff,
+      InFlightMessages inFlight,
+      SourceMetrics metrics,
+      LongSupplier ticker) {
     this.task = TaskSettings.name(config);
+    this.queues = config.queues();
     this.settingsHash = config.originalsStrings().hashCode();
-    this.followsFailure = FailedRuns.remove(task, settingsHash);
     this.mapper = mapper;
     this.handoff = handoff;
+    this.inFlight = inFlight;
     this.ticker = ticker;
+    this.deferral = new Deferral(handoff, ticker);
+    FailedRun last = FailedRun.of(task);
+    this.failedNearLimit = last != null && last.nearLimit();
+    this.changed = last != null && last.settingsHash() != settingsHash;
+    this.history =
+        last == null ? new MessageHistory(settingsHash) : last.history().copyFor(settingsHash);
+    List<Delivery> inherited = last == null ? List.of() : inherit(last, config);
+    this.kept = new KeptMessages(task, inherited, history, mapper, handoff, metrics);
+    this.phase = inherited.isEmpty() ? afterRescue() : Phase.RESCUING;
   }
 
   /**
-   * Returns the dead letter that must take the place of a new message's record, or null. Call it
-   * for each new message, in order.
+   * Returns the kept messages of the queues that this run reads too. A connector of the same name
+   * may be somebody else's.
    */
+  private static List<Delivery> inherit(FailedRun last, SourceConfig config) {
+    boolean sameQueues = last.queues().equals(config.queues());
+    return last.kept().stream()
+        .filter(delivery -> sameQueues || config.deliveryQueues().contains(delivery.queue()))
+        .toList();
+  }
+
+  private Phase afterRescue() {
+    return failedNearLimit ? Phase.ISOLATING : Phase.RECEIVING;
+  }
+
+  /** Notes a new connection, with the queues that wildcards have found for it. */
+  void connected(Set<String> found) {
+    turns = Math.max(queues.size(), found.size());
+    quietSince = ticker.getAsLong();
+  }
+
+  /** Does what the current phase needs, and moves on to the next. Call it at each step. */
+  void advance() {
+    if (phase == Phase.RESCUING && !kept.write()) {
+      phase = afterRescue();
+      quietSince = ticker.getAsLong();
+    } else if (phase == Phase.ISOLATING && haveRedeliveriesEnded()) {
+      phase = Phase.RECEIVING;
+    }
+  }
+
+  private boolean haveRedeliveriesEnded() {
+    long now = ticker.getAsLong();
+    if (!handoff.isPolled()
+        || handoff.unreportedMessages().anyMatch(message -> isWorn(message.delivery()))) {
+      quietSince = now;
+    }
+    return now - quietSince
+        >= QUIET_PERIOD.plus(CreditAllocator.TURN.multipliedBy(turns)).toNanos();
+  }
+
+  private static boolean isWorn(Delivery delivery) {
+    return delivery.lastDelivery() > 0 && delivery.deliveryCount() > 1;
+  }
+
+  /** Whether the task must not receive yet. */
+  boolean isRescuing() {
+    return phase == Phase.RESCUING;
+  }
+
+  /** Whether the task must receive one message at a time, once it receives. */
+  boolean isolates() {
+    return failedNearLimit && phase != Phase.RECEIVING;
+  }
+
+  KeptMessages kept() {
+    return kept;
+  }
+
+  Deferral deferral() {
+    return deferral;
+  }
+
+  /** Whether Kafka has this redelivery already, since it was one of the kept messages. */
+  boolean wasRescued(InFlightMessage message) {
+    return message.delivery().deliveriesLeft() <= 0 && history.takeWritten(message.delivery());
+  }
+
+  /** Notes new deliveries before any of them is mapped, since the first may fail the task. */
+  void received(List<Delivery> deliveries) {
+    for (Delivery delivery : deliveries) {
+      if (phase == Phase.ISOLATING && isWorn(delivery)) {
+        quietSince = ticker.getAsLong();
+      } else if (isAtRisk(delivery)) {
+        deferral.begin();
+      }
+    }
+  }
+
+  /** Returns the dead letter that must take the place of a new message's record, or null. */
   @Nullable RecordMappingResult deadLetterOf(InFlightMessage message) {
     Delivery delivery = message.delivery();
-    if (delivery.lastDelivery() == 0 || !mapper.writesDeadLetters()) {
+    if (!canSave(delivery)) {
       return null;
     }
-    boolean isSuspect = begun.add(delivery.queue()) && followsFailure;
-    if (!isAtRisk(delivery)) {
-      return null;
-    }
-    message.ownTransaction = true;
-    if (deferral == Deferral.NOT_BEGUN) {
-      deferral = Deferral.ON;
-      extendDeferral();
-    }
-    int count = delivery.deliveryCount();
-    return count == delivery.lastDelivery()
-            || (isSuspect && count == delivery.deliveryLimit() && count >= MIN_LIMIT_FOR_HEAD)
-        ? mapper.beforeDrop(delivery)
-        : null;
+    // The messages ahead of a failing one are then acknowledged, even with exactly-once.
+    message.ownTransaction = isAtRisk(delivery);
+    return isDue(delivery) ? mapper.beforeDrop(delivery) : null;
+  }
+
+  /** A message beyond its last delivery shows that the assumed limit does not apply. */
+  private boolean canSave(Delivery delivery) {
+    return delivery.deliveriesLeft() >= 0 && mapper.writesDeadLetters();
+  }
+
+  private boolean isAtRisk(Delivery delivery) {
+    return canSave(delivery) && followsFailures(delivery) && delivery.isNearDeliveryLimit();
   }
 
   /** A single redelivery follows any orderly restart, so it is no sign of a failing task. */
-  private static boolean isAtRisk(Delivery delivery) {
-    int count = delivery.deliveryCount();
-    return count > 2
-        && (count == delivery.lastDelivery()
-            || (count < delivery.lastDelivery() && delivery.isNearDeliveryLimit()));
+  private static boolean followsFailures(Delivery delivery) {
+    return delivery.deliveryCount() > 2;
+  }
+
+  private boolean isDue(Delivery delivery) {
+    int left = delivery.deliveriesLeft();
+    if (left > (delivery.deliveryLimit() >= MIN_LIMIT_FOR_SPARE ? 1 : 0)) {
+      return false;
+    }
+    Failure failure = history.failureOf(delivery);
+    if (failure == Failure.WITH_THESE_SETTINGS) {
+      return true;
+    }
+    // If the change was no repair, only this message fails, and the worker keeps it.
+    boolean mayBeRepaired = phase == Phase.ISOLATING && changed && failure == Failure.NONE;
+    return left == 0 && followsFailures(delivery) && !mayBeRepaired;
+  }
+
+  /** Notes that the task itself fails because of this message. */
+  void failsAt(InFlightMessage message) {
+    if (message.delivery().lastDelivery() > 0 && !message.savedFromDrop) {
+      history.failed(message.delivery());
+    }
   }
 
   /**
-   * Keeps a message for {@link #due} if dead letters may still come, and returns whether it did.
+   * Tells the task's next run on this worker how this one has ended.
+   *
+   * @param usesDeliveries whether the stop raises the delivery count of the unsettled messages
    */
-  boolean defers(InFlightMessage message) {
-    if (isDeferring()) {
-      deferred.add(message);
+  void stopped(boolean usesDeliveries) {
+    // Connect does not say which record failed, but that record stays unreported.
+    List<InFlightMessage> suspects =
+        handoff.unreportedMessages().filter(InFlightMessage::hasBegun).toList();
+    if (suspects.size() == 1) {
+      failsAt(suspects.get(0));
     }
-    return isDeferring();
+    List<InFlightMessage> unwritten =
+        Stream.concat(handoff.unreportedMessages(), inFlight.select(any -> true).stream())
+            .filter(message -> message.delivery().lastDelivery() > 0 && !message.isFromMemory())
+            .filter(message -> !message.isWritten() && message.state() != State.DECIDED)
+            .distinct()
+            .sorted(InFlightMessage.AS_RECEIVED)
+            .toList();
+    List<Delivery> keep =
+        Stream.concat(kept.waiting().stream(), usesDeliveries ? toKeep(unwritten) : Stream.empty())
+            .toList();
+    boolean failed = !suspects.isEmpty() || handoff.hasFailed();
+    if (!failed && !isolates() && keep.isEmpty()) {
+      FailedRun.forget(task);
+      return;
+    }
+    boolean nearLimit = isolates() || unwritten.stream().anyMatch(LastDeliveries::isNearLimit);
+    new FailedRun(settingsHash, queues, nearLimit, history, keep).remember(task);
+    if (!keep.isEmpty()) {
+      LOG.warn(
+          "Task {} stops with {} messages at their delivery limit, such as {}. This worker's memory may have the only copy, so fix the cause and restart the task, not the worker",
+          task,
+          keep.size(),
+          keep.get(0));
+    }
   }
 
-  boolean isDeferring() {
-    return deferral == Deferral.ON;
+  /** Selects the messages that this stop drops, and those whose dead letter it leaves unwritten. */
+  private Stream<Delivery> toKeep(List<InFlightMessage> unwritten) {
+    return unwritten.stream()
+        .filter(message -> message.savedFromDrop || message.delivery().deliveriesLeft() == 0)
+        .map(InFlightMessage::delivery)
+        .filter(delivery -> mapper.writesDeadLetters() && delivery.isWhole());
   }
 
-  /** Returns the deferred messages, once Connect has reported all dead letters and none follows. */
-  List<InFlightMessage> due() {
-    if (isDeferring() && handoff.unreported() > 0) {
-      extendDeferral();
-    }
-    if (!isDeferring() || ticker.getAsLong() - deferUntil < 0) {
-      return List.of();
-    }
-    deferral = Deferral.OVER;
-    // Leave out the messages of a lost connection.
-    List<InFlightMessage> due =
-        deferred.stream().filter(message -> message.state() == State.RECEIVED).toList();
-    deferred.clear();
-    return due;
-  }
-
-  /** Tells the task's next run on this worker if a record has probably failed this one. */
-  void stopped() {
-    if (handoff.withConnect() > 0) {
-      FailedRuns.add(task, settingsHash);
-    }
-  }
-
-  private void extendDeferral() {
-    deferUntil = ticker.getAsLong() + ARRIVAL.toNanos();
+  /** True early enough that a message is received alone before its last delivery. */
+  private static boolean isNearLimit(InFlightMessage message) {
+    int left = message.delivery().deliveriesLeft();
+    return left >= 0 && (left <= 2 || message.delivery().isNearDeliveryLimit());
   }
 }

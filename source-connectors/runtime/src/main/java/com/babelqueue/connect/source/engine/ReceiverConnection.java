@@ -81,6 +81,16 @@ final class ReceiverConnection {
     return isolation.isOn();
   }
 
+  /** See {@link Isolation#demand}. */
+  void isolate(boolean demanded) {
+    isolation.demand(demanded);
+  }
+
+  /** The queues that a search has chosen for the receiver; empty if there is no search. */
+  Set<String> reading() {
+    return reading == null ? Set.of() : reading;
+  }
+
   /** Whether a delivery can still be settled. */
   boolean isCurrent(Delivery delivery) {
     return delivery.epoch() == receiver.epoch()

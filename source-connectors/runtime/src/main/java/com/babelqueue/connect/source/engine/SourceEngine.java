@@ -113,7 +113,7 @@ public final class SourceEngine {
     this.deduplication =
         new Deduplication(
             name, deduplicator, handoff, stopped, settlements, backoffs, metrics, ticker);
-    this.lastDeliveries = new LastDeliveries(config, mapper, handoff, ticker);
+    this.lastDeliveries = new LastDeliveries(config, mapper, handoff, inFlight, metrics, ticker);
     DroppedRecords drops = config.droppedRecords();
     this.processor =
         new DeliveryProcessor(
@@ -192,17 +192,9 @@ public final class SourceEngine {
         settleAll();
         throw failure;
       }
-      boolean received = backpressure.receive(this::pause);
-      boolean hasCapacity = received && inFlight.isMostlyFree();
-      tracking.mayDeliver(queue -> hasCapacity && receiver.hasCredit(queue));
-      if (received ? backpressure.isStalled() : isTimeToReconnect()) {
-        boolean overlaps = receiver.prepareReconnect();
-        endSession();
-        connection.closeToReconnect(overlaps);
-        deduplication.dropClosed();
-        return Duration.ZERO;
-      }
-      return received ? Duration.ZERO : pause();
+      lastDeliveries.advance();
+      connection.isolate(lastDeliveries.isolates());
+      return lastDeliveries.isRescuing() ? pause() : receive();
     } catch (BrokerException e) {
       if (postponed == null && connection.outlives(e)) {
         postponed = e;
@@ -223,6 +215,21 @@ public final class SourceEngine {
     }
   }
 
+  /** Receives or reconnects, and returns how long the caller may wait. */
+  private Duration receive() throws BrokerException, InterruptedException {
+    boolean received = backpressure.receive(this::pause);
+    boolean hasCapacity = received && inFlight.isMostlyFree();
+    tracking.mayDeliver(queue -> hasCapacity && receiver.hasCredit(queue));
+    if (received ? backpressure.isStalled() : isTimeToReconnect()) {
+      boolean overlaps = receiver.prepareReconnect();
+      endSession();
+      connection.closeToReconnect(overlaps);
+      deduplication.dropClosed();
+      return Duration.ZERO;
+    }
+    return received ? Duration.ZERO : pause();
+  }
+
   /**
    * Settles the messages whose records Kafka has acknowledged, requeues the others, newest first,
    * and disconnects. Called once, instead of further steps.
@@ -230,7 +237,7 @@ public final class SourceEngine {
   void shutDown() throws InterruptedException {
     try {
       drainReports();
-      lastDeliveries.stopped();
+      lastDeliveries.stopped(!connection.isOpen() || receiver.flagsRedeliveriesAfterClose());
       if (connection.isOpen()) {
         endSession();
         tracking.stopped();
@@ -260,7 +267,7 @@ public final class SourceEngine {
     return (connection.isOutdated() || receiver.needsReconnect())
         && watch.isDrained()
         && !deduplication.isUndecided()
-        && !lastDeliveries.isDeferring()
+        && !lastDeliveries.deferral().isOn()
         && !handoff.hasFailed();
   }
 
@@ -315,7 +322,7 @@ public final class SourceEngine {
     metrics.stoppedAt = stopped.describe();
     metrics.run.update(inFlight::oldestPending);
     metrics.filtered(processor.rejectedUnknown ? -1 : processor.filtered, processor.delivered > 0);
-    handoff.wakeAt(stopped.isEmpty() ? settlements.missing() : 1);
+    handoff.wakeAt(stopped.isEmpty() && !lastDeliveries.isRescuing() ? settlements.missing() : 1);
     Set<String> paused = severalQueues ? stopped.queuesToPause(inFlight) : Set.of();
     receiver.pauseQueues(paused);
     receiver.holding(held.lasting());
@@ -327,7 +334,9 @@ public final class SourceEngine {
    * id lets the next task skip the redelivery.
    */
   private void rememberIfInKafka(InFlightMessage message) {
-    if (!stopped.keeps(message)
+    if (message.isFromMemory()) {
+      processor.reported(message);
+    } else if (!stopped.keeps(message)
         && message.isInKafka()
         && !message.deadLetter
         && !message.replaced) {
@@ -357,7 +366,9 @@ public final class SourceEngine {
     if (connection.nanosToRetry() > 0) {
       return false;
     }
+    connection.isolate(lastDeliveries.isolates());
     connection.open();
+    lastDeliveries.connected(connection.reading());
     backpressure.connected();
     dropOldEpoch();
     tracking.sessionOver(receiver::hasRolledBack);

@@ -54,6 +54,9 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private final LongAdder forgotten;
   private final Clock clock;
 
+  /** Gives offsets that no task reads. */
+  private final AtLeastOnceTracking untracked;
+
   /**
    * The queue of each settled message that is still remembered, oldest message first; owned by the
    * engine's thread.
@@ -87,6 +90,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
     this.reader = reader;
     this.forgotten = forgotten;
     this.clock = clock;
+    this.untracked = new AtLeastOnceTracking(clock);
   }
 
   @Override
@@ -180,7 +184,9 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   @Override
   public Map.Entry<Map<String, String>, Map<String, Object>> offsetOf(
       TrackedDelivery message, boolean last) {
-    return queue(message).offsetOf(recorded(message), last);
+    return message.isFromMemory()
+        ? untracked.offsetOf(message, last)
+        : queue(message).offsetOf(recorded(message), last);
   }
 
   @Override
@@ -331,6 +337,8 @@ final class ExactlyOnceTracking implements DeliveryTracking {
 
   @Override
   public void unverified(TrackedDelivery message) {
-    queue(message).leaveUnnamed(recorded(message));
+    if (!message.isFromMemory()) {
+      queue(message).leaveUnnamed(recorded(message));
+    }
   }
 }

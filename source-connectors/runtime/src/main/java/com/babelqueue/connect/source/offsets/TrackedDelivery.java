@@ -36,6 +36,11 @@ public abstract class TrackedDelivery {
     return equalsNamedMessage;
   }
 
+  /** Whether the message comes from an earlier run of the task, so that no offset may name it. */
+  public boolean isFromMemory() {
+    return false;
+  }
+
   /** Whether this delivery has yet to be settled, and still can be. */
   public abstract boolean isOpen();
 

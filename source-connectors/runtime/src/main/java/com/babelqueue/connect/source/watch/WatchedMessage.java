@@ -60,6 +60,11 @@ public abstract class WatchedMessage extends TrackedDelivery {
         .map(progress -> progress.topic);
   }
 
+  /** Whether Connect has begun to transform a record of the message. */
+  public final boolean hasBegun() {
+    return sent != null;
+  }
+
   /**
    * The headers of the message's last record; null unless that was a dead letter, even a
    * transform's.

@@ -8,14 +8,16 @@ import com.babelqueue.connect.source.TestEnvelopes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A restarted task saves the messages that its broker is about to drop (SOURCE-14). */
+/**
+ * A task saves the messages that its broker is about to drop, even on a worker that remembers no
+ * failure (SOURCE-20). {@link RestartSimulationTest} has the workers that do.
+ */
 class LastDeliveriesTest {
   private static final String RECORD = "orders";
   private static final String LETTER = "orders.dlq";
@@ -32,7 +34,7 @@ class LastDeliveriesTest {
     // RabbitMQ makes one delivery beyond its limit.
     "20, 21, 16, 0",
     "20, 21, 19, 0",
-    "20, 21, 20, 1",
+    "20, 21, 20, 0",
     "20, 21, 21, 3",
     "20, 21, 22, 0",
     "3, 4, 3, 0",
@@ -47,9 +49,8 @@ class LastDeliveriesTest {
     // The broker has a dead-letter destination.
     "20, 0, 21, 0"
   })
-  void deadLettersTheHeadAtTheLimitAndAllOnTheLastDelivery(
-      int limit, int last, int deliveries, int letters) throws Exception {
-    failAndRestart();
+  void deadLettersAllOnTheLastDelivery(int limit, int last, int deliveries, int letters)
+      throws Exception {
     for (int i = 0; i < 3; i++) {
       send(TestEnvelopes.numbered(i), deliveries, limit, last);
     }
@@ -74,24 +75,6 @@ class LastDeliveriesTest {
     assertThat(writeAll()).map(SourceRecord::topic).containsExactly(RECORD, RECORD);
   }
 
-  @Test
-  void deliversTheHeadAfterARepair() throws Exception {
-    failAndRestart("max.batch.records", "7");
-    send(20, 20);
-
-    assertThat(writeAll()).map(SourceRecord::topic).containsExactly(RECORD, RECORD);
-  }
-
-  @Test
-  void deliversTheHeadAfterAnOrderlyStopThatFollowedAFailure() throws Exception {
-    failAndRestart();
-    walk.engine.shutDown();
-    walk = EngineWalk.over("name", name);
-    send(20, 20);
-
-    assertThat(writeAll()).map(SourceRecord::topic).containsExactly(RECORD, RECORD);
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"fail", "reject"})
   void keepsOriginalsOutOfKafkaIfThePolicyDoes(String policy) throws Exception {
@@ -107,7 +90,7 @@ class LastDeliveriesTest {
     assertThat(walk.poll()).isEmpty();
     send(21);
     List<SourceRecord> letters = walk.poll();
-    walk.ticker.advance(LastDeliveries.ARRIVAL.multipliedBy(5));
+    walk.ticker.advance(Deferral.ARRIVAL.multipliedBy(5));
 
     assertThat(letters).map(SourceRecord::topic).containsExactly(LETTER);
     assertThat(walk.poll()).isEmpty();
@@ -156,16 +139,6 @@ class LastDeliveriesTest {
     assertThat(walk.metrics.getDeadLettered()).isZero();
   }
 
-  /** Ends the task before Connect has reported its record, and starts one with these changes. */
-  private void failAndRestart(String... changes) throws InterruptedException {
-    send(1);
-    assertThat(walk.poll()).hasSize(1);
-    walk.engine.shutDown();
-    walk =
-        EngineWalk.over(
-            Stream.concat(Stream.of("name", name), Stream.of(changes)).toArray(String[]::new));
-  }
-
   /** Sends messages with these delivery counts, as a default quorum queue does. */
   private void send(int... deliveries) {
     for (int count : deliveries) {
@@ -186,7 +159,7 @@ class LastDeliveriesTest {
       List<SourceRecord> records = walk.poll();
       walk.acknowledge(records);
       all.addAll(records);
-      walk.ticker.advance(LastDeliveries.ARRIVAL);
+      walk.ticker.advance(Deferral.ARRIVAL);
     }
     return all;
   }

@@ -8,8 +8,10 @@ import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -37,9 +39,21 @@ final class LimitedQueues implements Receiver {
   /** Whether keys are FIFO groups, of which ten messages come at a time. */
   boolean groups;
 
+  /**
+   * As on RabbitMQ without a dead-letter exchange: the limit counts redeliveries, deliveries name
+   * it, and a requeued message goes behind those that were requeued before it.
+   */
+  boolean quorum;
+
+  /** The ticker value from which a queue delivers; at once if it has none. */
+  final Map<String, Long> slowUntil = new HashMap<>();
+
   private final Set<String> paused = new HashSet<>();
   private final LongSupplier ticker;
   private long epoch;
+
+  /** Whether a stop has begun, in which a quorum queue requeues all messages together. */
+  private boolean drained;
 
   LimitedQueues(LongSupplier ticker) {
     this.ticker = ticker;
@@ -76,6 +90,7 @@ final class LimitedQueues implements Receiver {
   @Override
   public void open() {
     epoch++;
+    drained = false;
   }
 
   @Override
@@ -88,11 +103,16 @@ final class LimitedQueues implements Receiver {
       }
       if (message.delivery != null) {
         locked.add(message.key);
-      } else if (!paused.contains(message.queue) && !(groups && locked.contains(message.key))) {
+      } else if (delivers(message.queue) && !(groups && locked.contains(message.key))) {
         taken.add(deliver(message));
       }
     }
     return taken;
+  }
+
+  private boolean delivers(String queue) {
+    long now = ticker.getAsLong();
+    return !paused.contains(queue) && now - slowUntil.getOrDefault(queue, now) >= 0;
   }
 
   private Delivery deliver(Message message) {
@@ -111,6 +131,7 @@ final class LimitedQueues implements Receiver {
             .deliveryCount(limit == 0 ? 0 : message.deliveries)
             .deliveryLimit(limit)
             .keptAtLimit(locks)
+            .lastDelivery(quorum ? limit + 1 : 0, "")
             .build();
     return message.delivery;
   }
@@ -132,11 +153,14 @@ final class LimitedQueues implements Receiver {
   private void requeue(Message message) {
     message.delivery = null;
     message.acknowledged = false;
-    if (limit > 0 && message.deliveries >= limit) {
+    if (limit > 0 && message.deliveries >= limit + (quorum ? 1 : 0)) {
       messages.remove(message);
       if (locks) {
         rejected.add(message);
       }
+    } else if (quorum) {
+      messages.remove(message);
+      messages.add((int) messages.stream().takeWhile(one -> one.deliveries > 0).count(), message);
     }
   }
 
@@ -174,6 +198,9 @@ final class LimitedQueues implements Receiver {
 
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) {
+    if (quorum && drained) {
+      close();
+    }
     valid(deliveries).forEach(this::requeue);
     return List.of();
   }
@@ -215,6 +242,7 @@ final class LimitedQueues implements Receiver {
 
   @Override
   public List<Delivery> drain(Duration wait) {
+    drained = true;
     return List.of();
   }
 

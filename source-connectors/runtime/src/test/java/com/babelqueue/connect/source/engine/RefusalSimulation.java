@@ -14,11 +14,13 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -30,15 +32,15 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * A task with {@code errors.tolerance=all} on a virtual clock, between {@link LimitedQueues} and a
- * Connect and Kafka that refuse what a test says. Each queue has a topic of its name; with {@code
- * kafka.topic.allowed} each message chooses its topic.
+ * A task on a virtual clock, between {@link LimitedQueues} and a Connect and Kafka that refuse what
+ * a test says. It has {@code errors.tolerance=all} unless a test sets none. Each queue has a topic
+ * of its name; with {@code kafka.topic.allowed} each message chooses its topic.
  */
 final class RefusalSimulation {
   private static final RecordMetadata WRITTEN =
       new RecordMetadata(new TopicPartition("any", 0), 0, 0, 0, 0, 100);
 
-  private final TestTicker ticker = new TestTicker();
+  final TestTicker ticker = new TestTicker();
   final LimitedQueues broker = new LimitedQueues(ticker);
   final SourceMetrics metrics = new SourceMetrics(ticker);
   final List<Message> sent = new ArrayList<>();
@@ -66,7 +68,12 @@ final class RefusalSimulation {
 
   private final Map<String, List<Attempt>> producer = new TreeMap<>();
   private final List<SourceRecord> unreported = new ArrayList<>();
-  private final SourceConfig config;
+  private final Map<String, String> settings;
+
+  /** The workers' memories. A worker remembers tasks by name, so each has its own name. */
+  private final Map<String, String> workers = new HashMap<>();
+
+  private boolean tolerant;
   private RecordHandoff handoff;
   private RecordWatch watch;
   private SourceEngine engine;
@@ -79,19 +86,37 @@ final class RefusalSimulation {
   }
 
   RefusalSimulation(String... pairs) {
-    Map<String, String> settings = TestSourceConfig.settings(pairs);
-    settings.put("errors.tolerance", "all");
+    settings = TestSourceConfig.settings(pairs);
+    settings.putIfAbsent("errors.tolerance", "all");
     settings.put(
         "kafka.topic",
         settings.containsKey("kafka.topic.allowed") ? "${body.data.to}" : "${queue}");
     settings.putIfAbsent("scripted.queues", "a,b");
     // Without Connect's metrics, only this lets a filter drop a record.
     settings.putIfAbsent("dropped.records", "settle");
-    config = new TestSourceConfig(settings);
+    moveTo("first");
     start();
   }
 
+  /** Lets the next start happen on this worker. */
+  void moveTo(String worker) {
+    settings.put("name", workers.computeIfAbsent(worker, any -> UUID.randomUUID().toString()));
+  }
+
+  /** Lets the next start happen on a worker that remembers nothing. */
+  void restartWorkers() {
+    workers.clear();
+    moveTo("first");
+  }
+
+  /** Changes a setting for the next start. */
+  void set(String key, String value) {
+    settings.put(key, value);
+  }
+
   void start() {
+    SourceConfig config = new TestSourceConfig(settings);
+    tolerant = settings.get("errors.tolerance").equals("all");
     Clock clock = Clock.systemUTC();
     DeliveryTracking tracking = DeliveryTracking.of(config, null, null, clock);
     failure = null;
@@ -122,7 +147,9 @@ final class RefusalSimulation {
   }
 
   void restart() throws InterruptedException {
-    stop();
+    if (failure == null) {
+      stop();
+    }
     start();
   }
 
@@ -177,13 +204,23 @@ final class RefusalSimulation {
       return false;
     }
     handoff.pollEnds();
-    if (!polled.isEmpty()) {
-      watch.watch(polled).forEach(this::convert);
+    for (SourceRecord record : polled.isEmpty() ? polled : watch.watch(polled)) {
+      convert(record);
+      if (failure != null) {
+        break;
+      }
+    }
+    if (failure != null && transactional) {
+      producer.clear();
     }
     boolean busy = !polled.isEmpty() || !producer.isEmpty();
     do {
       respond();
     } while (transactional && !producer.isEmpty());
+    if (failure != null) {
+      stop();
+      return false;
+    }
     if (transactional) {
       handoff.transactionEnded();
     }
@@ -208,6 +245,8 @@ final class RefusalSimulation {
               topic + Math.floorMod(message.key.hashCode(), partitions),
               partition -> new ArrayList<>())
           .add(attempt);
+    } else if (!tolerant && converterRefuses.test(attempt)) {
+      failure = new ConnectException("A converter failed");
     } else if (transactional) {
       unreported.add(record);
     } else {
@@ -227,7 +266,11 @@ final class RefusalSimulation {
         if (taken) {
           (attempt.isLetter() ? letters : records).add(attempt.message());
         }
-        report(attempt.record(), taken, transactional);
+        if (taken || tolerant) {
+          report(attempt.record(), taken, transactional);
+        } else {
+          failure = new ConnectException("Kafka refused a record");
+        }
       }
       batch.clear();
     }

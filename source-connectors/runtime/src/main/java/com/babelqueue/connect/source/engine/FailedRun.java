@@ -1,0 +1,49 @@
+package com.babelqueue.connect.source.engine;
+
+import com.babelqueue.connect.broker.BoundedMap;
+import com.babelqueue.connect.source.Delivery;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a task's run leaves in the worker's memory for its next run, since Connect tells a restarted
+ * task nothing about a failure. Immutable, and the static methods are thread-safe.
+ *
+ * @param settingsHash the hash of the run's settings
+ * @param queues the queues that those settings name
+ * @param nearLimit whether the run had messages that further failures would soon cost their last
+ *     deliveries
+ * @param kept the messages that the next run must write before it receives; see {@link
+ *     KeptMessages}
+ */
+record FailedRun(
+    int settingsHash,
+    List<String> queues,
+    boolean nearLimit,
+    MessageHistory history,
+    List<Delivery> kept) {
+  /** How many tasks are remembered. The task that failed longest ago is forgotten first. */
+  private static final int REMEMBERED = 10_000;
+
+  private static final Map<String, FailedRun> BY_TASK = BoundedMap.byUse(REMEMBERED);
+
+  /** Returns the task's last run on this worker; null if there was none, or it ended well. */
+  static @Nullable FailedRun of(String task) {
+    synchronized (BY_TASK) {
+      return BY_TASK.get(task);
+    }
+  }
+
+  static void forget(String task) {
+    synchronized (BY_TASK) {
+      BY_TASK.remove(task);
+    }
+  }
+
+  void remember(String task) {
+    synchronized (BY_TASK) {
+      BY_TASK.put(task, this);
+    }
+  }
+}
