@@ -37,13 +37,14 @@ enum Redeliveries {
 
   /**
    * Returns a redelivered message's delivery count, including this delivery; 0 if its queue does
-   * not count deliveries. The header that this RabbitMQ version sets is preferred, since the other
-   * header may be the publisher's. The other header is the fallback for a broker that misreports
-   * its version.
+   * not count deliveries. Only the deliveries that count towards the delivery limit are included.
    */
   int deliveryCount(List<NativeHeader> headers) {
-    int count = count(headers, this == FROM_4_3 ? ACQUIRED_COUNT : DELIVERY_COUNT);
-    return count > 0 ? count : count(headers, this == FROM_4_3 ? DELIVERY_COUNT : ACQUIRED_COUNT);
+    int failed = count(headers, DELIVERY_COUNT);
+    int acquired = count(headers, ACQUIRED_COUNT);
+    // After nacks alone, the queue sets no x-delivery-count, so a higher one is the publisher's.
+    boolean onlyNacked = acquired > 0 && (failed == 0 || (this == FROM_4_3 && failed > acquired));
+    return onlyNacked ? 1 : failed;
   }
 
   private static int count(List<NativeHeader> headers, String name) {

@@ -46,7 +46,7 @@ final class WaitingRedeliveries {
    */
   void note(Delivery delivery) {
     if (delivery.isRedelivered()
-        && delivery.deliveryCount() > 1
+        && delivery.deliveryCount() > 0
         && !delivery.isNearDeliveryLimit()) {
       queues.add(delivery.queue());
     } else if (!queues.isEmpty()) {

@@ -18,13 +18,19 @@ class RedeliveriesTest {
     // The publisher copied a header from another broker.
     "4.2.5, 2, 50, 3",
     // One lost connection, and three nacks of another consumer.
-    "4.3.0, 1, 4, 5",
-    "4.3.5, , 4, 5",
-    "4.10.1, 1, 4, 5",
+    "4.3.0, 1, 4, 2",
+    "4.10.1, 1, 4, 2",
+    // Only nacks, up to and beyond the default limit.
+    "4.3.5, , 20, 1",
+    "4.4.2, , 25, 1",
+    "4.4.2, 20, 45, 21",
+    // The publisher copied the header, and a consumer nacked the message once.
+    "4.4.2, 20, 1, 1",
     "unknown, 2, , 3",
     "4.3.5, , , 0"
   })
-  void countsEveryDelivery(String version, Long deliveryCount, Long acquiredCount, int expected) {
+  void countsTheDeliveriesThatTheLimitCounts(
+      String version, Long deliveryCount, Long acquiredCount, int expected) {
     List<NativeHeader> headers = new ArrayList<>();
     if (deliveryCount != null) {
       headers.add(new NativeHeader("x-delivery-count", deliveryCount));

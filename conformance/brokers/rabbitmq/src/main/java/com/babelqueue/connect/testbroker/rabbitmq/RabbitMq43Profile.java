@@ -5,8 +5,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.babelqueue.connect.contract.LeastRights;
 import com.babelqueue.connect.testbroker.rabbitmq.AmqpProxy.Frame;
 import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.impl.AMQImpl;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,8 +28,8 @@ import org.junit.jupiter.api.Assumptions;
  *
  * <ul>
  *   <li>{@code rabbit_fifo_client:add_delivery_count_header}: what 4.2 calls {@code
- *       x-delivery-count} is {@code x-acquired-count}. The former counts failed deliveries only;
- *       the proxy never sends it, which is what a consumer that nacks sees.
+ *       x-delivery-count} is {@code x-acquired-count}. The former counts failed deliveries only.
+ *       The proxy sends both with the same value, which is what a consumer that rejects sees.
  *   <li>{@code rabbit_channel} and {@code rabbit_fifo:return_one}: a {@code basic.nack} is no
  *       failed delivery, so it never takes a message to the delivery limit. No proxy can play that,
  *       so it counts them.
@@ -103,6 +109,8 @@ public final class RabbitMq43Profile extends RabbitMqTestBroker {
       boolean needsConfigure, Map<String, List<String>> users, AtomicInteger nacks) {}
 
   private static final class Rules implements AmqpProxy.Rule {
+    private static final String DELIVERY_COUNT = "x-delivery-count";
+
     private final AtomicInteger nacks;
     private final PassiveDeclarations declarations;
 
@@ -117,8 +125,30 @@ public final class RabbitMq43Profile extends RabbitMqTestBroker {
         return replaced(frame, "(?s)(versionS.{4})4\\.\\d", "$14.3");
       }
       return frame.type() == AMQP.FRAME_HEADER
-          ? replaced(frame, "x-delivery-count", "x-acquired-count")
+              && new String(frame.bytes(), ISO_8859_1).contains(DELIVERY_COUNT)
+          ? withAcquiredCount(frame)
           : frame;
+    }
+
+    private static Frame withAcquiredCount(Frame frame) {
+      try {
+        AMQP.BasicProperties properties =
+            (AMQP.BasicProperties)
+                AMQImpl.readContentHeaderFrom(
+                    new DataInputStream(new ByteArrayInputStream(frame.bytes())));
+        Map<String, Object> headers = new HashMap<>(properties.getHeaders());
+        headers.put("x-acquired-count", headers.get(DELIVERY_COUNT));
+        byte[] payload =
+            properties
+                .builder()
+                .headers(headers)
+                .build()
+                .toFrame(frame.channel(), properties.getBodySize())
+                .getPayload();
+        return new Frame(frame.type(), frame.channel(), ByteBuffer.wrap(payload));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
 
     @Override
