@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Caches the traits of a task's queues. Each queue is inspected once, not after every reconnect,
@@ -38,6 +39,12 @@ final class InspectedQueues {
 
   List<String> with(Predicate<QueueTraits> trait) {
     return traits.keySet().stream().filter(queue -> trait.test(of(queue))).toList();
+  }
+
+  /** Returns the delivery limit of each queue that drops messages at that limit. */
+  Map<String, Integer> droppingLimits() {
+    return with(queue -> queue.limit().drops()).stream()
+        .collect(Collectors.toMap(queue -> queue, queue -> of(queue).limit().count()));
   }
 
   QueueTraits of(String queue) {

@@ -49,6 +49,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
 
   private final InspectedQueues inspected = new InspectedQueues();
   private final BrokerLimits limits = new BrokerLimits();
+  private final UndeliverableMessages undeliverable;
 
   /** The last session; null before the first. Owned by the engine's thread. */
   private @Nullable ChannelSession last;
@@ -62,6 +63,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   RabbitMqReceiver(RabbitMqSourceConfig config) {
     super(config, CreditTerms.refilledOnSettlement());
     this.connections = new RabbitMqConnections(config.broker(), TaskSettings.name(config));
+    this.undeliverable = new UndeliverableMessages(config, System::nanoTime);
   }
 
   @Override
@@ -104,6 +106,10 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   protected void check(ChannelSession opened) throws BrokerException, InterruptedException {
     ChannelSession previous = last;
     last = opened;
+    undeliverable.check(
+        previous == null ? null : previous.connection().getCloseReason(),
+        inspected.droppingLimits(),
+        opened::messages);
     if (previous != null) {
       opened.awaitRequeued(previous.overflowedQueues(), REQUEUE_WAIT);
     }

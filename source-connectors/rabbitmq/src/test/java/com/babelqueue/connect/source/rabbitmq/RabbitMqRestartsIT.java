@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Restarts of a failed task empty no default quorum queue (SOURCE-14). */
+/** Restarts of a failed task empty no default quorum queue (SOURCE-20). */
 @SystemTest
 class RabbitMqRestartsIT {
   private static final int MESSAGES = 51;
@@ -39,7 +39,7 @@ class RabbitMqRestartsIT {
 
   /** The first messages are JSON, and so are those behind the ones that fail the transform. */
   @ParameterizedTest
-  @CsvSource({"requested, 0, 1", "required, 5, 1", "required, 0, 51"})
+  @CsvSource({"requested, 0, 1", "required, 5, 1", "required, 0, 3"})
   void onlyTheFailingMessagesBecomeDeadLetters(String exactlyOnce, int ahead, int failing)
       throws Exception {
     String name = exactlyOnce + "-" + failing;
@@ -48,10 +48,7 @@ class RabbitMqRestartsIT {
     IntStream.range(failing, MESSAGES).forEach(i -> sent.add("{\"n\":" + i + "}"));
     sent.addAll(ahead, bad);
     Map<String, String> settings = prepare(name, sent, exactlyOnce);
-    settings.put("transforms", "parse");
-    settings.put("transforms.parse.type", "com.babelqueue.connect.transforms.ParseJson");
-    settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
-    settings.put("value.converter.schemas.enable", "false");
+    parseJson(settings);
 
     restartUntilEmpty(name, settings);
 
@@ -75,6 +72,66 @@ class RabbitMqRestartsIT {
         .contains("rabbitmq.delivery.limit.by.policy");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"requested", "required"})
+  void aRepairBeforeTheLastDeliveryLeavesTheOtherMessagesMasked(String exactlyOnce)
+      throws Exception {
+    String name = exactlyOnce + "-masked";
+    List<String> sent =
+        IntStream.range(0, 21)
+            .mapToObj(i -> "{\"card\":\"4111\",\"n\":\"%s\"}".formatted(i == 0 ? "none" : i))
+            .toList();
+    Map<String, String> settings = prepare(name, List.of(), exactlyOnce);
+    fixture.broker().createQueue(name, Map.of("x-queue-type", "quorum", "x-delivery-limit", 3));
+    fixture.broker().send(name, sent);
+    parseJson(settings);
+    settings.put("poison.policy", "dead-letter-topic");
+    settings.put("transforms", "parse,mask,cast");
+    settings.put("transforms.mask.type", "org.apache.kafka.connect.transforms.MaskField$Value");
+    settings.put("transforms.mask.fields", "card");
+    settings.put("transforms.cast.type", "org.apache.kafka.connect.transforms.Cast$Value");
+    settings.put("transforms.cast.spec", "n:int32");
+    restart(name, settings, 2);
+
+    settings.put("transforms", "parse,mask");
+    settings.keySet().removeIf(key -> key.startsWith("transforms.cast"));
+    fixture.rest().put(name, settings);
+    fixture.awaitEmpty(name);
+
+    assertThat(values(name)).hasSize(20).noneMatch(value -> value.contains("4111"));
+    assertThat(values(name + ".dlq")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"requested", "required"})
+  void aMessageWhoseDeadLetterIsRefusedStaysOnItsQueue(String exactlyOnce) throws Exception {
+    String name = exactlyOnce + "-refused";
+    List<String> sent = new ArrayList<>(List.of("no JSON"));
+    IntStream.range(1, MESSAGES).forEach(i -> sent.add("{\"n\":" + i + "}"));
+    Map<String, String> settings = prepare(name, sent, exactlyOnce);
+    parseJson(settings);
+    fixture.kafka().createTopic(name + "-tiny", 1, Map.of("max.message.bytes", "100"));
+    settings.put("dead.letter.topic", name + "-tiny");
+
+    restart(name, settings, 25);
+
+    assertThat(values(name)).hasSize(MESSAGES - 1);
+    assertThat(fixture.broker().unsettled(name)).isOne();
+
+    settings.remove("dead.letter.topic");
+    fixture.rest().delete(name);
+    restartUntilEmpty(name, settings);
+
+    assertThat(values(name + ".dlq")).hasSize(1);
+  }
+
+  private static void parseJson(Map<String, String> settings) {
+    settings.put("transforms", "parse");
+    settings.put("transforms.parse.type", "com.babelqueue.connect.transforms.ParseJson");
+    settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
+    settings.put("value.converter.schemas.enable", "false");
+  }
+
   /** Fills a queue, creates its topics and returns its source's settings. */
   private static Map<String, String> prepare(String name, List<String> sent, String exactlyOnce)
       throws Exception {
@@ -93,6 +150,14 @@ class RabbitMqRestartsIT {
   }
 
   private static void restartUntilEmpty(String name, Map<String, String> settings) {
+    restart(name, settings, Integer.MAX_VALUE);
+    fixture.rest().delete(name);
+  }
+
+  /**
+   * Restarts the task after each failure, until the queue is empty or this many have failed too.
+   */
+  private static void restart(String name, Map<String, String> settings, int most) {
     try (LogWarnings log = LogWarnings.collect()) {
       fixture.rest().put(name, settings);
       fixture.rest().mayFail(name);
@@ -102,16 +167,15 @@ class RabbitMqRestartsIT {
             "the task fails again, or the queue is empty",
             LIMIT,
             () -> failures(log) > handled || fixture.broker().unsettled(name) == 0);
-        if (failures(log) == handled) {
+        if (failures(log) == handled || restarts == most) {
           break;
         }
         fixture.rest().restartTask(name, 0);
       }
     }
-    fixture.rest().delete(name);
   }
 
-  private static long failures(LogWarnings log) {
+  static long failures(LogWarnings log) {
     return log.lines().stream().filter(line -> line.contains("Task threw an uncaught")).count();
   }
 

@@ -402,7 +402,9 @@ class RabbitMqSourceIT {
   })
   void anAmqp10MessageWithAUuidOrCharPropertyIsTheOnlyOneToUseUpItsDeliveries(
       String type, String properties) throws Exception {
-    broker.createQueue(type);
+    broker.createQueue(type + "-parked");
+    broker.createQueue(
+        type, Map.of("x-queue-type", "quorum", "x-dead-letter-exchange", type + "-parked"));
     broker.send(type, Envelopes.range(0, 20));
     broker.publishAmqp10(type, "005374" + properties + amqp10String(Envelopes.of(999)));
     broker.send(type, Envelopes.range(20, 200));
@@ -418,6 +420,33 @@ class RabbitMqSourceIT {
           .containsAll(IntStream.range(0, 200).boxed().toList());
       assertThat(warnings.lines())
           .anyMatch(line -> line.contains("INTERNAL_ERROR") && line.contains("uuid or char"));
+    }
+  }
+
+  @Test
+  void withoutADeadLetterExchangeSuchMessagesFailTheTaskAndStay() throws Exception {
+    String name = "undeliverable";
+    broker.createQueue(name);
+    for (int i = 0; i < 5; i++) {
+      broker.publishAmqp10(
+          name, "005374 c11502 a10175 98" + "07".repeat(16) + amqp10String(Envelopes.of(i)));
+    }
+    Map<String, String> settings = ConnectFixture.sourceSettings(broker, name, name);
+    settings.put("reconnect.backoff.max.ms", "250");
+    try (LogWarnings warnings = LogWarnings.collect()) {
+      fixture.rest().put(name, settings);
+      fixture.rest().mayFail(name);
+      for (int run = 1; run <= 22; run++) {
+        int failures = run;
+        Await.until(
+            "the task fails and says why",
+            LIMIT,
+            () -> RabbitMqRestartsIT.failures(warnings) >= failures);
+        assertThat(broker.unsettled(name)).isEqualTo(5);
+        fixture.rest().restartTask(name, 0);
+      }
+    } finally {
+      disconnect(name);
     }
   }
 

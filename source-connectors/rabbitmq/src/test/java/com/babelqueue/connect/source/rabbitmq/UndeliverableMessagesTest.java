@@ -1,0 +1,111 @@
+package com.babelqueue.connect.source.rabbitmq;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.ShutdownSignalException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class UndeliverableMessagesTest {
+  private static final String CRASH = "INTERNAL_ERROR";
+  private static final int NEVER = 100;
+
+  private final String name = UUID.randomUUID().toString();
+  private Map<String, Integer> limits = Map.of("orders", 20);
+  private String topic = "orders";
+  private long messages = 5;
+  private long now;
+  private Duration pause = Duration.ofSeconds(1);
+
+  @ParameterizedTest
+  @CsvSource({"20, 5", "3, 3", "1, 2"})
+  void crashesFailTheTaskBeforeTheLimit(int limit, int crashes) throws Exception {
+    limits = Map.of("orders", limit, "bills", 50);
+
+    assertThat(lossesUntilFailure(CRASH)).isEqualTo(crashes);
+  }
+
+  @Test
+  void aQuorumThatTimesOutStaysAnOutage() throws Exception {
+    assertThat(
+            lossesUntilFailure(
+                "INTERNAL_ERROR - timed out consuming from quorum queue 'orders' in vhost '/'"))
+        .isEqualTo(NEVER);
+  }
+
+  @Test
+  void queuesThatDropNothingGoOn() throws Exception {
+    limits = Map.of();
+
+    assertThat(lossesUntilFailure(CRASH)).isEqualTo(NEVER);
+  }
+
+  @Test
+  void crashesThatAreHoursApartDoNotAddUp() throws Exception {
+    pause = Duration.ofHours(1);
+
+    assertThat(lossesUntilFailure(CRASH)).isEqualTo(NEVER);
+  }
+
+  @Test
+  void aRestartConsumesNothingAndSaysWhy() throws Exception {
+    lossesUntilFailure(CRASH);
+    messages++;
+
+    assertThatThrownBy(() -> task().check(null, limits, queues -> messages))
+        .hasMessageContainingAll("queue orders", "uuid", "rabbitmq.dead.letters.by.policy=true");
+  }
+
+  @Test
+  void fewerMessagesOrAChangeEarnOneAttempt() throws Exception {
+    lossesUntilFailure(CRASH);
+
+    messages--;
+    assertThat(lossesUntilFailure(CRASH)).isOne();
+    assertThat(lossesUntilFailure(CRASH)).isZero();
+    topic = "other";
+    assertThat(lossesUntilFailure(CRASH)).isOne();
+  }
+
+  /** Starts a task, whose connections the broker then closes with this text. */
+  private int lossesUntilFailure(String text) throws BrokerException {
+    UndeliverableMessages task = task();
+    AMQP.Connection.Close close =
+        new AMQP.Connection.Close.Builder().replyCode(AMQP.INTERNAL_ERROR).replyText(text).build();
+    for (int losses = 0; losses < NEVER; losses++) {
+      try {
+        task.check(
+            losses == 0 ? null : new ShutdownSignalException(true, false, close, null),
+            limits,
+            queues -> messages);
+      } catch (ConnectException e) {
+        return losses;
+      }
+      now += pause.toNanos();
+    }
+    return NEVER;
+  }
+
+  private UndeliverableMessages task() {
+    return new UndeliverableMessages(
+        new RabbitMqSourceConfig(
+            Map.of(
+                "name",
+                name,
+                "kafka.topic",
+                topic,
+                "rabbitmq.queues",
+                "orders",
+                "rabbitmq.uri",
+                "amqp://localhost")),
+        () -> now);
+  }
+}
