@@ -2,14 +2,13 @@ package com.babelqueue.connect.cli.connector;
 
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.rules.BrokerFact;
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceTopics;
+import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.config.WildcardPattern;
@@ -353,12 +352,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     if (isSource()) {
       return List.copyOf(new SourceTopics(view).deadLetterTemplates(view.queues()));
     }
-    return hasOwnClients() && ConverterRules.firstDecoding(view).isEmpty()
-        ? topicsRead(existing).stream()
-            .map(topic ->
-                view.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, RetryTopic.workTopicOf(topic)))
-            .toList()
-        : List.of();
+    return TopicRules.ofSink(view, topicsRead(existing)).deadLetterTopics();
   }
 
   /** Whether several tasks may read one queue. */

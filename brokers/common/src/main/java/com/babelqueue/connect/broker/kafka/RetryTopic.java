@@ -1,6 +1,8 @@
 package com.babelqueue.connect.broker.kafka;
 
+import com.babelqueue.connect.config.TopicTemplate;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * A topic that holds failed records for one retry delay (tier), named {@code <topic>.retry.<n>}
@@ -68,6 +70,23 @@ public record RetryTopic(String workTopic, int tier) {
 
   public static String deadLetterTopic(String workTopic) {
     return workTopic + DEAD_LETTER_SUFFIX;
+  }
+
+  /**
+   * Returns the topic of a sink's dead letter, which is that of its work topic. If that is the
+   * consumed topic, where the record would loop, or has an illegal name, it is the consumed
+   * topic's.
+   *
+   * @param template renders {@code dead.letter.topic} for a topic
+   */
+  public static String deadLetterTopicOfSink(
+      UnaryOperator<String> template, String workTopic, String consumed) {
+    String ofWork = template.apply(workTopic);
+    String ofConsumed = template.apply(consumed);
+    // Both are illegal if the template has a config provider's placeholder.
+    boolean onlyFallbackIsLegal =
+        !TopicTemplate.isLegal(ofWork) && TopicTemplate.isLegal(ofConsumed);
+    return ofWork.equals(consumed) || onlyFallbackIsLegal ? ofConsumed : ofWork;
   }
 
   /** The work topic of a dead-letter topic with the default name; empty for any other name. */

@@ -86,10 +86,9 @@ public final class TopicRules {
     List<WrittenTopic> written = new ArrayList<>();
     if (sink.has(KafkaSettings.BOOTSTRAP_SERVERS) && ConverterRules.firstDecoding(sink).isEmpty()) {
       String work = RetryTopic.workTopicOf(topic);
-      String usual = sink.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, work);
-      // A sink never writes a dead letter to the topic that it came from.
       String letters =
-          usual.equals(topic) ? sink.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, topic) : usual;
+          RetryTopic.deadLetterTopicOfSink(
+              name -> sink.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, name), work, topic);
       written.add(new WrittenTopic(letters, Keys.DEAD_LETTER_TOPIC, Severity.REFUSAL));
       for (int tier = 1; tier <= sink.list(Keys.RETRY_TIERS).size(); tier++) {
         written.add(
@@ -102,6 +101,14 @@ public final class TopicRules {
 
   public List<String> topics() {
     return written.stream().map(WrittenTopic::topic).toList();
+  }
+
+  /** Returns those of the {@link #topics} that {@code dead.letter.topic} names. */
+  public List<String> deadLetterTopics() {
+    return written.stream()
+        .filter(topic -> topic.setting().equals(Keys.DEAD_LETTER_TOPIC))
+        .map(WrittenTopic::topic)
+        .toList();
   }
 
   public List<Finding> findings(Lookup kafka) throws BrokerException, InterruptedException {

@@ -46,9 +46,7 @@ public record WorkTopic(String name, String consumed) {
 
   /** Returns the dead-letter topic. It is never the consumed topic, where the record would loop. */
   String deadLetterTopic(TopicTemplate template, RecordOrigin origin) {
-    String named = template.render(name);
-    String target =
-        TopicTemplate.isLegal(named) && !named.equals(consumed) ? named : template.render(consumed);
+    String target = RetryTopic.deadLetterTopicOfSink(template::render, name, consumed);
     if (!TopicTemplate.isLegal(target)) {
       throw noTarget(origin, target, SinkConfig.DEAD_LETTER_TOPIC.key(), "not a legal topic name");
     }
