@@ -108,7 +108,7 @@ final class RedriveCommand extends TopicCommand {
       names = "--overwrite",
       order = 13,
       description =
-          "Redrive to a compacted topic too, replacing any newer value or delete of each key.")
+          "Redrive to a compacted topic too, replacing any newer value or delete of each key. Without DescribeConfigs on the topic, every record with a key needs this.")
   boolean overwrite;
 
   @Option(

@@ -113,6 +113,8 @@ final class RedriveSummary {
           "Start the sink that this dead letter is for, or name another sink with --sink; --sink '*' is for every sink.";
       case OVERWRITES ->
           "Give the sink a return topic (see docs/dead-letters.md), or add --overwrite if the old values should win.";
+      case MAY_OVERWRITE ->
+          "Grant DescribeConfigs on that topic, or add --overwrite if it is not compacted.";
       case KEYLESS -> "Name a topic without compaction with --to.";
       case INCOMPLETE -> "Run dlq show on this dead letter to see where the full message may be.";
       case TOO_LARGE ->

@@ -60,6 +60,10 @@ public record ReturnAddress(String topic, String group) {
     return settings.getOrDefault(GROUP, groupOf(settings.getOrDefault("name", "unnamed"))).strip();
   }
 
+  public static boolean isReturnTopic(String topic) {
+    return topic.indexOf(INFIX) > 0;
+  }
+
   /** Returns the work topic of a return topic; any other name is unchanged. */
   public static String workTopicOf(String topic) {
     int infix = topic.indexOf(INFIX);

@@ -218,6 +218,10 @@ final class RedriveEngine implements TaskEngine {
               + ")";
       case OVERWRITES ->
           " (give the sink a return topic, or set " + ReinjectConfig.REDRIVE_OVERWRITE + "=true)";
+      case MAY_OVERWRITE ->
+          " (grant DescribeConfigs on that topic and restart this connector, or set "
+              + ReinjectConfig.REDRIVE_OVERWRITE
+              + "=true)";
       case KEYLESS -> " (set " + ReinjectConfig.REDRIVE_TOPIC + " to another topic)";
       case TOO_LARGE -> " (raise the topic's max.message.bytes)";
       case ALREADY_REDRIVEN, NOT_SELECTED, INCOMPLETE -> "";

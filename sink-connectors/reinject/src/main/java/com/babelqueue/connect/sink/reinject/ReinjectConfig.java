@@ -159,7 +159,7 @@ final class ReinjectConfig extends RotatableConfig {
           .medium(
               "Overwrite in compacted topics",
               "Whether dead letters may return to a compacted topic, where each replaces any newer value or delete of its key."
-                  + " If false, they stay in the dead-letter topic.");
+                  + " If false, they stay in the dead-letter topic. So do all dead letters with a key if the connector lacks DescribeConfigs on the target topic.");
 
   static final ConfigDef CONFIG_DEF = define();
 

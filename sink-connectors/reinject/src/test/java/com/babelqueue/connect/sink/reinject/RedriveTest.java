@@ -248,7 +248,8 @@ class RedriveTest {
 
   @Test
   void aReturnTopicNeedsNoConsent() throws Exception {
-    topics = topic -> topic.equals("orders") ? COMPACTED : TopicFacts.EXISTING;
+    // The guide grants only Write on a return topic.
+    topics = topic -> topic.equals("orders") ? COMPACTED : TopicFacts.UNKNOWN;
     recipients =
         new Recipients(
             "billing", group -> Set.of("orders", "orders.return-to.b"), name -> Set.of());
@@ -259,12 +260,18 @@ class RedriveTest {
   }
 
   @Test
-  void aTopicWhoseSettingsAreHiddenNeedsNoConsent() throws Exception {
+  void writesAKeyToATopicWithHiddenSettingsOnlyWithConsent() throws Exception {
     topics = topic -> TopicFacts.UNKNOWN;
+    Parcel[] letters = {keyed(0, "keyed"), parcel(1, alive("keyless"))};
 
-    redrive(envelopesOnly(), OWN_TOPIC, keyed(0, "a"));
+    PartitionRedrive partition = redrive(envelopesOnly(), OWN_TOPIC, letters);
+    assertThat(urns()).containsExactly("keyless");
+    assertThat(run.report().skipped()).isEqualTo(Map.of(Skip.MAY_OVERWRITE, 1L));
+    assertThat(partition.firstOpenOffset()).isZero();
 
-    assertThat(urns()).containsExactly("a");
+    redrive(
+        envelopesOnly(), new RedriveTarget("", Set.of(), false, RedriveTime.AUTO, true), letters);
+    assertThat(ledger.redriven).containsExactlyInAnyOrder(0L, 1L);
   }
 
   @Test

@@ -143,9 +143,9 @@ public final class Redrive {
     }
     ReturnAddress address = recipient.address();
     String written = address == null ? topic : address.topic();
-    boolean keyless = letter.content().key() == null;
-    if ((keyless || !target.overwrite()) && isCompacted(written)) {
-      return new Decision(null, keyless ? Skip.KEYLESS : Skip.OVERWRITES);
+    Skip compaction = skipForCompaction(written, letter.content().key() != null);
+    if (compaction != null) {
+      return new Decision(null, compaction);
     }
     if (topic.equals(letter.diagnosis().originTopic())) {
       report.noteRepeat();
@@ -162,12 +162,23 @@ public final class Redrive {
     return new Decision(record, null);
   }
 
-  /** Whether a topic is known to be compacted, which takes the permission DescribeConfigs. */
-  private boolean isCompacted(String topic) throws BrokerException, InterruptedException {
+  /** Returns why compaction keeps a record out of a topic; null if it does not. */
+  private @Nullable Skip skipForCompaction(String topic, boolean keyed)
+      throws BrokerException, InterruptedException {
+    if (keyed && target.overwrite()) {
+      return null;
+    }
     if (!states.containsKey(topic)) {
       states.put(topic, topics.of(topic).state());
     }
-    return states.get(topic) == TopicState.COMPACTED;
+    TopicState state = states.get(topic);
+    if (state == TopicState.COMPACTED) {
+      return keyed ? Skip.OVERWRITES : Skip.KEYLESS;
+    }
+    // A return topic has only retries and redrives, and so no newer value.
+    return keyed && state == TopicState.UNKNOWN && !ReturnAddress.isReturnTopic(topic)
+        ? Skip.MAY_OVERWRITE
+        : null;
   }
 
   /** Returns a redriven envelope's timestamp, or null for the time of the write. */

@@ -11,6 +11,8 @@ public enum Skip {
   TOO_LARGE("too large for the target topic, or too large to reassemble from parts in memory"),
   OVERWRITES(
       "for a compacted topic, where each would replace any newer value or delete of its key"),
+  MAY_OVERWRITE(
+      "with a key, for a topic whose settings cannot be read; if it is compacted, each would replace any newer value or delete of its key"),
   KEYLESS("without a key, which the compacted target topic requires"),
   TYPED(
       "meant for a topic with a schema (such as Avro), whose consumers could not read the raw body");
