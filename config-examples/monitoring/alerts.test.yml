@@ -209,6 +209,25 @@ tests:
       - expr: *firing
         eval_time: 2m
         exp_samples: []
+  - name: retention passed a sink that has just started
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_deleted_unread_total{direction="sink",connector="c",task="0"}', values: '90x360'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{labels: '{alertname="BabelQueueDeletedUnread"}', value: 1}]
+      - expr: *firing
+        eval_time: 70m
+        exp_samples: []
+  - name: retention passed a paused sink
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_deleted_unread_total{direction="sink",connector="c",task="0"}', values: '0x280 90x80'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 75m
+        exp_samples: [{labels: '{alertname="BabelQueueDeletedUnread"}', value: 1}]
   - name: a deferred message
     interval: 15s
     input_series:

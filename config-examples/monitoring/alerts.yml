@@ -67,6 +67,15 @@ groups:
         annotations:
           summary: "{{ $labels.connector }} wrote dead letters"
           description: "Their headers say why. docs/dead-letters.md tells how to bring them back."
+      # A task counts such a loss right after its start, so its series often begins above 0.
+      - alert: BabelQueueDeletedUnread
+        expr: |
+          sum by (direction, connector) (increase(babelqueue_deleted_unread_total[1h]) > 0
+            or (babelqueue_deleted_unread_total > 0 unless babelqueue_deleted_unread_total offset 1h))
+        labels: {severity: critical}
+        annotations:
+          summary: "Messages were deleted before {{ $labels.connector }} read them"
+          description: "They are lost. The worker's log has the details. Raise the retention of the topic or queue."
       # last_over_time keeps one missed scrape or lookup from starting the ten minutes again.
       # What an idle, healthy task leaves is no backlog: Service Bus counts deferred messages.
       - alert: BabelQueueSourceBehind

@@ -52,6 +52,10 @@ rules:
     name: babelqueue_$4_total
     type: COUNTER
     labels: {direction: "$1", connector: "$2", task: "$3"}
+  - pattern: "babelqueue.connect<type=reinject-task, connector=(.+), task=(\\d+)><>DeletedUnread:"
+    name: babelqueue_deleted_unread_total
+    type: COUNTER
+    labels: {direction: reinject, connector: "$1", task: "$2"}
   # What Connect itself knows of its tasks, and how far sinks are behind.
   - pattern: "kafka.connect<type=connect-worker-metrics, connector=(.+)><>connector-(running|paused|failed|unassigned)-task-count:"
     name: kafka_connect_tasks

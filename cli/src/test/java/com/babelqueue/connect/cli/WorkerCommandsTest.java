@@ -494,11 +494,14 @@ class WorkerCommandsTest {
     response = response.replace("RUNNING", state);
     report(
         details(0, Map.of(Loss.DELETED_UNREAD, 1500L, Loss.SKIPPED, 7L)),
-        details(1, Map.of(Loss.DELETED_UNREAD, 500L)));
+        details(1, Map.of(Loss.DELETED_UNREAD, 500L, Loss.DELETED_FROM_TOPIC, 90L)));
 
     assertThat(status().exits(exit).out())
-        .contains("warning: 2,000 messages were deleted", "warning: 7 messages were skipped");
-    assertThat(status("--json").json().findValuesAsText("lost")).containsExactly("2000", "7");
+        .contains(
+            "warning: 2,000 messages were deleted",
+            "warning: 7 messages were skipped",
+            "warning: 90 messages were deleted by Kafka");
+    assertThat(status("--json").json().findValuesAsText("lost")).containsExactly("2000", "90", "7");
   }
 
   @Test

@@ -57,6 +57,8 @@ record DetailsView(ConnectorState connector, TaskDetails details) {
           case UNROUTED -> "rabbitmq.unroutable";
           case SKIPPED -> Keys.ERRORS_TOPIC;
           case DELETED_UNREAD -> connector.queueKey();
+          case DELETED_FROM_TOPIC ->
+              connector.view().has(Keys.TOPICS_REGEX) ? Keys.TOPICS_REGEX : Keys.TOPICS;
         };
     return Finding.warning(
         setting,

@@ -4,6 +4,9 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.kafka.CommittedReads;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
+import com.babelqueue.connect.broker.kafka.RetentionWatch;
+import com.babelqueue.connect.broker.kafka.StartOffsets;
+import com.babelqueue.connect.broker.kafka.WorkerClients;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.WorkerMetrics;
@@ -54,6 +57,8 @@ public abstract class BridgeSinkTask extends SinkTask {
   private long passed;
 
   private LossLog losses;
+  private StartOffsets startOffsets;
+  private RetentionWatch retention;
 
   private boolean tolerant;
   private boolean keepsErrantRecords;
@@ -78,14 +83,18 @@ public abstract class BridgeSinkTask extends SinkTask {
     DemandRules.enforce(props);
     SinkConfig config = configure(props);
     config.rotateCredentialsFrom(props, () -> context.configs());
+    String task = "Task " + TaskSettings.name(config);
+    WorkerClients.refuseLossySettings(context, task);
     CommittedReads.enforce(
         context,
         props,
-        "Task " + TaskSettings.name(config),
+        task,
         config.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE
             ? CommittedReads.Refusal.IF_UNCOMMITTED
             : CommittedReads.Refusal.UNLESS_VERIFIED);
     metrics = new SinkMetrics(System::nanoTime);
+    startOffsets = new StartOffsets(task, context, props);
+    retention = new RetentionWatch(task, context, metrics.deletedUnread::add);
     Clock clock = Clock.systemUTC();
     Sender sender = sender(config, clock);
     kafka = open(config);
@@ -133,6 +142,8 @@ public abstract class BridgeSinkTask extends SinkTask {
 
   @Override
   public final void open(Collection<TopicPartition> partitions) {
+    startOffsets.readReturnTopicsFromBeginning(partitions);
+    retention.open(partitions);
     engine.open(partitions);
   }
 
@@ -143,7 +154,8 @@ public abstract class BridgeSinkTask extends SinkTask {
       refuseSkips(errors);
       boolean sentNothing = metrics.getSent() == 0;
       long first = metrics.getReceived();
-      engine.put(records);
+      engine.put(retention.check(records));
+      engine.drainRewinds(retention::rewound);
       metrics.skippedAfterErrors = tolerant && !keepsErrantRecords ? errors : 0;
       losses.update();
       if (keepsErrantRecords) {
@@ -186,6 +198,7 @@ public abstract class BridgeSinkTask extends SinkTask {
   @Override
   public final void close(Collection<TopicPartition> partitions) {
     engine.close(partitions);
+    retention.close(partitions);
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -23,6 +24,9 @@ public final class OffsetTracker {
 
   private final Map<TopicPartition, Partition> partitions = new HashMap<>();
   private final SinkMetrics metrics;
+
+  /** The offsets to which partitions were rewound since {@link #drainRewinds}. */
+  private final Map<TopicPartition, Long> rewinds = new HashMap<>();
 
   /** The number of accepted records, used as a sequence number across partitions. */
   private long taken;
@@ -70,6 +74,7 @@ public final class OffsetTracker {
       rewound.rewoundTo = Math.min(Math.min(offset, next), before.firstOpen());
     }
     partitions.put(name, rewound);
+    rewinds.put(name, rewound.rewoundTo);
     return rewound.rewoundTo;
   }
 
@@ -77,6 +82,13 @@ public final class OffsetTracker {
   void stopAt(RecordOrigin origin) {
     partitions.computeIfAbsent(origin.partition(), name -> new Partition()).rewoundTo =
         origin.offset();
+    rewinds.put(origin.partition(), origin.offset());
+  }
+
+  /** Passes on each rewind since the last call, with the first offset that is needed again. */
+  void drainRewinds(BiConsumer<TopicPartition, Long> rewound) {
+    rewinds.forEach(rewound);
+    rewinds.clear();
   }
 
   void forget(Collection<TopicPartition> closed) {

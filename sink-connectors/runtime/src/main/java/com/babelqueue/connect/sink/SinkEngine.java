@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -303,6 +304,11 @@ final class SinkEngine {
           partition,
           from);
     });
+  }
+
+  /** Passes on the partitions that the last put has rewound, each with its next offset. */
+  void drainRewinds(BiConsumer<TopicPartition, Long> rewound) {
+    offsets.drainRewinds(rewound);
   }
 
   /** Whether the next put throws. */

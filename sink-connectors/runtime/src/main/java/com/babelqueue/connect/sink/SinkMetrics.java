@@ -29,6 +29,7 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public final LongAdder refused = new LongAdder();
   public final LongAdder ofOtherSinks = new LongAdder();
   public final LongAdder unrouted = new LongAdder();
+  final LongAdder deletedUnread = new LongAdder();
   public final LongAdder faults = new LongAdder();
   public final LongAdder skippedNullValues = new LongAdder();
   public final LongAdder poison = new LongAdder();
@@ -140,6 +141,11 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
     return unrouted.sum();
   }
 
+  @Override
+  public long getDeletedUnread() {
+    return deletedUnread.sum();
+  }
+
   /**
    * Updates the {@link #run} after a batch of records. Connect counts the records that did not
    * reach the task, but does not say where in the batch they were.
@@ -184,11 +190,14 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public TaskDetails details() {
     Map<Loss, Long> losses = new EnumMap<>(Loss.class);
     forEachLoss(losses::put);
+    losses.put(Loss.DELETED_FROM_TOPIC, getDeletedUnread());
     losses.values().removeIf(count -> count == 0);
     return new TaskDetails(losses, List.of());
   }
 
-  /** Passes each kind of loss and its count, even zero, to the callback. */
+  /**
+   * Passes each kind of loss that {@link LossLog} logs and its count, even zero, to the callback.
+   */
   void forEachLoss(ObjLongConsumer<Loss> counts) {
     counts.accept(Loss.UNROUTED, getUnrouted());
     counts.accept(Loss.SKIPPED, skippedAfterErrors);

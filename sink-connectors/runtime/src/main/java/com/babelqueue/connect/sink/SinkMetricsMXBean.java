@@ -35,6 +35,12 @@ public interface SinkMetricsMXBean extends TaskStateMXBean {
   /** Confirmed messages that had no subscriber, with {@code rabbitmq.unroutable=drop}. */
   long getUnrouted();
 
+  /**
+   * Records that Kafka deleted before the task read them, as when retention passes a paused sink.
+   * They are lost. For a compacted or transactional topic, the count can be too high.
+   */
+  long getDeletedUnread();
+
   /** Records refused for an unsupported schema version header. */
   long getGateRefusals();
 

@@ -3,9 +3,11 @@ package com.babelqueue.connect.sink;
 import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +34,20 @@ class OffsetTrackerTest {
     second.done();
     assertThat(passed + offsets.uncommitted()).isEqualTo(POSITION);
     assertThat(committable()).isEqualTo(POSITION);
+  }
+
+  @Test
+  void passesOnEachRewindOnce() {
+    TopicPartition other = new TopicPartition("orders", 1);
+    take(4);
+    offsets.rewind(ORDERS_0, 9);
+    offsets.stopAt(new RecordOrigin(other, 6));
+    List<String> rewinds = new ArrayList<>();
+
+    offsets.drainRewinds((partition, offset) -> rewinds.add(partition + "@" + offset));
+    offsets.drainRewinds((partition, offset) -> rewinds.add("again"));
+
+    assertThat(rewinds).containsExactlyInAnyOrder(ORDERS_0 + "@4", other + "@6");
   }
 
   @Test

@@ -2,10 +2,14 @@ package com.babelqueue.connect.broker.metrics;
 
 /** The kinds of permanent message loss that a task can detect. Filtering is not a loss. */
 public enum Loss {
-  /** The metric {@code DeletedUnread}. */
+  /** A source's metric {@code DeletedUnread}. */
   DELETED_UNREAD(
       "deleted unread by the broker",
       "raise the queue's length limit or retention; a RabbitMQ stream may have lost none, since its count can include filtered messages and those read before a crash"),
+  /** A sink's metric {@code DeletedUnread}. */
+  DELETED_FROM_TOPIC(
+      "deleted by Kafka before the connector read them",
+      "raise the topic's retention, or repair or resume the connector sooner. For a compacted or transactional topic, the count can be too high"),
   /** The metric {@code Unrouted}. */
   UNROUTED(
       "dropped because the exchange had no subscriber",

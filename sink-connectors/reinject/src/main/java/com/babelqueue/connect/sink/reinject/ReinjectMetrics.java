@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** The counters of one task; written by the task's thread, read by any. */
 final class ReinjectMetrics implements ReinjectMetricsMXBean {
   final LongAdder writeFailures = new LongAdder();
+  final LongAdder deletedUnread = new LongAdder();
 
   final TopicCounters reinjected = new TopicCounters();
   private final AtomicLong parked = new AtomicLong();
@@ -62,6 +63,11 @@ final class ReinjectMetrics implements ReinjectMetricsMXBean {
   @Override
   public Map<String, Long> getRestored() {
     return restored;
+  }
+
+  @Override
+  public long getDeletedUnread() {
+    return deletedUnread.sum();
   }
 
   @Override

@@ -18,6 +18,9 @@ public interface ReinjectMetricsMXBean {
   /** Records returned from retry topics, by target topic. */
   Map<String, Long> getReinjected();
 
+  /** Retries that Kafka deleted from their retry topic before the task read them. They are lost. */
+  long getDeletedUnread();
+
   /** Dead letters redriven, by target topic. */
   Map<String, Long> getRedriven();
 

@@ -4,6 +4,9 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.CommittedReads;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.kafka.OpenTransactions;
+import com.babelqueue.connect.broker.kafka.RetentionWatch;
+import com.babelqueue.connect.broker.kafka.StartOffsets;
+import com.babelqueue.connect.broker.kafka.WorkerClients;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.SinkPause;
 import com.babelqueue.connect.broker.retry.Backoff;
@@ -41,6 +44,9 @@ public final class ReinjectSinkTask extends SinkTask {
   /** Null in mode redrive, whose run ends before the first open transaction. */
   private @Nullable OpenTransactions transactions;
 
+  /** Null in mode redrive, whose offset stays at skipped dead letters until they expire. */
+  private @Nullable RetentionWatch retention;
+
   private final ReinjectMetrics metrics = new ReinjectMetrics();
 
   private KafkaWriter writer;
@@ -59,6 +65,8 @@ public final class ReinjectSinkTask extends SinkTask {
     config.rotateCredentialsFrom(props, () -> context.configs());
     String task = "Task " + config.taskId() + " of " + config.connectorName();
     boolean retries = config.mode() == ReinjectConfig.Mode.RETRY;
+    WorkerClients.refuseLossySettings(context, task);
+    new StartOffsets(task, context, props).readAllFromBeginning();
     // A failed re-injector would strand the records that sinks go on parking.
     CommittedReads.enforce(
         context,
@@ -78,6 +86,7 @@ public final class ReinjectSinkTask extends SinkTask {
     BooleanSupplier paused = SinkPause.status(config.connectorName(), config.taskId());
     if (retries) {
       transactions = new OpenTransactions(task, context, clock, System::nanoTime);
+      retention = new RetentionWatch(task, context, metrics.deletedUnread::add);
       Reinjection router = new Reinjection(config.tiers(), config.nameableTopics(), clock);
       ParkedRecords parked = new ParkedRecords(router, writer::write, outages, metrics, clock);
       engine = new ReinjectEngine(context, paused, parked, clock);
@@ -101,6 +110,9 @@ public final class ReinjectSinkTask extends SinkTask {
 
   @Override
   public void open(Collection<TopicPartition> partitions) {
+    if (retention != null) {
+      retention.open(partitions);
+    }
     engine.open(partitions);
   }
 
@@ -111,7 +123,7 @@ public final class ReinjectSinkTask extends SinkTask {
         transactions.update();
         metrics.blocked(transactions.stall().isPresent());
       }
-      engine.put(records);
+      engine.put(retention == null ? records : retention.check(records));
     } catch (RuntimeException e) {
       throw ConnectErrors.unexpected(e);
     }
@@ -130,6 +142,9 @@ public final class ReinjectSinkTask extends SinkTask {
   @Override
   public void close(Collection<TopicPartition> partitions) {
     engine.close(partitions);
+    if (retention != null) {
+      retention.close(partitions);
+    }
   }
 
   @Override

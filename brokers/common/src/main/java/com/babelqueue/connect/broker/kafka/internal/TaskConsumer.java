@@ -1,20 +1,28 @@
 package com.babelqueue.connect.broker.kafka.internal;
 
+import static com.babelqueue.connect.broker.kafka.internal.PrivateFields.attempt;
+import static com.babelqueue.connect.broker.kafka.internal.PrivateFields.field;
+import static com.babelqueue.connect.broker.kafka.internal.PrivateFields.follow;
 import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
 import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
 
-import com.babelqueue.connect.logging.EscapingLogger;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import java.util.Set;
 import org.apache.kafka.clients.Metadata;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.internals.SubscriptionState;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
@@ -23,12 +31,15 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
  * thread.
  */
 public final class TaskConsumer {
-  private static final EscapingLogger LOG = EscapingLogger.of(TaskConsumer.class);
-
   /** The private fields that lead from a task's context to the consumer's implementation. */
   private static final String CONSUMER = "consumer.delegate";
 
   private static final String LEVEL = "isolationLevel";
+
+  private static final String RESET = "defaultResetStrategy";
+
+  /** The offsets of the last poll, which Connect may commit once {@code put} has returned. */
+  private static final String POLLED = "sinkTask.origOffsets";
 
   /** The parts of a consumer that copy its isolation level, with {@code group.protocol=classic}. */
   private static final List<String> CLASSIC_PARTS =
@@ -46,7 +57,18 @@ public final class TaskConsumer {
   private static final Duration NETWORK_THREAD_WAIT = Duration.ofSeconds(10);
   private static final long NETWORK_THREAD_POLL_MS = 10;
 
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
   private final SinkTaskContext context;
+
+  /**
+   * The consumer's position in a partition.
+   *
+   * @param offset the next offset to read
+   * @param logStart the partition's first offset according to the last fetch; -1 before that
+   * @param fetched whether the consumer got here by reading, and not by a seek or a reset
+   */
+  public record Position(long offset, long logStart, boolean fetched) {}
 
   public TaskConsumer(SinkTaskContext context) {
     this.context = context;
@@ -111,8 +133,7 @@ public final class TaskConsumer {
    * of the last fetch. Paused partitions are left out, since they are not fetched.
    */
   public Map<TopicPartition, Long> openTransactions() {
-    return attempt(() -> Optional.of(openTransactions((SubscriptionState) part("subscriptions"))))
-        .orElse(Map.of());
+    return attempt(() -> Optional.of(openTransactions(subscriptions()))).orElse(Map.of());
   }
 
   private static Map<TopicPartition, Long> openTransactions(SubscriptionState state) {
@@ -136,38 +157,122 @@ public final class TaskConsumer {
     return open;
   }
 
-  private Object part(String path) throws ReflectiveOperationException {
-    return follow(context, CONSUMER + "." + path);
+  /** Whether the consumer is known to have {@code enable.auto.commit=true}. */
+  public boolean commitsAutomatically() {
+    // With group.protocol=classic, the setting is the coordinator's.
+    return flag("coordinator.autoCommitEnabled").or(() -> flag("autoCommitEnabled")).orElse(false);
   }
 
-  private static Object follow(Object start, String path) throws ReflectiveOperationException {
-    Object owner = start;
-    for (String name : path.split("\\.", -1)) {
-      owner = field(owner, name).get(owner);
+  private Optional<Boolean> flag(String path) {
+    return attempt(() -> Optional.of((Boolean) part(path)));
+  }
+
+  /** Whether the consumer is known to have another {@code auto.offset.reset} than earliest. */
+  public boolean resetsPastBeginning() {
+    return attempt(() -> Optional.of(!earliest().equals(follow(subscriptions(), RESET))))
+        .orElse(false);
+  }
+
+  /**
+   * Sets {@code auto.offset.reset=earliest}. Call it before the first poll.
+   *
+   * @return whether the consumer now has that value
+   */
+  public boolean resetToBeginning() {
+    return attempt(
+            () -> {
+              field(subscriptions(), RESET).set(subscriptions(), earliest());
+              return Optional.of(!resetsPastBeginning());
+            })
+        .orElse(false);
+  }
+
+  /** Returns the strategy's constant, whose type changed with Kafka 4.0. */
+  private Object earliest() throws ReflectiveOperationException {
+    return field(subscriptions(), RESET).getType().getField("EARLIEST").get(null);
+  }
+
+  /**
+   * Asks Kafka for the first offset of those partitions that have no committed offset.
+   *
+   * @return empty if Kafka does not respond
+   */
+  public Optional<Map<TopicPartition, Long>> beginningsOfUncommitted(
+      Set<TopicPartition> partitions) {
+    return attempt(() ->
+        Optional.of(
+            beginningsOfUncommitted((Consumer<?, ?>) follow(context, "consumer"), partitions)));
+  }
+
+  private static Map<TopicPartition, Long> beginningsOfUncommitted(
+      Consumer<?, ?> consumer, Set<TopicPartition> partitions) {
+    try {
+      Map<TopicPartition, OffsetAndMetadata> committed =
+          consumer.committed(partitions, REQUEST_TIMEOUT);
+      Set<TopicPartition> uncommitted = new HashSet<>(partitions);
+      uncommitted.removeIf(partition -> committed.get(partition) != null);
+      return uncommitted.isEmpty()
+          ? Map.of()
+          : consumer.beginningOffsets(uncommitted, REQUEST_TIMEOUT);
+    } catch (WakeupException pausedOrStopped) {
+      // The wake-up is meant for Connect's poll, so repeat it after the requests.
+      try {
+        return beginningsOfUncommitted(consumer, partitions);
+      } finally {
+        consumer.wakeup();
+      }
     }
-    return owner;
   }
 
-  private static Field field(Object owner, String name) throws NoSuchFieldException {
-    for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
-      for (Field field : type.getDeclaredFields()) {
-        if (field.getName().equals(name)) {
-          field.setAccessible(true);
-          return field;
+  /** Returns the position in those of the partitions that have one. Sends no request. */
+  public Map<TopicPartition, Position> positions(Collection<TopicPartition> partitions) {
+    return attempt(() -> Optional.of(positions(subscriptions(), partitions))).orElse(Map.of());
+  }
+
+  private Map<TopicPartition, Position> positions(
+      SubscriptionState state, Collection<TopicPartition> partitions)
+      throws ReflectiveOperationException {
+    Method lead = SubscriptionState.class.getDeclaredMethod("partitionLead", TopicPartition.class);
+    lead.setAccessible(true);
+    Set<TopicPartition> polled = polled().keySet();
+    Map<TopicPartition, Position> positions = new HashMap<>();
+    synchronized (state) {
+      for (TopicPartition partition : partitions) {
+        if (state.hasValidPosition(partition)) {
+          long offset = state.position(partition).offset;
+          long logStart = lead.invoke(state, partition) instanceof Long known ? offset - known : -1;
+          // Only a fetched position has a leader epoch. A Kafka-compatible service may send none.
+          boolean fetched =
+              polled.contains(partition)
+                  || ((Optional<?>) follow(state.position(partition), "offsetEpoch")).isPresent();
+          positions.put(partition, new Position(offset, logStart, fetched));
         }
       }
     }
-    throw new NoSuchFieldException(owner.getClass().getName() + "." + name);
+    return positions;
   }
 
-  private static <T> Optional<T> attempt(Callable<Optional<T>> access) {
-    try {
-      return access.call();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (Exception | LinkageError e) {
-      LOG.debug("Cannot access the internals of this worker's consumer", e);
-    }
-    return Optional.empty();
+  /**
+   * Sets the offsets up to which Connect regards the partitions as read, as if a transform had
+   * dropped a record before each. Call it in {@code put} (CONNECT-35).
+   */
+  public void markRead(Map<TopicPartition, Long> offsets) {
+    attempt(() -> Optional.of(polled()))
+        .ifPresent(polled ->
+            offsets.forEach(
+                (partition, next) -> polled.put(partition, new OffsetAndMetadata(next))));
+  }
+
+  @SuppressWarnings("unchecked")
+  private Map<TopicPartition, OffsetAndMetadata> polled() throws ReflectiveOperationException {
+    return (Map<TopicPartition, OffsetAndMetadata>) follow(context, POLLED);
+  }
+
+  private SubscriptionState subscriptions() throws ReflectiveOperationException {
+    return (SubscriptionState) part("subscriptions");
+  }
+
+  private Object part(String path) throws ReflectiveOperationException {
+    return follow(context, CONSUMER + "." + path);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Reads and writes private fields of Connect and of Kafka's consumer by reflection. Check this
+ * Reads and writes private fields of Connect and of Kafka's clients by reflection. Check this
  * package when you upgrade Kafka.
  */
 @NullMarked
