@@ -342,7 +342,7 @@ class InitTest {
       delimiter = '|',
       textBlock =
           """
-          io.confluent.connect.sqs.source.SqsSourceConnector | sqs.url=https://q/1/a transforms=mine transforms.mine.type=a.Mine | sqs.queues=https://q/1/a transforms=formerRecord,mine
+          io.confluent.connect.sqs.source.SqsSourceConnector | sqs.url=https://q/1/a transforms=mine transforms.mine.type=RegexRouter | sqs.queues=https://q/1/a transforms=formerRecord,mine
           com.nordstrom.kafka.connect.sqs.SqsSourceConnector | sqs.queue.url=u topics=t sqs.message.attributes.enabled=true sqs.message.attributes.partition.key=k | kafka.topic=t kafka.key=header:k
           com.nordstrom.kafka.connect.sqs.SqsSinkConnector | sqs.queue.url=u topics=t | topics=t sqs.queue=u
           io.confluent.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=a,b rabbitmq.host=h rabbitmq.security.protocol=SSL | rabbitmq.addresses=h:5672 rabbitmq.ssl.enabled=true

@@ -138,6 +138,10 @@ class MigrationTest {
       textBlock =
           """
           @nordstromSource value.converter= | --set value.converter= | @json | value.converter=@json
+          @nordstromSource transforms=x transforms.x.type=a.Hash$Value | --set poison.policy= | reject | poison.policy=reject
+          @ibm exactly.once.support=required | --set identical.messages= | may-duplicate | transaction.boundary=connector
+          @cloud=AzureServiceBusSource azure.servicebus.connection.string=a;EntityPath=q kafka.topic=t key.converter=@text output.data.format=PROTOBUF \
+          | --set value.converter.schema.registry.url= | u --accept value | value.converter.optional.for.nullables=false
           @nordstromSource key.converter= | --set key.converter= | @text | key.converter=@text
           @nordstromSource sqs.novel=hunter2 | --set sqs.novel= | '' | sqs.novel=
           @nordstromSink sqs.queue.url=${env:URL} | --set sqs.message.group.id= | ${key} | message.group=${topic}
@@ -611,7 +615,7 @@ class MigrationTest {
           @confluentSqs key.converter=ByteArrayConverter | --accept key | id | false
           @nordstromSource sqs.queue.url=http://q/1/in.fifo | '' | header:sqs.message.id | true
           @nordstromSource sqs.queue.url=http://q/1/in.fifo | --set kafka.key=group | group | false
-          @camelSqsSource camel.source.url=aws2-sqs:q.fifo | '' | '' | true
+          @camelSqsSource camel.source.url=aws2-sqs:q.fifo | '' | none | true
           """)
   void aFifoSourceGetsItsGroupAsKeyUnlessThatChangesTheOldKeys(
       String theirs, String flags, String key, boolean advises) throws IOException {

@@ -361,7 +361,9 @@ class StatusIT {
   @Test
   void countsDeadLettersBehindRoutersOrSaysThatItCannot() throws Exception {
     String routers = "org.apache.kafka.connect.transforms.";
-    new Bridge("dated-source").with("transforms.r.type", routers + "TimestampRouter");
+    new Bridge("dated-source")
+        .with("transforms.r.type", routers + "TimestampRouter")
+        .with("kafka.timestamp", "auto");
     for (String name : List.of("renamed-source", "templated-source", "unknowable-source")) {
       new Bridge(name)
           .with("transforms.r.type", routers + "RegexRouter")

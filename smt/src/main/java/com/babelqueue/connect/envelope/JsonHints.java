@@ -202,7 +202,7 @@ public final class JsonHints {
     return name == null ? field.name() : name;
   }
 
-  static boolean isAdditional(Schema struct, Field field) {
+  public static boolean isAdditional(Schema struct, Field field) {
     return field.name().equals(of(struct, ADDITIONAL));
   }
 

@@ -106,6 +106,11 @@ final class BodySchema {
     return asWritten;
   }
 
+  /** Returns the schema of the Structs that {@link #renamed} makes. */
+  Schema renamedSchema() {
+    return renamed;
+  }
+
   /**
    * Copies a Struct of {@link #asWritten} into the schema whose names are valid for Avro and
    * Protobuf.

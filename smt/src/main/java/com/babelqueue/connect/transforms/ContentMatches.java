@@ -78,7 +78,8 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
   private static final Setting<Outcome> MISSING =
       Setting.oneOf("missing", Outcome.NO_MATCH)
           .medium(
-              "The result (match, no-match or fail) if a variable in the content setting is missing, null, an object or a list.");
+              "The result (match, no-match or fail) if a variable in the content setting is missing, null, an object or a list."
+                  + " Our sources demand it for a filter with invert=true.");
 
   private static final Setting<Outcome> UNREADABLE =
       Setting.oneOf("unreadable", Outcome.FAIL)

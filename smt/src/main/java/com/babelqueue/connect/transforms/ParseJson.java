@@ -165,6 +165,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   /** Parses a body into a Struct; null if no schema is configured. */
   private @Nullable Function<byte[], Struct> structs;
 
+  private @Nullable ParsedSchema parsedSchema;
+
   /**
    * The renamed members to log at the first record. They are not logged in configure, which
    * validation also calls.
@@ -233,6 +235,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     AvroSchema avro = new AvroSchema(unionName(config), reader);
     Schema schema = avro.root(json);
     AvroMembers members = avro.members();
+    parsedSchema = new ParsedSchema(schema, members);
     return body -> reader.struct(body, schema, members, false, dropped);
   }
 
@@ -254,14 +257,21 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     if (SCHEMA_TYPES.of(config) == SchemaTypes.FULL) {
       FullSchema full = new FullSchema(file, sanitize, numbersAsText, unionName(config), reader);
       Schema schema = full.root(name);
+      parsedSchema = new ParsedSchema(schema, null);
       unloggedNames = full.renamed();
       boolean closed = full.isClosed();
       return body -> reader.struct(body, schema, null, closed, dropped);
     }
     BodySchema basic = new BodySchema(file, name, sanitize, numbersAsText);
+    parsedSchema = new ParsedSchema(basic.renamedSchema(), null);
     unloggedNames = basic.renamedMembers();
     return body ->
         basic.renamed(reader.struct(body, basic.asWritten(), null, basic.isClosed(), dropped));
+  }
+
+  /** Returns the schema of the records that this transform makes; null if they are maps. */
+  @Nullable ParsedSchema schema() {
+    return parsedSchema;
   }
 
   @Override

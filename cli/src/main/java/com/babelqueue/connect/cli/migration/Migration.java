@@ -1,6 +1,9 @@
 package com.babelqueue.connect.cli.migration;
 
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.ConverterDemands;
+import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import java.util.ArrayList;
@@ -9,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -175,8 +179,29 @@ public record Migration(
     old.applyFlagsTo(conversion.ours);
     redirection.applyTo(conversion);
     askForMaskedSecrets(conversion);
+    meetDemands(conversion);
     noteOrder(conversion);
     return conversion;
+  }
+
+  /** Adds the settings that validation demands, or asks for those that only the user can choose. */
+  private static void meetDemands(Conversion conversion) {
+    // Without a key, and with a converter's own default, records stay as the old connector wrote them.
+    if (DemandRules.missing(new ConnectorSettings(conversion.ours)).contains(Keys.KAFKA_KEY)) {
+      conversion.set(Keys.KAFKA_KEY, Keys.NO_KEY);
+    }
+    DemandRules.offers(new ConnectorSettings(conversion.ours))
+        .forEach((key, offer) ->
+            conversion.set(key, ConverterDemands.DEFAULTS.getOrDefault(key, offer)));
+    ConnectorSettings settings = new ConnectorSettings(conversion.ours);
+    List<String> missing = DemandRules.missing(settings);
+    if (!missing.isEmpty()) {
+      conversion.ask(
+          DemandRules.of(settings).get(0).line()
+              + missing.stream()
+                  .map(key -> "--set " + key + "=VALUE")
+                  .collect(Collectors.joining(" ", " Add ", ".")));
+    }
   }
 
   /**

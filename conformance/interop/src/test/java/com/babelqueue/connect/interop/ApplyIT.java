@@ -167,6 +167,7 @@ class ApplyIT {
   void aFilterFailsNothingOnAnExactlyOnceWorker() throws Exception {
     Map<String, String> required = filteringSource("required");
     required.put("exactly.once.support", "required");
+    required.put("transaction.boundary", "poll");
     required.putIfAbsent("identical.messages", "may-lose");
     Map<String, String> ownBoundary = filteringSource("own-boundary");
     ownBoundary.put("transaction.boundary", "connector");

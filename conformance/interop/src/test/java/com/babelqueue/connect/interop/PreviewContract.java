@@ -346,6 +346,7 @@ abstract class PreviewContract {
   void assertFatesWithExactlyOnce() throws Exception {
     Map<String, String> once =
         with(with(FAILING, "exactly.once.support", "required"), "identical.messages", "may-lose");
+    once.put("transaction.boundary", "poll");
     broker.createQueue("replaced-once");
     broker.administrator().createQueue("rejected-once");
     try (ConnectWorker worker =

@@ -98,7 +98,7 @@ class PreviewPageIT {
           ${header.rabbitmq.routing.key} | order.* | {}                             | --key order.created --set headers.metadata=true  | 0 | written
           ${header.rabbitmq.routing.key} | order.* | {}                             | --key order.created --set headers.include=region | 1 | dropped
           ${header.region}               | eu      | {}                             | --header region=eu --set headers.exclude=region  | 1 | dropped
-          ${body.status}                 | paid    | {"order":{"status":"paid"}}    | --set predicates.unwanted.missing=               | 0 | dropped
+          ${body.status}                 | paid    | {"order":{"status":"paid"}}    | --set predicates.unwanted.missing=no-match       | 0 | dropped
           ${body.status}                 | paid    | {"order":{"status":"paid"}}    | --set predicates.unwanted.missing=fail           | 0 | failed
           ${body.Records[0].eventName}   | Put     | {"Records":[{"eventName":"Put"}]} | --queue orders                                | 0 | written
           ${body.$.color}                | red     | {"color":"red"}                | --queue orders                                   | 0 | written
@@ -110,7 +110,7 @@ class PreviewPageIT {
       throws Exception {
     cli.write("filtered.txt", body);
     Map<String, String> settings = PAGE.connector("orders-from-rabbitmq");
-    settings.remove("predicates.unwanted.missing");
+    settings.put("predicates.unwanted.missing", "no-match");
     cli.write("lenient.json", OfflineCommand.JSON.writeValueAsString(settings));
 
     JsonNode shown =
@@ -219,6 +219,8 @@ class PreviewPageIT {
             "x",
             "tasks.max",
             "one",
+            "poison.policy",
+            "dead-letter-topic",
             "transforms.filter.type",
             "org.apache.kafka.connect.transforms.Filtr"));
     cli.write("bad.json", OfflineCommand.JSON.writeValueAsString(settings));

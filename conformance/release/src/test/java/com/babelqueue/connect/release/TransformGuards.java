@@ -54,6 +54,7 @@ final class TransformGuards {
     settings.putAll(
         Map.of(
             "errors.tolerance", "all",
+            "kafka.timestamp", "auto",
             "max.record.bytes", "100000",
             "producer.override.max.request.size", "100000",
             "topic.creation.default.cleanup.policy", "compact",

@@ -65,6 +65,7 @@ final class AmbiguousRepeats {
     source.settings.put(
         "transforms.route.type", "org.apache.kafka.connect.transforms.TimestampRouter");
     source.settings.put("transforms.route.topic.format", "${topic}");
+    source.settings.put("kafka.timestamp", "auto");
     Ledger queue = source.queue("0", true);
     source.send(queue, List.of(Envelopes.of(0)));
     return () -> {

@@ -90,7 +90,7 @@ class BridgeSourceConnectorTest {
             errors(
                 TestSourceConfig.settings(
                     "transforms", "t",
-                    "transforms.t.type", "x",
+                    "transforms.t.type", "RegexRouter",
                     "errors.tolerance", "none",
                     "tasks.max", "3",
                     "topic.creation.default.partitions", "1",
@@ -333,6 +333,7 @@ class BridgeSourceConnectorTest {
     Map<String, String> settings = TestSourceConfig.settings(key, value);
     assertThat(errors(settings)).isEmpty();
     settings.put("exactly.once.support", "required");
+    settings.putIfAbsent("transaction.boundary", "connector");
 
     assertThat(errors(settings)).containsOnlyKeys(key);
   }

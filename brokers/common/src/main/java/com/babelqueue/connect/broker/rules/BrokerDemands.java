@@ -31,6 +31,9 @@ final class BrokerDemands {
     if (mayMeetIdenticalMessages(settings) && !settings.has(Keys.IDENTICAL_MESSAGES)) {
       missing.add(identicalMessages());
     }
+    if (recognizesByIdOrContent(settings) && !settings.has(Keys.BOUNDARY)) {
+      missing.add(boundary());
+    }
     if (!broker.get(BrokerFact.DEFAULT_SUBSCRIPTION).isEmpty()
         && !settings.has(broker.subscriptionKey())) {
       missing.add(subscription(broker));
@@ -95,12 +98,27 @@ final class BrokerDemands {
         + " none sets no key, so in a topic with several partitions the groups lose their order";
   }
 
-  private static boolean mayMeetIdenticalMessages(ConnectorSettings source) {
+  /** Whether this is an exactly-once source whose broker does not number its messages. */
+  private static boolean recognizesByIdOrContent(ConnectorSettings source) {
     return source.isExactlyOnceSource()
         && !source.broker().numbersMessages(source)
-        && !source.is(FORMAT, "babelqueue")
-        && !source.isUnknown(FORMAT)
         && !source.isUnknown(source.broker().get(BrokerFact.STREAM_KEY));
+  }
+
+  private static boolean mayMeetIdenticalMessages(ConnectorSettings source) {
+    return recognizesByIdOrContent(source)
+        && !source.is(FORMAT, "babelqueue")
+        && !source.isUnknown(FORMAT);
+  }
+
+  private static Demand boundary() {
+    return Demand.inValidation(
+            Keys.BOUNDARY,
+            "connector lets exactly-once update the offset of a quiet queue. For that the source may write"
+                + " a record and abort it, so readers need isolation.level=read_committed. With poll, a crash"
+                + " can duplicate messages without an id, and lose a message that reuses an id."
+                + " A source that has run without the setting used poll")
+        .offering("connector");
   }
 
   private static Demand identicalMessages() {

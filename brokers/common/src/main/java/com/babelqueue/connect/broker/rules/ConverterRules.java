@@ -50,7 +50,6 @@ public final class ConverterRules {
       List.of("JsonConverter", "AvroConverter", "ProtobufConverter", "JsonSchemaConverter");
 
   private static final String ENCODING = VALUE + ".converter.encoding";
-  private static final String DECIMAL_FORMAT = "value.converter.decimal.format";
   private static final String BYTE_ARRAY = "ByteArrayConverter";
   private static final String STRING = "StringConverter";
 
@@ -241,8 +240,8 @@ public final class ConverterRules {
               "remove dropped.records to keep the message"));
     }
     if (!sink) {
-      registries(settings, warnings);
-      decimals(settings, warnings);
+      glue(settings, warnings);
+      ConverterDemands.decimalsWarning(settings).ifPresent(warnings::add);
     } else if (!transforms && !settings.isReinjector()) {
       needlessDecoding(settings).ifPresent(warnings::add);
     }
@@ -276,8 +275,9 @@ public final class ConverterRules {
   /** Returns the warnings about this project's transforms in another project's connector. */
   public static List<Finding> ofForeign(ConnectorSettings settings) {
     List<Finding> warnings = new ArrayList<>();
+    MaskRules.of(settings).forEach(finding -> warnings.add(finding.warningIf(true)));
     if (settings.isSource()) {
-      decimals(settings, warnings);
+      ConverterDemands.decimalsWarning(settings).ifPresent(warnings::add);
       return warnings;
     }
     for (TransformChain.Step step : settings.transforms().steps()) {
@@ -293,20 +293,6 @@ public final class ConverterRules {
       }
     }
     return warnings;
-  }
-
-  /** Warns of decimals in Base64, which a consumer cannot recognize or scale without a schema. */
-  private static void decimals(ConnectorSettings source, List<Finding> warnings) {
-    if (uses(source, VALUE, "JsonConverter")
-        && source.is(VALUE + ".schemas.enable", "false")
-        && !source.has(DECIMAL_FORMAT)
-        && source.transforms().mayMakeDecimals()) {
-      warnings.add(
-          warning(
-              DECIMAL_FORMAT,
-              "JsonConverter writes ParseJson's decimals in Base64, such as \"B8Y=\" for 19.90",
-              "set value.converter.decimal.format=NUMERIC"));
-    }
   }
 
   /**
@@ -335,16 +321,7 @@ public final class ConverterRules {
     return settings.text(ENCODING, "UTF-8").matches("(?i)UTF-?8");
   }
 
-  private static void registries(ConnectorSettings settings, List<Finding> warnings) {
-    if (uses(settings, VALUE, "ProtobufConverter")
-        && !settings.has(VALUE + ".optional.for.nullables")
-        && !settings.has(VALUE + ".wrapper.for.nullables")) {
-      warnings.add(
-          warning(
-              VALUE,
-              "ProtobufConverter writes null as 0 or an empty string, also in the unused branches of a union",
-              "set value.converter.optional.for.nullables=true"));
-    }
+  private static void glue(ConnectorSettings settings, List<Finding> warnings) {
     if (isGlue(settings)) {
       for (String setting : settings.transforms().unionsNotForGlue()) {
         warnings.add(

@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.rules;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,15 @@ public final class DemandRules {
     return demands(settings).stream().map(Demand::setting).toList();
   }
 
+  /** Returns the values that suit a new connector, for the missing settings that have one. */
+  public static Map<String, String> offers(ConnectorSettings settings) {
+    Map<String, String> offers = new LinkedHashMap<>();
+    demands(settings).stream()
+        .filter(demand -> !demand.offer().isEmpty())
+        .forEach(demand -> offers.put(demand.setting(), demand.offer()));
+    return offers;
+  }
+
   /** Returns the refusal for a source without a key whose wildcards match a FIFO queue. */
   public static Optional<Finding> ofMatches(ConnectorSettings source, Collection<String> queues) {
     return queues.stream().anyMatch(source.broker()::isFifo) && BrokerDemands.lacksKey(source)
@@ -55,6 +65,7 @@ public final class DemandRules {
     missing.addAll(BrokerDemands.of(settings));
     if (settings.isSource()) {
       missing.addAll(TransformDemands.of(settings));
+      missing.addAll(ConverterDemands.of(settings));
     }
     return missing;
   }

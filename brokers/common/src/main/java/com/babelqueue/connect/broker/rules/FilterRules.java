@@ -54,7 +54,7 @@ final class FilterRules {
                   Finding.refusal(
                       filter.prefix() + "negate",
                       "A Filter that negates ContentMatches would drop dead letters too",
-                      "remove %snegate, and set predicates.%s.invert=true to keep only the records that match"
+                      "remove %1$snegate, and set predicates.%2$s.invert=true and predicates.%2$s.missing to keep only the records that match"
                           .formatted(filter.prefix(), alias)))
               : ofContent(alias, predicate, parts);
       case "HasHeaderKey" ->

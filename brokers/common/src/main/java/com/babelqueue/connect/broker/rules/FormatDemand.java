@@ -25,27 +25,39 @@ final class FormatDemand {
                       + " the run of a connector that has run without the setting"))
           : Optional.empty();
     }
-    return envelopeFeatures(settings)
+    Optional<String> feature = envelopeFeatures(settings).findFirst();
+    if (feature.isPresent()) {
+      return Optional.of(Demand.atStart(FORMAT, choices(feature.get())));
+    } else if (!settings.isSource()) {
+      return Optional.empty();
+    }
+    // A source's transforms would pass or drop another message that lacks those parts. An ordinary
+    // message may have members of the same names, so this is only a guess.
+    return stepsAndPredicates(settings)
+        .filter(new EnvelopeParts(settings.transforms())::areNamedBy)
         .findFirst()
-        .map(feature ->
-            Demand.atStart(
+        .map(step ->
+            Demand.inValidation(
                 FORMAT,
-                feature
-                    + " may presume BabelQueue envelopes. babelqueue handles all other messages according to poison.policy."
-                    + " auto delivers them, although they may bypass the envelope settings and transforms."
-                    + " raw treats every message as ordinary"));
+                choices(step.name()) + ". A source that has run without the setting used auto"));
   }
 
-  /** Names the transforms, predicates and settings that presume envelopes. */
+  private static String choices(String feature) {
+    return feature
+        + " may presume BabelQueue envelopes. babelqueue handles all other messages according to poison.policy."
+        + " auto delivers them, although they may bypass the envelope settings and transforms."
+        + " raw treats every message as ordinary";
+  }
+
+  private static Stream<Step> stepsAndPredicates(ConnectorSettings settings) {
+    return settings.transforms().steps().stream()
+        .flatMap(step -> Stream.of(step, step.predicate()));
+  }
+
+  /** Names the transforms, predicates and settings that are known to be for envelopes. */
   private static Stream<String> envelopeFeatures(ConnectorSettings settings) {
-    EnvelopeParts parts = new EnvelopeParts(settings.transforms());
     Stream<String> steps =
-        settings.transforms().steps().stream()
-            .flatMap(step -> Stream.of(step, step.predicate()))
-            // A source's transforms would pass or drop another message that lacks those parts.
-            .filter(
-                step -> step.isForEnvelopes() || (settings.isSource() && parts.areNamedBy(step)))
-            .map(Step::name);
+        stepsAndPredicates(settings).filter(Step::isForEnvelopes).map(Step::name);
     Stream<String> flags =
         Stream.of(
                 MessageFormat.EMPTY_LIST.key(),

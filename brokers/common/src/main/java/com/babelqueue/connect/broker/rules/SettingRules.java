@@ -33,6 +33,7 @@ public final class SettingRules {
   /** Returns the findings that a starting connector logs. */
   public static List<Finding> ofConnector(ConnectorSettings settings, boolean oldWorker) {
     List<Finding> found = new ArrayList<>(FilterRules.of(settings));
+    found.addAll(MaskRules.of(settings));
     found.addAll(DemandRules.of(settings));
     found.addAll(JobIdLists.ofNames(settings));
     if (settings.isSource()) {

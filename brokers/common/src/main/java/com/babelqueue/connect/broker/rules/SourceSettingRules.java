@@ -43,16 +43,6 @@ public final class SourceSettingRules {
                   .formatted(compacted.get()),
               "Put those topics into a group with cleanup.policy=delete"));
     }
-    if (settings.isExactlyOnceSource()
-        && !settings.is(Keys.BOUNDARY, "connector")
-        && !settings.broker().numbersMessages(settings)) {
-      found.add(
-          Finding.warning(
-              Keys.BOUNDARY,
-              "Exactly-once cannot update the offset of a quiet queue without transaction.boundary=connector."
-                  + " After a crash, messages without an id can arrive twice, and a message that reuses an id can be lost",
-              "Set transaction.boundary=connector"));
-    }
     settings.queues().stream()
         .filter(queue -> queue.matches("(?i).*/\\$deadletterqueue"))
         .forEach(queue -> ofDeadLetterQueue(settings, queue).ifPresent(found::add));
@@ -141,9 +131,7 @@ public final class SourceSettingRules {
         .map(step ->
             Finding.warning(
                 Keys.POISON_POLICY,
-                "Dead letters hold the original message, including what "
-                    + step.name()
-                    + " masks or removes",
+                "Dead letters hold the original message, including " + step.whatItHides(),
                 "Restrict who may read the dead-letter topic, or keep dead letters out of Kafka with "
                     + String.join(" and ", remedies)));
   }

@@ -99,6 +99,7 @@ public final class StarterSettings {
     add("topic.creation.default.replication.factor", CLUSTER_DEFAULT);
     add(ProducerSettings.BATCH_SIZE, Integer.toString(ProducerSettings.EXAMPLE_BATCH));
     add(ProducerSettings.LINGER, "0");
+    DemandRules.offers(settings).forEach(this::add);
     if (settings.isExactlyOnceSource()) {
       add(Keys.BOUNDARY, "connector");
     }

@@ -42,7 +42,6 @@ enum Trait {
     boolean json = value == Value.BYTES || value == Value.TEXT;
     Value edited = json ? Value.UNKNOWN : value;
     Value wrapped = json ? value : Value.UNKNOWN;
-    boolean hasSchema = step.has("schema.file") || step.has("schema.json");
     return switch (step.name()) {
       case "Filter", "RegexRouter", "TimestampRouter" ->
           row(value, KEEPS_VALUE, KEEPS_KEY, ADDS_NO_HEADER);
@@ -70,7 +69,8 @@ enum Trait {
           row(value, KEEPS_VALUE, KEEPS_KEY, ADDS_OUR_HEADERS);
       case "ReconcileAttempts" ->
           row(value, KEEPS_VALUE, KEEPS_KEY).with(ADDS_OUR_HEADERS, !step.is("write", "", "body"));
-      case "ParseJson" -> row(hasSchema ? Value.STRUCT : Value.MAP, KEEPS_KEY, ADDS_NO_HEADER);
+      case "ParseJson" ->
+          row(step.hasSchema() ? Value.STRUCT : Value.MAP, KEEPS_KEY, ADDS_NO_HEADER);
       case "ToStruct" -> row(Value.STRUCT).with(SETS_KEY, step.has("key.fields"));
       case "ExtractPayload" ->
           row(named(step.get("format", "text")), KEEPS_KEY)
@@ -85,7 +85,7 @@ enum Trait {
       // For any other transform, the name's suffix says which part of a record it changes.
       default ->
           (step.name().endsWith("$Key") ? row(value, KEEPS_VALUE) : row(Value.UNKNOWN))
-              .with(ADDS_NO_HEADER, step.name().matches("(?!HeaderFrom)\\w+\\$(Key|Value)"))
+              .with(ADDS_NO_HEADER, !step.isForeign())
               .with(MAY_TAKE_KEY_FIELDS, step.isForeign() && !step.isDebeziumsRouter())
               .with(MAY_DROP_HEADERS, step.isForeign());
     };

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.transforms.ParsedSchema;
 import java.text.SimpleDateFormat;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,18 @@ public final class TransformChain {
 
   private static final String OUR_PACKAGE = "com.babelqueue.connect.transforms.";
   private static final String KAFKA_PACKAGE = "org.apache.kafka.connect.transforms.";
+
+  /** Our transforms that read or write envelopes. */
+  private static final String FOR_ENVELOPES =
+      "AnnotateDeadLetter|(Extract|Validate|Wrap)Payload|MeshEvent|(Normalize|Validate)Envelope|ProjectHeaders"
+          + "|ReconcileAttempts|RouteByUrn|SchemaVersionGate";
+
+  /** The names of all our transforms, and of Kafka's. */
+  private static final Pattern KNOWN =
+      Pattern.compile(
+          FOR_ENVELOPES
+              + "|ParseJson|ToStruct|Filter|(Regex|Timestamp)Router|DropHeaders|InsertHeader|ValueToKey"
+              + "|(Cast|Flatten|HeaderFrom|SetSchemaMetadata|TimestampConverter|(Extract|Hoist|Insert|Mask|Replace)Field)\\$(Key|Value)");
 
   private final List<Step> steps;
 
@@ -164,9 +177,15 @@ public final class TransformChain {
     }
   }
 
-  /** Returns the first transform that masks or removes data. */
+  /**
+   * Returns the first transform that masks or removes data, or else the first whose effect is
+   * unknown.
+   */
   Optional<Step> firstMasking() {
-    return steps.stream().filter(Step::masks).findFirst();
+    return steps.stream()
+        .filter(Step::masks)
+        .findFirst()
+        .or(() -> steps.stream().filter(Step::hasUnknownEffect).findFirst());
   }
 
   public boolean setsKey() {
@@ -198,18 +217,21 @@ public final class TransformChain {
         .toList();
   }
 
-  /**
-   * Whether ParseJson may produce decimals. Only an inline schema ({@code schema.json}) can rule
-   * them out.
-   */
+  /** Whether a ParseJson's schema has decimals. */
+  boolean makesDecimals() {
+    return steps.stream()
+        .filter(step -> step.name().equals("ParseJson"))
+        .flatMap(step -> step.parsedSchema().stream())
+        .anyMatch(ParsedSchema::hasDecimals);
+  }
+
+  /** Whether a ParseJson's schema cannot be read here, and is of a kind that can have decimals. */
   boolean mayMakeDecimals() {
     return steps.stream()
         .filter(step -> step.name().equals("ParseJson"))
-        .filter(step -> step.get("schema.json", "").matches("(?s)|.*(decimal|multipleOf|\\$\\{).*"))
-        .anyMatch(step ->
-            step.is("schema.types", "", "full")
-                || step.get("schema.file", "").endsWith(".avsc")
-                || step.get("schema.json", "").contains("logicalType"));
+        .filter(step ->
+            step.is("schema.types", "", "full") || step.get("schema.file", "").endsWith(".avsc"))
+        .anyMatch(step -> step.parsedSchema().isEmpty());
   }
 
   /** Whether a transform's name suggests that it changes every record's topic. */
@@ -261,9 +283,14 @@ public final class TransformChain {
       return get("type", "").replace(OUR_PACKAGE, "").replace(KAFKA_PACKAGE, "");
     }
 
-    /** Whether this transform is neither ours nor Kafka's. */
+    /** Whether this transform is neither ours nor Kafka's, by its class name or its alias. */
     boolean isForeign() {
-      return name().contains(".");
+      return !KNOWN.matcher(name()).matches();
+    }
+
+    /** Whether this transform may do anything to a record. A placeholder as type is not judged. */
+    boolean hasUnknownEffect() {
+      return isForeign() && !isDebeziumsRouter() && !settings.isUnknown(prefix + "type");
     }
 
     boolean alwaysRuns(String transform) {
@@ -272,17 +299,41 @@ public final class TransformChain {
 
     /** Whether this transform or predicate of ours reads or writes envelopes. */
     boolean isForEnvelopes() {
-      return name()
-          .matches(
-              "AnnotateDeadLetter|(Extract|Validate|Wrap)Payload|MeshEvent|(Normalize|Validate)Envelope|ProjectHeaders"
-                  + "|ReconcileAttempts|RouteByUrn|SchemaVersionGate|IsAcceptable|IsDeadLettered|UrnMatches");
+      return name().matches(FOR_ENVELOPES + "|IsAcceptable|IsDeadLettered|UrnMatches");
     }
 
-    /** Whether this transform masks or removes data. Third-party ones are recognized by name. */
+    /** Whether this transform is known to mask or remove data. */
     boolean masks() {
-      return name().matches(".*(Mask|Redact|Encrypt|Cipher|Anonymi[sz]e)[^.]*")
-          || (name().equals("ReplaceField$Value")
-              && Stream.of("exclude", "blacklist", "include", "whitelist").anyMatch(this::has));
+      return name().matches("MaskField\\$(Key|Value)") || !maskKeys().isEmpty();
+    }
+
+    String whatItHides() {
+      return "what " + name() + (masks() ? " masks or removes" : " may mask or remove");
+    }
+
+    /** Returns the keys with which this transform selects the value's fields to mask or remove. */
+    List<String> maskKeys() {
+      Stream<String> keys =
+          switch (name()) {
+            case "MaskField$Value" -> Stream.of("fields");
+            case "ReplaceField$Value" -> Stream.of("exclude", "blacklist", "include", "whitelist");
+            default -> Stream.empty();
+          };
+      return keys.filter(this::has).toList();
+    }
+
+    boolean readsTimestamp() {
+      return name().equals("TimestampRouter")
+          || (name().matches("InsertField\\$(Key|Value)") && has("timestamp.field"));
+    }
+
+    boolean hasSchema() {
+      return has("schema.file") || has("schema.json");
+    }
+
+    /** Returns the schema that this ParseJson makes; empty if it has none that can be read here. */
+    Optional<ParsedSchema> parsedSchema() {
+      return ParsedSchema.of(settings.withPrefix(prefix));
     }
 
     boolean mayRoute() {

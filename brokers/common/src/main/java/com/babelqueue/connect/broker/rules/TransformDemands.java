@@ -1,14 +1,16 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.rules.TransformChain.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the demands that follow from a source's transforms and converters. Stateless. */
+/** Finds the demands that follow from a source's transforms. Stateless. */
 final class TransformDemands {
   private static final String UNKNOWN_MEMBERS = "unknown.members";
+  private static final String TIMESTAMP = "kafka.timestamp";
 
   private TransformDemands() {}
 
@@ -24,6 +26,13 @@ final class TransformDemands {
           .map(TransformDemands::poisonPolicy)
           .ifPresent(missing::add);
     }
+    source.transforms().steps().stream()
+        .filter(TransformDemands::mayDropWhatDoesNotMatch)
+        .map(Step::predicate)
+        .filter(predicate -> !predicate.has("missing"))
+        .distinct()
+        .forEach(predicate -> missing.add(missingValue(predicate)));
+    timestamp(source).ifPresent(missing::add);
     return missing;
   }
 
@@ -89,12 +98,63 @@ final class TransformDemands {
                 "Set header.converter=" + ConverterRules.BYTES + "."));
   }
 
-  private static Demand poisonPolicy(Step masking) {
-    return Demand.atStart(
-        Keys.POISON_POLICY,
-        "a dead letter holds the original message, including what %s masks or removes."
-                .formatted(masking.name())
-            + " reject, which is recommended, leaves such a message to the broker's dead-letter queue; set that queue up first."
-            + " dead-letter-topic writes it to Kafka unmasked. fail stops the task, and each restart uses up one of the message's deliveries");
+  private static Demand poisonPolicy(Step step) {
+    String choices =
+        "a dead letter holds the original message, including "
+            + step.whatItHides()
+            + ". reject, which is recommended for masked data, leaves such a message to the broker's dead-letter queue; set that queue up first."
+            + " dead-letter-topic writes it to Kafka unmasked. fail stops the task, and each restart uses up one of the message's deliveries";
+    return step.masks()
+        ? Demand.atStart(Keys.POISON_POLICY, choices)
+        : Demand.inValidation(
+            Keys.POISON_POLICY,
+            choices + ". A source that has run without the setting used dead-letter-topic");
+  }
+
+  /**
+   * Whether a transform that can drop records gets those that ContentMatches does not match. {@link
+   * FilterRules} refuses a Filter that negates this predicate.
+   */
+  private static boolean mayDropWhatDoesNotMatch(Step step) {
+    boolean inverted = step.predicate().is("invert", "", "true");
+    boolean negated = step.is("negate", "", "true");
+    if (step.filtersByContent()) {
+      return inverted && !negated;
+    }
+    return step.predicate().name().equals("ContentMatches")
+        && inverted != negated
+        && step.hasUnknownEffect();
+  }
+
+  private static Demand missingValue(Step predicate) {
+    return Demand.inValidation(
+        predicate.prefix() + "missing",
+        "a filter that keeps only the matching messages must decide about one without the compared value,"
+            + " as after a producer has renamed or nested it. fail refuses the record, so the message is kept."
+            + " match lets it pass. no-match drops it. A source that has run without the setting used no-match");
+  }
+
+  /**
+   * Demands the choice where an envelope's own time, or its replacement, decides about a record.
+   */
+  private static Optional<Demand> timestamp(ConnectorSettings source) {
+    if (source.has(TIMESTAMP)
+        || !source.is(MessageFormat.SETTING.key(), "", "auto", "babelqueue")) {
+      return Optional.empty();
+    }
+    return source.transforms().steps().stream()
+        .takeWhile(
+            step -> !(step.alwaysRuns("ProjectHeaders") && step.is("timestamp", "", "created_at")))
+        .filter(Step::readsTimestamp)
+        .findFirst()
+        .map(step ->
+            Demand.inValidation(
+                TIMESTAMP,
+                step.name()
+                    + " uses the record's timestamp. created_at gives it an envelope's meta.created_at,"
+                    + " but the topic's retention may then delete an old record at once. message does the same,"
+                    + " and gives other messages their own time too. received gives the current time."
+                    + " auto gives the current time to an envelope that is over an hour old, so a backlog counts as today's."
+                    + " A source that has run without the setting used auto"));
   }
 }

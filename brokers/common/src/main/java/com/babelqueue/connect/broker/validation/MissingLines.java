@@ -79,7 +79,8 @@ final class MissingLines {
 
   /** Adds the starter settings to the lines, and returns the offer; empty without any line. */
   private static String text(ConnectorSettings settings, Map<String, String> lines) {
-    List<String> choices = DemandRules.missing(settings);
+    List<String> choices = new ArrayList<>(DemandRules.missing(settings));
+    choices.removeAll(DemandRules.offers(settings).keySet());
     StarterSettings starter =
         new StarterSettings(settings, settings.text("name"), Set.copyOf(choices));
     lines.putAll(starter.lines());

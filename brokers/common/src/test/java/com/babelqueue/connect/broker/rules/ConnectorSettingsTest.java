@@ -40,7 +40,7 @@ class ConnectorSettingsTest {
     assertThat(settings.queues()).containsExactly("a", "b");
     assertThat(SettingRules.of(settings, false))
         .map(Finding::setting)
-        .containsExactly("identical.messages", "tasks.max", "transaction.boundary");
+        .containsExactly("identical.messages", "tasks.max");
   }
 
   @ParameterizedTest

@@ -79,7 +79,6 @@ class ConverterRulesTest {
     "ParseJson schema.types=full, value.converter=AWSKafkaAvroConverter, transforms.t0.schema.unions",
     "ParseJson schema.types=full schema.unions=glue, value.converter=AWSKafkaAvroConverter, ''",
     "ParseJson, value.converter=AWSKafkaAvroConverter value.converter.schemaName=a, value.converter.schemaName",
-    "ParseJson, value.converter=ProtobufConverter, value.converter",
     "com.example.Mask, value.converter=StringConverter, value.converter",
     "com.example.Mask, value.converter=StringConverter topics=a, ''",
     "com.example.Mask > Cast$Value spec=string, value.converter=StringConverter, ''",

@@ -56,18 +56,6 @@ class DemandRulesTest {
           SqsSource t=com.babelqueue.connect.transforms.ExtractPayload | message.format | auto
           RabbitMqSink t=com.babelqueue.connect.transforms.RouteByUrn | message.format | babelqueue
           RabbitMqSink t=InsertHeader t.predicate=p predicates.p.type=UrnMatches | message.format | auto
-          RabbitMqSource t=ExtractField$Value t.field=data | message.format | babelqueue
-          RabbitMqSource poison.policy=reject t=MaskField$Value t.fields=id,data.card | message.format | babelqueue
-          RabbitMqSource t=ParseJson t.schema.json={"properties":{"job":{}}} t.unknown.members=drop | message.format | raw
-          SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${header.bq-job} | message.format | auto
-          RabbitMqSource t=ParseJson t.schema.json={"$ref":"#/$defs/e","$defs":{"e":{"allOf":[{"properties":{"meta":{}}}]}}} t.unknown.members=drop | message.format | auto
-          RabbitMqSource t=ParseJson t.schema.json={"type":"record","fields":[{"name":"data"}]} t.unknown.members=drop | message.format | auto
-          SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${body.urn} | message.format | auto
-          SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${body.attempts} | message.format | auto
-          SqsSource t=org.example.Filter t.filter.condition=$[?(@.job)] | message.format | auto
-          SqsSource poison.policy=reject t=org.example.CipherField t.field_config=[{"name":"data.card"}] | message.format | auto
-          RabbitMqSource t=ParseJson t.schema.json={"fields":[{"name":"payload","aliases":["data"]}]} t.unknown.members=drop | message.format | auto
-          RabbitMqSource t=ParseJson t.schema.json={"required":["urn"]} t.unknown.members=drop | message.format | auto
           RabbitMqSource t=ReplaceField$Value t.include=id | poison.policy | reject
           RabbitMqSource envelope.accept.empty.list=true | message.format | babelqueue
           SqsSink envelope.accept.nonconforming=true | message.format | babelqueue
@@ -77,18 +65,18 @@ class DemandRulesTest {
           RabbitMqSource kafka.key=group kafka.key.fallback=data.customer | message.format | auto
           ReinjectSink mode=redrive | message.format | babelqueue
           SqsSource sqs.queues=bills,orders.fifo | kafka.key | none
-          SqsSource sqs.queues=*.fifo t=org.example.MaySetKeys | kafka.key | group
+          SqsSource sqs.queues=*.fifo poison.policy=reject t=org.example.MaySetKeys | kafka.key | group
           ServiceBusSource servicebus.sessions.enabled=true | kafka.key | group
           PulsarSource pulsar.subscription.name=s pulsar.subscription.type=Key_Shared | kafka.key | group
-          RabbitMqSource exactly.once.support=required | identical.messages | may-duplicate
-          RedisSource redis.list.push=left exactly.once.support=required message.format=raw | identical.messages | may-lose
-          ArtemisSource kafka.key=none exactly.once.support=required message.format=auto | identical.messages | may-lose
+          RabbitMqSource exactly.once.support=required transaction.boundary=poll | identical.messages | may-duplicate
+          RedisSource redis.list.push=left exactly.once.support=required transaction.boundary=poll message.format=raw | identical.messages | may-lose
+          ArtemisSource kafka.key=none exactly.once.support=required transaction.boundary=poll message.format=auto | identical.messages | may-lose
           SqsSource t=ParseJson t.schema.file=order.avsc | transforms.t.unknown.members | drop
           SqsSource t=ParseJson t.schema.json={} | transforms.t.unknown.members | fail
           SqsSource message.format=auto t=ExtractPayload t.format=struct | transforms.t.unknown.members | fail
           RabbitMqSource t=org.apache.kafka.connect.transforms.MaskField$Value | poison.policy | reject
           RabbitMqSource t=ReplaceField$Value t.exclude=card | poison.policy | dead-letter-topic
-          SqsSource t=org.example.EncryptField | poison.policy | fail
+          SqsSource t=MaskField$Key | poison.policy | fail
           """)
   void demandsAChoiceInValidationAndAtTheStart(String words, String setting, String choice) {
     assertThat(refusals(words)).extracting(Finding::setting).containsExactly(setting);
@@ -103,14 +91,38 @@ class DemandRulesTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          RabbitMqSource t=ExtractField$Value t.field=data
+          RabbitMqSource poison.policy=reject t=MaskField$Value t.fields=id,data.card
+          RabbitMqSource t=ParseJson t.schema.json={"properties":{"job":{}}} t.unknown.members=drop
+          SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${header.bq-job}
+          RabbitMqSource t=ParseJson t.schema.json={"$ref":"#/$defs/e","$defs":{"e":{"allOf":[{"properties":{"meta":{}}}]}}} t.unknown.members=drop
+          RabbitMqSource t=ParseJson t.schema.json={"type":"record","fields":[{"name":"data"}]} t.unknown.members=drop
+          SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${body.urn}
+          SqsSource t=Filter t.predicate=p predicates.p.type=ContentMatches predicates.p.content=${body.attempts}
+          SqsSource poison.policy=reject t=org.example.Filter t.filter.condition=$[?(@.job)]
+          SqsSource poison.policy=reject t=org.example.CipherField t.field_config=[{"name":"data.card"}]
+          RabbitMqSource t=ParseJson t.schema.json={"fields":[{"name":"payload","aliases":["data"]}]} t.unknown.members=drop
+          RabbitMqSource t=ParseJson t.schema.json={"required":["urn"]} t.unknown.members=drop
+          """)
+  void demandsTheFormatForAnEnvelopesNamesOnlyInValidation(String words) {
+    assertThat(error(words)).startsWith("message.format must be set");
+    assertThatCode(() -> DemandRules.enforce(connector(words))).doesNotThrowAnyException();
+    assertThat(refusals(words + " message.format=auto")).isEmpty();
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "SqsSource sqs.queues=orders,bills*",
         "SqsSource sqs.queues=orders.fifo t=ValueToKey",
         "SqsSink sqs.queue=orders.fifo t=MaskField$Value",
         "SqsSource exactly.once.support=required",
-        "RabbitMqSource exactly.once.support=required message.format=babelqueue",
-        "RabbitMqSource exactly.once.support=required message.format=${env:FORMAT}",
+        "RabbitMqSource exactly.once.support=required transaction.boundary=poll message.format=babelqueue",
+        "RabbitMqSource exactly.once.support=required transaction.boundary=poll message.format=${env:FORMAT}",
         "RabbitMqSource exactly.once.support=required rabbitmq.stream.offset=first",
         "RedisSource exactly.once.support=required redis.queue.type=stream",
         "RedisSource exactly.once.support=required redis.queue.type=${env:TYPE}",
@@ -119,7 +131,7 @@ class DemandRulesTest {
         "RabbitMqSource message.format=auto t=ReconcileAttempts t.write=body t.header.type=bytes",
         "RabbitMqSource t=ExtractField$Value t.field=metadata",
         "RabbitMqSource poison.policy=reject t=MaskField$Value t.fields=data_source",
-        "RabbitMqSource t=org.example.Filter t.filter.condition=$[?(@.id=='urn:isbn:1')]",
+        "RabbitMqSource poison.policy=reject t=org.example.Filter t.filter.condition=$[?(@.id=='urn:isbn:1')]",
         "RabbitMqSource t=RegexRouter t.regex=data t.replacement=job",
         "RabbitMqSource t=InsertHeader t.predicate=p predicates.p.type=HasHeaderKey predicates.p.name=bq-error-reason",
         "RabbitMqSink t=ExtractField$Value t.field=data",
@@ -206,10 +218,11 @@ class DemandRulesTest {
     Charset charset = Charset.forName(encoding);
 
     Files.writeString(file, "// Jobs\n{\"properties\": {\"job\": {},}}", charset);
-    assertThatThrownBy(() -> DemandRules.enforce(source)).hasMessageStartingWith("message.format");
+    assertThat(DemandRules.missing(new ConnectorSettings(source)))
+        .containsExactly("message.format");
 
     Files.writeString(file, "{\"title\": \"A job's data\", \"properties\": {\"id\": {}}}", charset);
-    assertThatCode(() -> DemandRules.enforce(source)).doesNotThrowAnyException();
+    assertThat(DemandRules.missing(new ConnectorSettings(source))).isEmpty();
   }
 
   @Test

@@ -23,10 +23,7 @@ class SourceSettingRulesTest {
           a.type=MaskField$Value poison.policy=reject |
           a.type=MaskField$Value poison.policy=fail | out of Kafka with poison.policy=reject
           a.type=ParseJson a.behavior=route b.type=MaskField$Value poison.policy=reject | with transforms.a.behavior=fail
-          exactly.once.support=required | Set transaction.boundary=connector
-          exactly.once.support=required transaction.boundary=connector |
-          exactly.once.support=required connector.class=SqsSourceConnector |
-          exactly.once.support=required rabbitmq.stream.offset=first |
+          a.type=org.example.Hash poison.policy=fail | org.example.Hash may mask or remove
           errors.tolerance=all a.type=Filter | The task fails
           errors.tolerance=all a.type=Filter dropped.records=settle | is lost
           errors.tolerance=all a.type=Filter dropped.records=release |

@@ -69,6 +69,8 @@ class MissingLinesTest {
           SqsSource | topic.creation.default.replication.factor | -1
           SqsSource topic.creation.default.partitions=3 | topic.creation.default.partitions |
           SqsSource exactly.once.support=required | transaction.boundary | connector
+          RabbitMqSource exactly.once.support=required message.format=babelqueue value.converter=ByteArrayConverter | transaction.boundary | connector
+          SqsSource t=ToStruct value.converter=ProtobufConverter | value.converter.optional.for.nullables | true
           RedisSource redis.queue.type=stream | redis.stream.group | my orders
           RabbitMqSource | kafka.key |
           RabbitMqSource t=InsertHeader | header.converter | .*StringConverter

@@ -56,13 +56,13 @@ class TransformRulesTest {
     assertThat(blamedForKeyFilter("transforms", "f,key")).containsExactly("kafka.key");
     assertThat(blamedForKeyFilter("transforms", "key,f")).isEmpty();
     assertThat(blamedForKeyFilter("kafka.key", "id")).isEmpty();
-    assertThat(blamedForKeyFilter("connector.class", "RedisSinkConnector")).isEmpty();
+    assertThat(blamedForKeyFilter("connector.class", "RabbitMqSinkConnector")).isEmpty();
     assertThat(blamedForKeyFilter("predicates.p.content", "${body.key}")).isEmpty();
   }
 
   private static List<String> blamedForKeyFilter(String setting, String value) {
     Map<String, String> props = new HashMap<>();
-    props.put("connector.class", "RedisSourceConnector");
+    props.put("connector.class", "RabbitMqSourceConnector");
     props.put("transforms", "f");
     props.put("transforms.key.type", "ValueToKey");
     props.put("transforms.f.type", "Filter");
@@ -70,6 +70,7 @@ class TransformRulesTest {
     props.put("predicates.p.type", "ContentMatches");
     props.put("predicates.p.content", "${key}");
     props.put("predicates.p.invert", "true");
+    props.put("predicates.p.missing", "no-match");
     props.put(setting, value);
     return blamed(new ConnectorSettings(props));
   }
@@ -98,6 +99,7 @@ class TransformRulesTest {
     Map<String, String> props = new HashMap<>(Map.of("transforms", " x , y"));
     props.put("predicates.content.type", ContentMatches.class.getName());
     props.put("message.format", "auto");
+    props.put("poison.policy", "dead-letter-topic");
     props.put("transforms.x.type", type);
     settings.forEach((key, value) -> props.put("transforms.x." + key, value));
     return blamed(new ConnectorSettings(props));

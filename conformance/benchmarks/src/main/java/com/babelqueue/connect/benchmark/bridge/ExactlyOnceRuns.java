@@ -97,6 +97,7 @@ final class ExactlyOnceRuns implements AutoCloseable {
     Map<String, String> settings = new HashMap<>(broker.source(run, broker.address()));
     settings.put("kafka.topic", run);
     settings.put("exactly.once.support", support);
+    settings.put("transaction.boundary", "poll");
     settings.putIfAbsent("identical.messages", "may-lose");
     worker.post(run, settings, 1);
   }

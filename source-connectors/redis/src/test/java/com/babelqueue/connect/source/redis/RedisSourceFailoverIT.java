@@ -123,6 +123,7 @@ class RedisSourceFailoverIT {
             OpenReceiver.queues(redis.master(), type), "{q}" + type, name + type);
     settings.putAll(redis.connection());
     settings.put("exactly.once.support", "required");
+    settings.put("transaction.boundary", "poll");
     settings.putIfAbsent("identical.messages", "may-lose");
     settings.put("reconnect.backoff.max.ms", "1000");
     settings.putAll(more);
