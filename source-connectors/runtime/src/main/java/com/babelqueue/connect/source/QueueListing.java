@@ -6,12 +6,14 @@ import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.WildcardPattern;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.config.ConfigDef.Range;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists a broker's queues, so that a source can match them by wildcard (SOURCE-11). Called by one
@@ -51,29 +53,46 @@ public interface QueueListing {
   }
 
   /**
-   * Filters out dead-letter queues, for brokers that need one request per queue to recognize them.
+   * Removes the dead-letter queues and the delay queues, on brokers where recognizing them takes
+   * more requests than a listing.
    *
    * @param found the queues to filter; never empty
+   * @param skipped receives each removed queue that still exists
    * @throws BrokerException when the broker is unavailable or denies the request
    */
-  default List<String> withoutDeadLetters(SourceConfig config, List<String> found)
+  default List<String> withoutDeadLetters(
+      SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
       throws BrokerException {
     return found;
   }
 
   /**
-   * Removes the dead-letter queues, and reports why it skips each; by default always {@link
-   * SkipReason#DEAD_LETTERS}.
+   * Returns the queues that have no reason to be skipped, and reports the others.
+   *
+   * @param reasons gives null for a queue to read
    */
-  default List<String> withoutDeadLetters(
-      SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
-      throws BrokerException {
-    List<String> ordinary = withoutDeadLetters(config, found);
-    Set<String> kept = Set.copyOf(ordinary);
-    found.stream()
-        .filter(queue -> !kept.contains(queue))
-        .forEach(queue -> skipped.accept(queue, SkipReason.DEAD_LETTERS));
-    return ordinary;
+  static List<String> without(
+      List<String> found,
+      Function<String, @Nullable SkipReason> reasons,
+      BiConsumer<String, SkipReason> skipped) {
+    List<String> read = new ArrayList<>();
+    for (String queue : found) {
+      SkipReason reason = reasons.apply(queue);
+      if (reason == null) {
+        read.add(queue);
+      } else {
+        skipped.accept(queue, reason);
+      }
+    }
+    return read;
+  }
+
+  /**
+   * Whether {@link #withoutDeadLetters} also finds delay queues, so that a source that reads
+   * dead-letter queues needs it too.
+   */
+  default boolean findsDelayQueues() {
+    return false;
   }
 
   /**

@@ -39,8 +39,10 @@ final class ScriptedListing implements QueueListing {
   }
 
   @Override
-  public List<String> withoutDeadLetters(SourceConfig config, List<String> found) {
-    return found.stream().filter(queue -> !queue.endsWith("-dead")).toList();
+  public List<String> withoutDeadLetters(
+      SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped) {
+    return QueueListing.without(
+        found, queue -> queue.endsWith("-dead") ? SkipReason.DEAD_LETTERS : null, skipped);
   }
 
   @Override

@@ -9,8 +9,8 @@ import java.util.Locale;
  */
 public enum SkipReason {
   DEAD_LETTERS(
-      "taken for a dead-letter queue, by its name or because another queue (such as a"
-          + " retry queue) dead-letters to it; to read it, list it by name or set queues.include.dead.letters=true"),
+      "taken for a dead-letter queue, by its name or because another queue"
+          + " dead-letters to it; to read it, list it by name or set queues.include.dead.letters=true"),
   OWN_REJECTS(
       "its name matches this source's pulsar.dead.letter.topic; read it with another source"),
   UNCHECKED(
@@ -18,7 +18,7 @@ public enum SkipReason {
           + " and ListDeadLetterSourceQueues), list the queue by name, or set queues.include.dead.letters=true"),
   EXCLUDED("excluded by queues.exclude"),
   INTERNAL(
-      "named like a delay queue or a job worker's internal list; if it is an ordinary queue, list it by name"),
+      "taken for a delay or retry queue, or for a job worker's internal list; if it is an ordinary queue, list it by name"),
   JOB_IDS(
       "named like a list of BullMQ, RQ or Dramatiq, which holds only job ids; if it is an ordinary queue, list it by name"),
   TEMPORARY("exclusive or auto-delete, so it belongs to another consumer"),

@@ -1,5 +1,8 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.metrics.SkipReason;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,6 +27,24 @@ public final class ParkedQueues {
   /** Whether a wildcard spells out that it is meant for dead-letter queues. */
   public static boolean areWantedBy(String pattern) {
     return DEAD_LETTER_WORD.matcher(pattern).find();
+  }
+
+  /**
+   * Returns regexes for the endings of the topics that a Pulsar pattern skips, each with its
+   * reason. A pattern that spells such an ending asks for those topics.
+   *
+   * @param pattern the pattern without its tenant and namespace
+   */
+  public static Map<String, SkipReason> skippedByPulsar(
+      String pattern, boolean includesDeadLetters) {
+    Map<String, SkipReason> endings = new TreeMap<>();
+    if (!includesDeadLetters && !areWantedBy(pattern)) {
+      endings.put(DEAD_LETTER_SUFFIX, SkipReason.DEAD_LETTERS);
+    }
+    if (!pattern.contains("RETRY")) {
+      endings.put("-RETRY", SkipReason.INTERNAL);
+    }
+    return endings;
   }
 
   /**

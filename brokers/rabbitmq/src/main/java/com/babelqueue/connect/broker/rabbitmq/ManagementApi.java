@@ -119,21 +119,26 @@ public final class ManagementApi {
   }
 
   /**
-   * Lists the queues bound to an exchange.
+   * Lists the bindings of queues to an exchange.
    *
    * @throws BrokerException for an outage or a wrong setting
    */
-  public List<String> queuesOf(String exchange) throws BrokerException {
-    List<String> queues = new ArrayList<>();
+  public List<Binding> bindingsOf(String exchange) throws BrokerException {
+    List<Binding> bindings = new ArrayList<>();
     String host = encoded(factory.getVirtualHost());
     for (JsonNode binding :
         get("/exchanges/" + host + "/" + encoded(exchange) + "/bindings/source")) {
       if (binding.path("destination_type").asText().equals("queue")) {
-        queues.add(binding.path("destination").asText());
+        bindings.add(
+            new Binding(
+                binding.path("destination").asText(), binding.path("routing_key").asText()));
       }
     }
-    return queues;
+    return bindings;
   }
+
+  /** A queue's binding to an exchange. */
+  public record Binding(String queue, String key) {}
 
   private JsonNode get(String path) throws BrokerException {
     try {

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.artemis.ArtemisSurvey;
 import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.rules.DelayQueueNames;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
@@ -15,9 +16,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -84,29 +85,50 @@ final class ArtemisQueueListing implements QueueListing {
     };
   }
 
-  /** Removes the queues on any dead-letter or expiry address, which are for people to inspect. */
+  /**
+   * Removes the queues on any dead-letter or expiry address, which are for people to inspect, and
+   * the delay queues. The expiry address of a delay queue has work queues.
+   */
   @Override
-  public List<String> withoutDeadLetters(SourceConfig config, List<String> found)
+  public List<String> withoutDeadLetters(
+      SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
       throws BrokerException {
-    return BrokerManagement.ask(
-        (ArtemisSourceConfig) config,
-        management -> {
-          List<String> addresses =
-              queues(management, (queue, reason) -> {}).stream()
-                  .map(ArtemisQueueListing::address)
-                  .distinct()
-                  .toList();
-          Set<String> deadLetterAddresses = new HashSet<>();
-          for (JsonNode settings : management.settings(addresses)) {
-            deadLetterAddresses.add(BrokerManagement.deadLetterAddress(settings));
-            deadLetterAddresses.add(settings.path("expiryAddress").asText());
-          }
-          return found.stream()
-              .filter(queue -> !deadLetterAddresses.contains(address(queue)))
-              .filter(
-                  queue -> !deadLetterAddresses.contains(DestinationName.parse(queue).address()))
-              .toList();
-        });
+    Map<String, SkipReason> byAddress =
+        BrokerManagement.ask((ArtemisSourceConfig) config, ArtemisQueueListing::skippedAddresses);
+    return QueueListing.without(
+        found,
+        queue ->
+            byAddress.getOrDefault(
+                address(queue), byAddress.get(DestinationName.parse(queue).address())),
+        skipped);
+  }
+
+  @Override
+  public boolean findsDelayQueues() {
+    return true;
+  }
+
+  private static Map<String, SkipReason> skippedAddresses(BrokerManagement management)
+      throws JMSException {
+    List<String> addresses =
+        queues(management, (queue, reason) -> {}).stream()
+            .map(ArtemisQueueListing::address)
+            .distinct()
+            .toList();
+    List<JsonNode> all = management.settings(addresses);
+    Map<String, SkipReason> skipped = new HashMap<>();
+    for (int i = 0; i < addresses.size(); i++) {
+      JsonNode settings = all.get(i);
+      String expiryAddress = settings.path("expiryAddress").asText();
+      if (DelayQueueNames.delays(
+          addresses.get(i), expiryAddress, ExpiryDelay.millisIn(settings) >= 0)) {
+        skipped.put(addresses.get(i), SkipReason.INTERNAL);
+      } else {
+        skipped.putIfAbsent(expiryAddress, SkipReason.DEAD_LETTERS);
+      }
+      skipped.putIfAbsent(BrokerManagement.deadLetterAddress(settings), SkipReason.DEAD_LETTERS);
+    }
+    return skipped;
   }
 
   /** Lists the anycast queues, as {@code address::queue} if address and queue names differ. */

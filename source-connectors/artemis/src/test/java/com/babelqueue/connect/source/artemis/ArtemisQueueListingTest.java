@@ -3,12 +3,14 @@ package com.babelqueue.connect.source.artemis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -41,15 +43,39 @@ class ArtemisQueueListingTest {
       assertThat(
               new ArtemisQueueListing()
                   .withoutDeadLetters(
-                      config, List.of("found-a", "found-dead", "found-expired", "DLQ")))
+                      config,
+                      List.of("found-a", "found-dead", "found-expired", "DLQ"),
+                      (queue, reason) -> {}))
           .containsExactly("found-a");
 
       ArtemisQueueListing listing = new ArtemisQueueListing();
       List<String> prefixed = List.of("queue://found-a", "queue://found-dead");
       assertThat(listing.list(config, "queue://found-*")).containsAll(prefixed);
-      assertThat(listing.withoutDeadLetters(config, prefixed)).containsExactly("queue://found-a");
+      assertThat(listing.withoutDeadLetters(config, prefixed, (queue, reason) -> {}))
+          .containsExactly("queue://found-a");
       assertThatThrownBy(() -> listing.list(config, "topic://found-*"))
           .hasMessageContaining("topics have to be named one by one");
+    }
+  }
+
+  @Test
+  void readsTheWorkQueueAndSkipsItsDelayQueue() throws Exception {
+    try (ArtemisTestBroker broker = ArtemisTestBroker.start()) {
+      List<String> found = List.of("jobs", "jobs-5s", "bills", "bills-old");
+      for (String queue : found) {
+        broker.createQueue(queue);
+      }
+      broker.configure("jobs-5s", Map.of("expiryAddress", "jobs", "expiryDelay", 5_000));
+      broker.configure("bills", Map.of("expiryAddress", "bills-old", "expiryDelay", 5_000));
+      ArtemisSourceConfig config =
+          new ArtemisSourceConfig(
+              ClientTimeouts.generous(ConnectFixture.sourceSettings(broker, "any", "any")));
+      Map<String, SkipReason> skipped = new HashMap<>();
+
+      assertThat(new ArtemisQueueListing().withoutDeadLetters(config, found, skipped::put))
+          .containsExactly("jobs", "bills");
+      assertThat(skipped)
+          .isEqualTo(Map.of("jobs-5s", SkipReason.INTERNAL, "bills-old", SkipReason.DEAD_LETTERS));
     }
   }
 

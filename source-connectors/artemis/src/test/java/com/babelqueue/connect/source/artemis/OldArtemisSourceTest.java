@@ -49,7 +49,9 @@ class OldArtemisSourceTest {
   void aWildcardSkipsDeadLetterQueues() throws Exception {
     List<String> found = List.of("orders", "orders-dead", "DLQ", "ExpiryQueue");
 
-    assertThat(new ArtemisQueueListing().withoutDeadLetters(config(broker, "any"), found))
+    assertThat(
+            new ArtemisQueueListing()
+                .withoutDeadLetters(config(broker, "any"), found, (queue, reason) -> {}))
         .containsExactly("orders");
   }
 

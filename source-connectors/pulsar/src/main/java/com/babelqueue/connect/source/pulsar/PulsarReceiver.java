@@ -98,7 +98,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   protected PulsarSession connect() throws BrokerException {
     config.keys().load();
     PulsarClient client =
-        clients.open(builder -> SourceClient.of(builder, config.largestMessage()));
+        clients.open(builder -> SourceClient.of(builder, config.largestMessage(), skipped.watch()));
     return new PulsarSession(
         config, clients, client, credit, pins, skipped, new StaleCopies(unsettled), ticker);
   }

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.pulsar;
 
 import com.babelqueue.connect.broker.metrics.SkippedMatches;
 import com.babelqueue.connect.broker.pulsar.internal.SourceClient;
+import com.babelqueue.connect.broker.pulsar.internal.TopicWatch;
 import com.babelqueue.connect.source.SkippedQueues;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +52,11 @@ final class SkippedTopics {
       askedAt = now;
       listing = SourceClient.topicsOf(client, pattern.namespace());
     }
+  }
+
+  /** Returns what keeps the skipped topics out of the broker's pushes; null without a pattern. */
+  @Nullable TopicWatch watch() {
+    return pattern == null ? null : pattern.watch();
   }
 
   /** Returns the skipped topics. May be called from any thread. */

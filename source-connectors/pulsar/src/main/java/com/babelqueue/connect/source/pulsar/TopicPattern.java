@@ -1,10 +1,13 @@
 package com.babelqueue.connect.source.pulsar;
 
 import static com.babelqueue.connect.source.settings.WildcardSettings.EXCLUDE;
+import static com.babelqueue.connect.source.settings.WildcardSettings.INCLUDE_DEAD_LETTERS;
 
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
+import com.babelqueue.connect.broker.pulsar.internal.TopicWatch;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.ParkedQueues;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
@@ -19,6 +22,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A source's topic pattern, minus the topics that it skips. Immutable. */
 final class TopicPattern {
@@ -34,20 +38,24 @@ final class TopicPattern {
 
   private final Pattern pattern;
 
-  /** The skipped topics, as wildcards without the scheme; the first match gives the reason. */
-  private final Map<String, SkipReason> skips = new LinkedHashMap<>();
+  /** The skipped topics, as regexes without the scheme; the first match gives the reason. */
+  private final Map<Pattern, SkipReason> skips = new LinkedHashMap<>();
 
   /**
    * @param pattern the regex, including scheme and namespace
    */
   TopicPattern(Pattern pattern, PulsarSourceConfig config) {
     this.pattern = pattern;
-    EXCLUDE.of(config).forEach(entry -> skips.put(path(entry), SkipReason.EXCLUDED));
+    EXCLUDE.of(config).forEach(entry -> skips.put(regex(path(entry)), SkipReason.EXCLUDED));
     if (config.rejects()) {
       // Skip dead-letter topics, or their messages would be rejected again, each time to a new
       // topic.
-      skips.putIfAbsent(path(config.deadLetters().wildcard()), SkipReason.OWN_REJECTS);
+      skips.put(regex(path(config.deadLetters().wildcard())), SkipReason.OWN_REJECTS);
     }
+    String local = pattern.pattern().substring(pattern.pattern().lastIndexOf('/') + 1);
+    ParkedQueues.skippedByPulsar(local, INCLUDE_DEAD_LETTERS.of(config))
+        .forEach(
+            (ending, reason) -> skips.put(Pattern.compile(".*[^" + SLASH + "]" + ending), reason));
   }
 
   /** Validates the wildcard settings, with or without a pattern. */
@@ -105,18 +113,31 @@ final class TopicPattern {
     if (!skipsAny()) {
       return pattern;
     }
-    String skipped =
-        skips.keySet().stream().map(TopicPattern::regex).collect(Collectors.joining("|"));
+    String skipped = skips.keySet().stream().map(Pattern::pattern).collect(Collectors.joining("|"));
     String wanted = withoutScheme(pattern.pattern()).replace("/", SLASH);
     return Pattern.compile(
         SCHEME + namespace() + "/(?!)|(?!(?:" + skipped + ")$)(?:" + wanted + ")");
   }
 
-  private static String regex(String wildcard) {
-    return wildcard
-        .replaceAll("[\\p{Punct}&&[^/_*]]", "\\\\$0")
-        .replace("*", ".*")
-        .replace("/", SLASH);
+  /** Returns the filter for the topics that the broker pushes. */
+  TopicWatch watch() {
+    return new TopicWatch(pattern.pattern(), topic -> reasonToSkip(withoutScheme(topic)) != null);
+  }
+
+  private static Pattern regex(String wildcard) {
+    return Pattern.compile(
+        wildcard
+            .replaceAll("[\\p{Punct}&&[^/_*]]", "\\\\$0")
+            .replace("*", ".*")
+            .replace("/", SLASH));
+  }
+
+  private @Nullable SkipReason reasonToSkip(String path) {
+    return skips.entrySet().stream()
+        .filter(skip -> skip.getKey().matcher(path).matches())
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(null);
   }
 
   /**
@@ -127,11 +148,10 @@ final class TopicPattern {
   Map<String, SkipReason> skippedAmong(Collection<String> topics) {
     Map<String, SkipReason> skipped = new HashMap<>();
     for (String path : matching(topics)) {
-      skips.forEach((wildcard, reason) -> {
-        if (new WildcardPattern(wildcard).matches(path)) {
-          skipped.putIfAbsent(new PulsarTopic(path).queue(), reason);
-        }
-      });
+      SkipReason reason = reasonToSkip(path);
+      if (reason != null) {
+        skipped.put(new PulsarTopic(path).queue(), reason);
+      }
     }
     return skipped;
   }

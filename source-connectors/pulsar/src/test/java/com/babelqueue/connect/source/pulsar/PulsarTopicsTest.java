@@ -104,6 +104,34 @@ class PulsarTopicsTest extends ReceiverFixture {
     assertThat(bodies(receive(1))).containsExactly("first");
   }
 
+  /** The pattern is short enough for the broker to watch it, and the client does not poll. */
+  @Test
+  void aPatternSkipsDeadLetterAndRetryTopicsAndFindsNewTopicsAtOnce() throws Exception {
+    broker.createQueue("parcels");
+    broker.createQueue("parcels-billing-DLQ");
+    broker.createQueue("parcels-billing-RETRY");
+    open(
+        Map.of(
+            "pulsar.topics", "",
+            "pulsar.topics.pattern", "parcels.*",
+            "pulsar.consumer.patternAutoDiscoveryPeriod", "3600"));
+    Await.until(
+        "they are shown as skipped",
+        LIMIT,
+        () -> {
+          receiveOnce(1);
+          return receiver.skippedMatches().size() == 2;
+        });
+    broker.admin().createPartitioned("parcels-audit-DLQ", 2);
+    broker.admin().createPartitioned("parcels-new", 1);
+    broker.send("parcels-new", List.of("new"));
+
+    assertThat(bodies(receive(1))).containsExactly("new");
+    for (String skipped : List.of("billing-DLQ", "billing-RETRY", "audit-DLQ-partition-0")) {
+      assertThat(broker.admin().stats("parcels-" + skipped).findValues("consumerName")).isEmpty();
+    }
+  }
+
   @Test
   void aPatternSkipsExcludedTopicsAndNamesThemOnce() throws Exception {
     broker.admin().createPartitioned(topic + "_error", 2);

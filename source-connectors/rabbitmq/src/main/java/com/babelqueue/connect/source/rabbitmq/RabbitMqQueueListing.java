@@ -9,14 +9,10 @@ import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the queues of a virtual host through RabbitMQ's management plugin. Stateless. */
 final class RabbitMqQueueListing implements QueueListing {
@@ -57,24 +53,30 @@ final class RabbitMqQueueListing implements QueueListing {
    */
   private static boolean isOurDelayQueue(JsonNode queue) {
     String name = queue.path("name").asText();
-    String target = deadLetter(queue, "routing-key");
-    return "".equals(deadLetter(queue, "exchange"))
+    String target = DeadLetterRoutes.setting(queue, "dead-letter-routing-key").textValue();
+    return "".equals(DeadLetterRoutes.setting(queue, "dead-letter-exchange").textValue())
         && target != null
         && name.startsWith(target)
         && DELAY_SUFFIX.matcher(name.substring(target.length())).matches();
   }
 
   @Override
-  public List<String> withoutDeadLetters(SourceConfig config, List<String> found)
+  public List<String> withoutDeadLetters(
+      SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
       throws BrokerException {
     ManagementApi management = open(config);
-    Set<String> deadLetterQueues = origins(management, management.queues("")).keySet();
-    return found.stream().filter(queue -> !deadLetterQueues.contains(queue)).toList();
+    DeadLetterRoutes routes = new DeadLetterRoutes(management, management.queues(""));
+    return QueueListing.without(found, routes::reasonToSkip, skipped);
+  }
+
+  @Override
+  public boolean findsDelayQueues() {
+    return true;
   }
 
   /**
    * Adds to the survey why matches are skipped. Names the queue that feeds each dead-letter queue,
-   * since a work queue that receives delayed retries also looks like a dead-letter queue.
+   * since a work queue looks like one if its delay queue is not named after it.
    */
   @Override
   public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {
@@ -99,44 +101,25 @@ final class RabbitMqQueueListing implements QueueListing {
             }
           }
           List<String> skipped = survey.names(SkipReason.DEAD_LETTERS);
-          Map<String, String> origins = skipped.isEmpty() ? Map.of() : origins(management, all);
-          for (String name : skipped.stream().filter(origins::containsKey).toList()) {
-            survey.skip(
-                name,
-                SkipReason.DEAD_LETTERS,
-                "it gets the dead letters of "
-                    + origins.get(name)
-                    + "; to read it, list it by name or set queues.include.dead.letters=true");
+          if (!skipped.isEmpty()) {
+            nameOrigins(skipped, new DeadLetterRoutes(management, all), survey);
           }
         });
   }
 
-  /** Maps each dead-letter queue to one queue that dead-letters into it. */
-  private static Map<String, String> origins(ManagementApi management, List<JsonNode> all)
-      throws BrokerException {
-    Map<String, String> origins = new HashMap<>();
-    Set<String> exchanges = new HashSet<>();
-    for (JsonNode queue : management.withPolicies(all)) {
-      String name = queue.path("name").asText();
-      String exchange = isOurDelayQueue(queue) ? null : deadLetter(queue, "exchange");
-      String key = deadLetter(queue, "routing-key");
-      if ("".equals(exchange) && key != null) {
-        origins.putIfAbsent(key, name);
-      } else if (exchange != null && !exchange.isEmpty() && exchanges.add(exchange)) {
-        management.queuesOf(exchange).forEach(bound -> origins.putIfAbsent(bound, name));
+  private static void nameOrigins(
+      List<String> skipped, DeadLetterRoutes routes, QueueSurvey survey) {
+    for (String name : skipped) {
+      String origin = routes.originOf(name);
+      if (origin != null) {
+        survey.skip(
+            name,
+            SkipReason.DEAD_LETTERS,
+            "it gets the dead letters of "
+                + origin
+                + "; to read it, list it by name or set queues.include.dead.letters=true");
       }
     }
-    return origins;
-  }
-
-  /**
-   * Returns a dead-letter setting from a queue's arguments, or else its policy; null if in neither.
-   */
-  private static @Nullable String deadLetter(JsonNode queue, String what) {
-    String argument = queue.path("arguments").path("x-dead-letter-" + what).textValue();
-    return argument == null
-        ? queue.path(ManagementApi.POLICY).path("dead-letter-" + what).textValue()
-        : argument;
   }
 
   private static ManagementApi open(SourceConfig config) throws BrokerException {

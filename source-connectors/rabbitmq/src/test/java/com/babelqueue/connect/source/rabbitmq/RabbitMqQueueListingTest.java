@@ -3,12 +3,15 @@ package com.babelqueue.connect.source.rabbitmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.ConfigErrors;
+import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.Channel;
@@ -19,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLConnection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -64,8 +68,7 @@ class RabbitMqQueueListingTest {
 
     assertThat(found)
         .containsExactlyInAnyOrder("found a&b", "found-c", "found-dead", "found-rejected");
-    assertThat(new RabbitMqQueueListing().withoutDeadLetters(config(), found))
-        .containsExactlyInAnyOrder("found a&b", "found-c");
+    assertThat(read(config(), "found*")).containsExactlyInAnyOrder("found a&b", "found-c");
   }
 
   @Test
@@ -82,13 +85,68 @@ class RabbitMqQueueListingTest {
         "foreign.delay.1",
         Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "own-e"));
 
-    List<String> found =
-        List.copyOf(
-            new RabbitMqQueueListing()
-                .list(config("queues.include.dead.letters", "true"), "own-*"));
+    assertThat(read(config(), "own-*"))
+        .containsExactlyInAnyOrder("own-a", "own-b", "own-c", "own-d");
+  }
 
-    assertThat(new RabbitMqQueueListing().withoutDeadLetters(config(), found))
-        .containsExactlyInAnyOrder("own-a", "own-b", "own-c", "own-d.wait");
+  @Test
+  void readsTheWorkQueueAndSkipsItsDelayQueue() throws Exception {
+    broker.createQueue("due-jobs");
+    broker.createQueue("due-jobs.5s", expiringInto("", "due-jobs"));
+    broker.createQueue("due-bills", expiringInto("", "due-bills.old"));
+    broker.createQueue("due-bills.old");
+    // A dead-letter queue stays one, even with a delay queue of its own.
+    broker.createQueue("due-bills.old.5s", expiringInto("", "due-bills.old"));
+    Map<String, SkipReason> skipped = new HashMap<>();
+
+    assertThat(read(config(), "due-*", skipped)).containsExactly("due-bills", "due-jobs");
+    assertThat(skipped)
+        .containsOnly(
+            entry("due-jobs.5s", SkipReason.INTERNAL),
+            entry("due-bills.old.5s", SkipReason.INTERNAL),
+            entry("due-bills.old", SkipReason.DEAD_LETTERS));
+    assertThat(read(config("queues.include.dead.letters", "true"), "due-*"))
+        .containsExactly("due-bills", "due-bills.old", "due-jobs");
+  }
+
+  /** One exchange carries the work, its retries and its failures. */
+  @Test
+  void readsTheWorkQueueOfARetryLoopThroughAnExchange() throws Exception {
+    broker.channel().exchangeDeclare("loop", "topic");
+    broker.createQueue(
+        "loop-jobs",
+        Map.of("x-dead-letter-exchange", "loop", "x-dead-letter-routing-key", "again.jobs"));
+    broker.createQueue("loop-jobs.5s", expiringInto("loop", "jobs"));
+    // Its name extends that of loop-jobs, but its expired messages go elsewhere.
+    broker.createQueue("loop-jobs.eu", expiringInto("loop", "failed"));
+    broker.createQueue("loop-failed");
+    broker.channel().queueBind("loop-jobs", "loop", "jobs.#");
+    broker.channel().queueBind("loop-jobs.5s", "loop", "again.*");
+    broker.channel().queueBind("loop-failed", "loop", "failed");
+
+    assertThat(read(config(), "loop-*")).containsExactly("loop-jobs", "loop-jobs.eu");
+  }
+
+  @Test
+  void skipsADelayQueueWhoseTimeToLiveIsAPolicyOnEveryVersion() throws Exception {
+    broker.setPolicy("^timed-jobs.5s$", 1, "{\"message-ttl\":5000}");
+    broker.createQueue("timed-jobs");
+    broker.createQueue(
+        "timed-jobs.5s",
+        Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "timed-jobs"));
+
+    assertThat(read(config(), "timed-*")).containsExactly("timed-jobs");
+    assertThat(readFromOlderBroker("timed-*", true)).containsExactly("timed-jobs");
+  }
+
+  private static Map<String, Object> expiringInto(String exchange, String key) {
+    return Map.of(
+        "x-message-ttl",
+        5_000,
+        "x-dead-letter-exchange",
+        exchange,
+        "x-dead-letter-routing-key",
+        key);
   }
 
   @Test
@@ -127,8 +185,15 @@ class RabbitMqQueueListingTest {
   }
 
   private static List<String> read(RabbitMqSourceConfig config, String pattern) throws Exception {
+    return read(config, pattern, new HashMap<>());
+  }
+
+  private static List<String> read(
+      RabbitMqSourceConfig config, String pattern, Map<String, SkipReason> skipped)
+      throws Exception {
     RabbitMqQueueListing listing = new RabbitMqQueueListing();
-    return listing.withoutDeadLetters(config, List.copyOf(listing.list(config, pattern)));
+    List<String> found = listing.list(config, pattern).stream().sorted().toList();
+    return QueuePatterns.withoutDeadLetters(listing, config, found, skipped);
   }
 
   /** Lists through a relay that hides each queue's policy, as RabbitMQ does before 4.2.5. */

@@ -133,7 +133,7 @@ public record QueuePatterns(
   }
 
   /**
-   * Returns the matches that are not dead-letter queues, or all matches if the settings include
+   * Returns the matches that are neither delay queues nor, unless the settings include them,
    * dead-letter queues.
    *
    * @param skipped receives the removed matches, except queues that no longer exist
@@ -144,9 +144,17 @@ public record QueuePatterns(
       List<String> found,
       Map<String, SkipReason> skipped)
       throws BrokerException {
-    return found.isEmpty() || includesDeadLetters(config)
-        ? found
-        : listing.withoutDeadLetters(config, found, skipped::put);
+    if (found.isEmpty() || (includesDeadLetters(config) && !listing.findsDelayQueues())) {
+      return found;
+    }
+    if (!includesDeadLetters(config)) {
+      return listing.withoutDeadLetters(config, found, skipped::put);
+    }
+    Map<String, SkipReason> reasons = new HashMap<>();
+    listing.withoutDeadLetters(config, found, reasons::put);
+    reasons.values().removeIf(SkipReason.DEAD_LETTERS::equals);
+    skipped.putAll(reasons);
+    return found.stream().filter(queue -> !reasons.containsKey(queue)).toList();
   }
 
   /**

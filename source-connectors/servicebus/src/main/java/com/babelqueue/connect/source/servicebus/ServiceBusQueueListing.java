@@ -4,6 +4,7 @@ import com.azure.messaging.servicebus.administration.models.EntityStatus;
 import com.azure.messaging.servicebus.administration.models.QueueProperties;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.rules.DelayQueueNames;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.config.WildcardPattern;
@@ -50,6 +51,7 @@ final class ServiceBusQueueListing implements QueueListing {
     }
     Set<String> letters =
         queues.stream()
+            .filter(queue -> !isDelayQueue(queue))
             .map(queue -> name(queue.getForwardDeadLetteredMessagesTo()))
             .collect(Collectors.toSet());
     List<String> names = new ArrayList<>();
@@ -58,6 +60,8 @@ final class ServiceBusQueueListing implements QueueListing {
         skipped.accept(queue.getName(), SkipReason.NOT_RECEIVABLE);
       } else if (queue.isSessionRequired() != config.sessionsEnabled()) {
         skipped.accept(queue.getName(), SkipReason.SESSIONS);
+      } else if (isDelayQueue(queue)) {
+        skipped.accept(queue.getName(), SkipReason.INTERNAL);
       } else if (letters.contains(name(queue.getName()))) {
         skipped.accept(queue.getName(), SkipReason.DEAD_LETTERS);
       } else {
@@ -65,6 +69,13 @@ final class ServiceBusQueueListing implements QueueListing {
       }
     }
     return names;
+  }
+
+  /** Whether the queue's expired messages are forwarded to its work queue. */
+  private static boolean isDelayQueue(QueueProperties queue) {
+    return queue.isDeadLetteringOnMessageExpiration()
+        && DelayQueueNames.delays(
+            name(queue.getName()), name(queue.getForwardDeadLetteredMessagesTo()), true);
   }
 
   @Override

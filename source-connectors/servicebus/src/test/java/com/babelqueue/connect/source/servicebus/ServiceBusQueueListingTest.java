@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.servicebus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
@@ -12,6 +13,7 @@ import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +38,23 @@ class ServiceBusQueueListingTest {
     assertThat(list(settings)).hasSize(250).contains("orders-249").doesNotContain("orders-topic");
     settings.put("servicebus.sessions.enabled", "true");
     assertThat(list(settings)).containsExactly("orders-by-session");
+  }
+
+  @Test
+  void readsTheWorkQueueAndSkipsItsDelayQueue() throws Exception {
+    for (String queue : List.of("jobs", "jobs-5s", "bills", "bills-old")) {
+      emulator.createQueue(queue, EntityOptions.standard());
+    }
+    emulator.listAsExpiringInto("jobs-5s", "jobs");
+    emulator.listAsExpiringInto("bills", "bills-old");
+    ServiceBusSourceConfig config =
+        new ServiceBusSourceConfig(ClientTimeouts.generous(settings("jobs")));
+    Map<String, SkipReason> skipped = new HashMap<>();
+
+    assertThat(new ServiceBusQueueListing().list(config, "*", skipped::put))
+        .containsExactlyInAnyOrder("jobs", "bills");
+    assertThat(skipped)
+        .isEqualTo(Map.of("jobs-5s", SkipReason.INTERNAL, "bills-old", SkipReason.DEAD_LETTERS));
   }
 
   @Test

@@ -58,12 +58,6 @@ final class SqsQueueListing implements QueueListing {
     return new WildcardPattern(entry.replaceFirst("^https?://.*/|^arn:.*:", ""))::matches;
   }
 
-  @Override
-  public List<String> withoutDeadLetters(SourceConfig config, List<String> found)
-      throws BrokerException {
-    return withoutDeadLetters(config, found, (queue, reason) -> {});
-  }
-
   /** Removes the queues that are the target of another queue's redrive policy. */
   @Override
   public List<String> withoutDeadLetters(

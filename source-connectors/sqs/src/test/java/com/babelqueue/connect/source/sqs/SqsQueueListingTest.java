@@ -30,7 +30,7 @@ class SqsQueueListingTest {
 
       List<String> found = List.copyOf(new SqsQueueListing().list(config, "found-*"));
       assertThat(found).containsExactlyInAnyOrder("found-dead", "found-a", "found-b.fifo");
-      assertThat(new SqsQueueListing().withoutDeadLetters(config, found))
+      assertThat(new SqsQueueListing().withoutDeadLetters(config, found, (queue, reason) -> {}))
           .containsExactlyInAnyOrder("found-a", "found-b.fifo");
       assertThat(new SqsQueueListing().list(config, "*")).contains("other");
     }

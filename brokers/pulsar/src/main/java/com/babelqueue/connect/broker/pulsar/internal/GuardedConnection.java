@@ -1,27 +1,33 @@
 package com.babelqueue.connect.broker.pulsar.internal;
 
 import com.babelqueue.connect.broker.pulsar.internal.EntryNote.Kind;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.client.impl.ClientCnx;
 import org.apache.pulsar.client.impl.ConsumerImpl;
 import org.apache.pulsar.client.impl.conf.ClientConfigurationData;
 import org.apache.pulsar.client.impl.metrics.InstrumentProvider;
+import org.apache.pulsar.common.api.proto.BaseCommand;
 import org.apache.pulsar.common.api.proto.CommandMessage;
+import org.apache.pulsar.common.api.proto.CommandWatchTopicListSuccess;
+import org.apache.pulsar.common.api.proto.CommandWatchTopicUpdate;
 import org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.apache.pulsar.common.util.collections.ConcurrentLongHashMap;
 import org.apache.pulsar.shade.io.netty.buffer.ByteBuf;
 import org.apache.pulsar.shade.io.netty.channel.EventLoopGroup;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A broker connection that keeps Pulsar's client from dropping stored entries. The client would
  * silently acknowledge undecodable entries and incomplete, surplus or expired chunks. No setting
  * disables all of these cases. So such entries are rewritten as ordinary messages before the client
- * sees them.
+ * sees them. It also applies a pattern's {@link TopicWatch}.
  *
  * <p>Owned by the client's I/O thread. Written for the client version in the plugin jar.
  */
 final class GuardedConnection extends ClientCnx {
 
   private final long largestMessage;
+  private final @Nullable TopicWatch watch;
   private final ConcurrentLongHashMap<?> registered;
   private final MessageMetadata metadata = new MessageMetadata();
 
@@ -29,10 +35,37 @@ final class GuardedConnection extends ClientCnx {
       ClientConfigurationData settings,
       EventLoopGroup threads,
       long largestMessage,
+      @Nullable TopicWatch watch,
       ClientInternals internals) {
     super(InstrumentProvider.NOOP, settings, threads);
     this.registered = internals.consumersOf(this);
     this.largestMessage = largestMessage;
+    this.watch = watch;
+  }
+
+  @Override
+  public CompletableFuture<CommandWatchTopicListSuccess> newWatchTopicList(
+      BaseCommand request, long requestId) {
+    if (watch != null) {
+      watch.widen(request.getWatchTopicList());
+    }
+    return super.newWatchTopicList(request, requestId);
+  }
+
+  @Override
+  protected void handleCommandWatchTopicListSuccess(CommandWatchTopicListSuccess response) {
+    if (watch != null) {
+      watch.narrow(response);
+    }
+    super.handleCommandWatchTopicListSuccess(response);
+  }
+
+  @Override
+  protected void handleCommandWatchTopicUpdate(CommandWatchTopicUpdate update) {
+    if (watch != null) {
+      watch.narrow(update);
+    }
+    super.handleCommandWatchTopicUpdate(update);
   }
 
   @Override

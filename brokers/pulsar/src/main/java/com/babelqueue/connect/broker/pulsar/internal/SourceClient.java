@@ -50,6 +50,7 @@ public final class SourceClient extends PulsarClientImpl {
       ClientConfigurationData settings,
       EventLoopGroup threads,
       long largestMessage,
+      @Nullable TopicWatch watch,
       ClientInternals internals)
       throws PulsarClientException {
     super(
@@ -59,11 +60,17 @@ public final class SourceClient extends PulsarClientImpl {
             InstrumentProvider.NOOP,
             settings,
             threads,
-            () -> new GuardedConnection(settings, threads, largestMessage, internals),
+            () -> new GuardedConnection(settings, threads, largestMessage, watch, internals),
             threads));
   }
 
-  public static SourceClient of(ClientBuilder builder, long largestMessage)
+  /**
+   * Creates a client.
+   *
+   * @param watch null for a source without a pattern
+   */
+  public static SourceClient of(
+      ClientBuilder builder, long largestMessage, @Nullable TopicWatch watch)
       throws PulsarClientException {
     ClientConfigurationData settings = ((ClientBuilderImpl) builder).getClientConfigurationData();
     EventLoopGroup threads =
@@ -72,7 +79,7 @@ public final class SourceClient extends PulsarClientImpl {
             settings.isEnableBusyWait(),
             new ExtendedThreadFactory("pulsar-client-io", Thread.currentThread().isDaemon()));
     try {
-      return new SourceClient(settings, threads, largestMessage, new ClientInternals());
+      return new SourceClient(settings, threads, largestMessage, watch, new ClientInternals());
     } catch (PulsarClientException | RuntimeException e) {
       end(threads);
       throw e;

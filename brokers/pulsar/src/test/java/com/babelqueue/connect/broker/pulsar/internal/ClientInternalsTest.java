@@ -24,10 +24,11 @@ class ClientInternalsTest {
   void findsTheConsumersOfAConnection() throws Exception {
     // A client connects with its first call only.
     try (SourceClient client =
-        SourceClient.of(PulsarClient.builder().serviceUrl("pulsar://localhost:1"), 1)) {
+        SourceClient.of(PulsarClient.builder().serviceUrl("pulsar://localhost:1"), 1, null)) {
       ClientInternals internals = new ClientInternals();
       GuardedConnection connection =
-          new GuardedConnection(client.getConfiguration(), client.eventLoopGroup(), 1, internals);
+          new GuardedConnection(
+              client.getConfiguration(), client.eventLoopGroup(), 1, null, internals);
 
       assertThat(internals.consumersOf(connection).isEmpty()).isTrue();
     }

@@ -10,6 +10,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -28,6 +30,9 @@ final class QueueFeed implements AutoCloseable {
 
   /** A regular expression for the names of elements to leave out. Set by a test's thread. */
   volatile String omitted = "";
+
+  /** Maps a queue to the queue that the feed names as the target of its expired messages. */
+  final Map<String, String> expiryTargets = new ConcurrentHashMap<>();
 
   /**
    * @param onServerThread runs what uses the namespace
@@ -65,7 +70,7 @@ final class QueueFeed implements AutoCloseable {
   private String handle(HttpExchange call, String request) {
     String name = call.getRequestURI().getPath().substring(1);
     if (name.equals("$Resources/queues")) {
-      return page(call, "Queues", namespace.queues().values(), AtomDocuments::queue);
+      return page(call, "Queues", namespace.queues().values(), this::listed);
     }
     String[] parts = name.split("(?i)/subscriptions/?", -1);
     List<Entity> subscriptions = namespace.subscriptions(parts[0]);
@@ -95,6 +100,17 @@ final class QueueFeed implements AutoCloseable {
     }
     Entity queue = namespace.queues().get(name);
     return queue == null ? AtomDocuments.noEntity() : AtomDocuments.queue(queue);
+  }
+
+  private String listed(Entity queue) {
+    String target = expiryTargets.get(queue.path());
+    String entry = AtomDocuments.queue(queue);
+    return target == null
+        ? entry
+        : entry.replace(
+            "false</DeadLetteringOnMessageExpiration>",
+            "true</DeadLetteringOnMessageExpiration><ForwardDeadLetteredMessagesTo>sb://emulator/%s</ForwardDeadLetteredMessagesTo>"
+                .formatted(target));
   }
 
   private static String element(String xml, String name) {

@@ -145,6 +145,11 @@ public final class ServiceBusEmulator implements ServiceBusServer {
     feed.omitted = String.join("|", elements);
   }
 
+  /** Lists a queue as one that forwards its expired messages; none really expires. */
+  public void listAsExpiringInto(String queue, String target) {
+    feed.expiryTargets.put(queue, target);
+  }
+
   /** Adds a topic unless it exists. */
   public void createTopic(String name) {
     run(() -> namespace.createTopic(name));

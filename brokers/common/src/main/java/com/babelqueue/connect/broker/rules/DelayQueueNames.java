@@ -1,0 +1,35 @@
+package com.babelqueue.connect.broker.rules;
+
+import java.util.regex.Pattern;
+
+/**
+ * Recognizes a queue in which an application lets messages wait until they expire into its work
+ * queue. To the broker that is dead-lettering, so only the names tell such a pair from a work queue
+ * and its dead-letter queue: {@code jobs.later} delays {@code jobs}, but {@code bills} does not
+ * delay {@code bills.old}. Stateless.
+ */
+public final class DelayQueueNames {
+
+  private static final Pattern DELAY_WORD =
+      Pattern.compile("(?i)delay|later|wait|retry|retries|schedul|defer");
+
+  private DelayQueueNames() {}
+
+  /**
+   * Whether a queue whose expired messages go to the target is the target's delay queue.
+   *
+   * @param hasTimeToLive whether the queue makes all its messages expire. If not, producers may
+   *     give each message its own time to live, and the name must say that the queue is for waiting
+   */
+  public static boolean delays(String queue, String target, boolean hasTimeToLive) {
+    int added = queue.length() - target.length();
+    if (target.isEmpty() || added <= 0) {
+      return false;
+    }
+    if (queue.startsWith(target)) {
+      return hasTimeToLive || DELAY_WORD.matcher(queue.substring(target.length())).find();
+    }
+    // A time to live is not enough here: mail.failed may well expire into failed.
+    return queue.endsWith(target) && DELAY_WORD.matcher(queue.substring(0, added)).find();
+  }
+}
