@@ -6,13 +6,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.LeastRights;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
+import com.babelqueue.connect.harness.Administrator;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectRest;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.NativeMessage;
+import com.babelqueue.connect.harness.OrdinaryMessage;
 import com.babelqueue.connect.harness.RecordText;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
@@ -27,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -37,15 +41,17 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What each source and sink promises with only the settings that validation demands, on a stock
- * worker and topics of six partitions.
+ * worker and topics of six partitions. Each promise holds for envelopes and ordinary messages, and
+ * for a user who has only the permissions that the guide lists.
  */
 @SystemTest
 @ParameterizedClass
@@ -57,11 +63,26 @@ class SmallestJsonIT {
   /** What the user answers, but only if validation asks. */
   private static final Map<String, String> CHOICES =
       Map.of(
-          "key.converter", BYTES,
-          "value.converter", BYTES,
-          "header.converter", BYTES,
-          "kafka.key", "group",
-          "pulsar.subscription.name", PulsarTestBroker.SUBSCRIPTION);
+          "key.converter",
+          BYTES,
+          "value.converter",
+          BYTES,
+          "header.converter",
+          BYTES,
+          "kafka.key",
+          "group",
+          "redis.list.push",
+          "right",
+          "redis.frame.enabled",
+          "true",
+          "pulsar.subscription.name",
+          PulsarTestBroker.SUBSCRIPTION);
+
+  /** The broker's user as whom a connector runs. */
+  enum User {
+    ADMINISTRATOR,
+    OF_GUIDE
+  }
 
   private static KafkaServer kafka;
   private static ConnectWorkerProcess worker;
@@ -99,7 +120,7 @@ class SmallestJsonIT {
           case "sqs" -> SqsTestBroker.start();
           case "rabbitmq" -> RabbitMqTestBroker.startRabbitMq();
           case "servicebus" -> ServiceBusTestBroker.start();
-          case "pulsar" -> PulsarTestBroker.start();
+          case "pulsar" -> PulsarTestBroker.secured();
           case "redis" -> RedisTestBroker.start();
           default -> ArtemisTestBroker.start();
         };
@@ -121,15 +142,17 @@ class SmallestJsonIT {
     kafka.close();
   }
 
-  @Test
-  void aSourceDeliversEveryMessageWholeAndKafkaKeepsIt() throws Exception {
-    String topic = topic("mixed", Map.of());
+  @ParameterizedTest
+  @EnumSource
+  void aSourceDeliversEveryMessageWholeAndKafkaKeepsIt(User user) throws Exception {
+    String topic = topic("mixed", user, Map.of());
     broker.createQueue(topic);
     List<String> sent = new ArrayList<>();
     IntStream.range(0, 10).forEach(i -> sent.add(envelope(i, Duration.ofDays(8))));
     broker.send(topic, sent);
 
-    assertThat(post(topic, source(topic, topic))).doesNotContain("kafka.key");
+    assertThat(post(topic, source(topic, topic, user)).contains("kafka.key"))
+        .isEqualTo(name.matches("pulsar|artemis"));
     read(topic, sent.size());
     // A newer record in the same segment would protect the old ones.
     awaitRetentionCheck(topic + "-expired");
@@ -158,16 +181,58 @@ class SmallestJsonIT {
     assertThat(kafka.topics()).doesNotContain(topic + ".dlq");
   }
 
-  @Test
-  void aSourceKeepsTheOrderOfGroupsWhereItDemandsAKey() throws Exception {
-    String topic = topic("groups", Map.of());
+  @ParameterizedTest
+  @EnumSource
+  void aSourceLeavesAQueuesOwnExpiryBehind(User user) throws Exception {
+    String topic = topic("expiring", user, Map.of());
+    List<String> bodies = List.of(envelope(1, Duration.ZERO), "plain text");
+    sendToExpiringQueue(topic, bodies, Duration.ofHours(1));
+
+    post(topic, source(topic, topic, user));
+
+    assertThat(read(topic, bodies.size()))
+        .hasSameSizeAs(bodies)
+        .allSatisfy(record -> assertThat(record.headers().headers("mq_ttl_ms")).isEmpty());
+  }
+
+  /** Sends without a time to live. Only these three brokers could show the queue's in a message. */
+  private static void sendToExpiringQueue(String queue, List<String> bodies, Duration limit)
+      throws Exception {
+    if (broker instanceof ServiceBusTestBroker bus) {
+      bus.createQueue(queue, EntityOptions.standard().withTimeToLive(limit));
+      // The service writes the queue's default into each message, but the emulator does not.
+      Map<String, Object> asWritten = Map.of("ttl.ms", limit.toMillis());
+      bus.ordinary()
+          .orElseThrow()
+          .send(
+              queue,
+              bodies.stream()
+                  .map(body -> new OrdinaryMessage(body.getBytes(UTF_8), asWritten, Map.of()))
+                  .toList());
+      return;
+    }
+    if (broker instanceof RabbitMqTestBroker rabbit) {
+      rabbit.createQueue(queue, Map.of("x-message-ttl", limit.toMillis()));
+    } else {
+      broker.createQueue(queue);
+    }
+    if (broker instanceof ArtemisTestBroker artemis) {
+      artemis.configure(queue, Map.of("expiryDelay", limit.toMillis()));
+    }
+    broker.send(queue, bodies);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aSourceKeepsTheOrderOfGroupsWhereItDemandsAKey(User user) throws Exception {
+    String topic = topic("groups", user, Map.of());
     String queue = name.equals("sqs") ? topic + ".fifo" : topic;
     if (broker instanceof ServiceBusTestBroker bus) {
       bus.createQueue(queue, EntityOptions.standard().withSessions());
     } else {
       broker.createQueue(queue);
     }
-    boolean ordered = name.matches("sqs|servicebus|pulsar");
+    boolean ordered = name.matches("sqs|servicebus|pulsar|artemis");
     Map<String, List<String>> sent = new TreeMap<>();
     for (String group : List.of("4711", "cart-a", "cart-b")) {
       // So many bytes fill several batches, after which records without a key change partitions.
@@ -178,16 +243,13 @@ class SmallestJsonIT {
               .mapToObj(i ->
                   i % 3 == 0 ? envelope(i, Duration.ofDays(i % 2 * 8L)) : i + "x".repeat(1_000))
               .toList());
-      if (ordered || name.equals("artemis")) {
+      if (ordered) {
         OrderedQueues.send(broker, queue, group, sent.get(group));
       } else {
         broker.send(queue, sent.get(group));
       }
     }
-    Map<String, String> source = source(queue, topic);
-    if (name.equals("pulsar")) {
-      source.put("pulsar.subscription.type", "Key_Shared");
-    }
+    Map<String, String> source = source(queue, topic, user);
 
     assertThat(post(topic, source).contains("kafka.key")).isEqualTo(ordered);
 
@@ -206,9 +268,10 @@ class SmallestJsonIT {
     });
   }
 
-  @Test
-  void aSinkSendsWhatWasCommittedAndStopsAtATombstone() throws Exception {
-    String topic = topic("out", Map.of("retention.ms", "-1"));
+  @ParameterizedTest
+  @EnumSource
+  void aSinkSendsWhatWasCommittedAndStopsAtATombstone(User user) throws Exception {
+    String topic = topic("out", user, Map.of("retention.ms", "-1"));
     broker.createQueue(topic);
     List<String> committed = new ArrayList<>();
     try (KafkaProducer<String, String> producer = producer(Map.of("transactional.id", topic))) {
@@ -235,7 +298,12 @@ class SmallestJsonIT {
         }
       }
     }
-    Map<String, String> sink = new HashMap<>(broker.sink(topic, broker.address()));
+    Map<String, String> sink =
+        smallest(
+            broker.sink(topic, broker.address()),
+            user,
+            name.equals("rabbitmq") ? "rabbitmq.queue=orders" : "sink",
+            topic);
     sink.put("topics", topic);
 
     post(topic, sink);
@@ -243,15 +311,13 @@ class SmallestJsonIT {
     List<NativeMessage> arrived = broker.take(topic, committed.size(), LIMIT);
     assertThat(arrived).map(NativeMessage::text).containsExactlyInAnyOrderElementsOf(committed);
     for (NativeMessage message : arrived) {
-      // A Redis list has no headers. SQS has some of them packed into one attribute.
-      if (!name.equals("redis")) {
-        assertThat(
-                message.headers().values().stream()
-                    .map(value -> value instanceof byte[] packed ? bytes(packed) : value)
-                    .toList()
-                    .toString())
-            .contains(IntStream.range(0, 12).mapToObj(i -> "value-" + i).toList());
-      }
+      // SQS has some of the headers packed into one attribute.
+      assertThat(
+              message.headers().values().stream()
+                  .map(value -> value instanceof byte[] packed ? bytes(packed) : value)
+                  .toList()
+                  .toString())
+          .contains(IntStream.range(0, 12).mapToObj(i -> "value-" + i).toList());
     }
 
     write(topic, null, "after the first delete");
@@ -267,10 +333,6 @@ class SmallestJsonIT {
     rest.stop(topic);
     rest.awaitState(topic, "STOPPED", 0, LIMIT);
     sink.put("null.values", "send");
-    if (name.equals("redis")) {
-      // Validation demands this, since the key travels in a header.
-      sink.put("redis.frame.enabled", "true");
-    }
     rest.put(topic, sink);
     rest.resume(topic);
     write(topic, (String) null);
@@ -279,16 +341,40 @@ class SmallestJsonIT {
     Await.until("the sink goes on", LIMIT, () -> broker.unsettled(topic) == 2);
   }
 
-  private String topic(String purpose, Map<String, String> config) {
-    kafka.createTopic(name + "-" + purpose, PARTITIONS, config);
-    return name + "-" + purpose;
+  private String topic(String purpose, User user, Map<String, String> config) {
+    String topic =
+        name + "-" + purpose + "-" + user.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    kafka.createTopic(topic, PARTITIONS, config);
+    return topic;
   }
 
-  private static Map<String, String> source(String queue, String topic) {
-    Map<String, String> source = new HashMap<>(broker.source(queue, broker.address()));
-    source.keySet().removeAll(CHOICES.keySet());
+  private static Map<String, String> source(String queue, String topic, User user)
+      throws Exception {
+    Map<String, String> source =
+        smallest(broker.source(queue, broker.address()), user, "source", queue);
     source.put("kafka.topic", topic);
     return source;
+  }
+
+  /**
+   * Returns a connector's settings for this user, without any choice.
+   *
+   * @param row the connector's row in the guide's table of permissions, whose queue is orders
+   */
+  private static Map<String, String> smallest(
+      Map<String, String> connector, User user, String row, String queue) throws Exception {
+    Map<String, String> settings = new HashMap<>(connector);
+    settings.keySet().removeAll(CHOICES.keySet());
+    settings.putAll(broker.lookups());
+    if (user == User.OF_GUIDE) {
+      Administrator administrator = broker.administrator();
+      settings.putAll(
+          administrator.login(
+              LeastRights.of(administrator.section(), row).stream()
+                  .map(permission -> permission.replace("orders", queue))
+                  .toList()));
+    }
+    return settings;
   }
 
   /** Adds what validation demands, creates the connector, and returns the added keys. */
