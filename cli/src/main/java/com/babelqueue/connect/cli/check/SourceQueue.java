@@ -95,13 +95,20 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
         switch (address.broker()) {
           case "redis" ->
               skipsDeadLetters && (queue.name().endsWith(".dlq") || isDeadLetterQueue(queue));
-          case "pulsar" -> view.rejects() && isDeadLetterQueue(queue);
+          case "pulsar" ->
+              (view.rejects() && isDeadLetterQueue(queue))
+                  || hasSkippedEnding(queue, !skipsDeadLetters);
           case "servicebus" -> queue.name().matches(".*/(\\$deadletterqueue|subscriptions/.*)");
           default -> false;
         };
     return byName
         || isExcluded(queue)
         || (skipsDeadLetters && !setting.equals(REGEX) && isParked(queue));
+  }
+
+  private boolean hasSkippedEnding(QueueAddress topic, boolean includesDeadLetters) {
+    return ParkedQueues.skippedByPulsar(shortName(address), includesDeadLetters).keySet().stream()
+        .anyMatch(ending -> shortName(topic).matches(".+" + ending));
   }
 
   private boolean isExcluded(QueueAddress queue) {

@@ -115,7 +115,9 @@ class TopologyTest {
           Redis | .queues=jobs:dead | .queues=jobs* .dead.letter.list=${queue}:dead | false
           Redis | .queues=jobs:dead | .queues=jobs* | true
           Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* poison.policy=reject | false
-          Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* | true
+          Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* | false
+          Pulsar | .topics=jobs-a-RETRY | .topics= .topics.pattern=jobs.* | false
+          Pulsar | .topics=jobs-a-DLQ | .topics= .topics.pattern=jobs.*DLQ | true
           RabbitMq | .queues=bills_error | .queues=bills* | false
           RabbitMq | .queues=bills_error | .queues=bills* queues.exclude=bills | true
           Sqs | .queues=orders-dlq | .queues=orders* | false

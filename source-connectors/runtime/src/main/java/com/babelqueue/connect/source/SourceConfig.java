@@ -252,13 +252,13 @@ public abstract class SourceConfig extends BridgeConfig {
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
-          "Message headers to copy to the record; * matches any text. For an envelope, the BabelQueue headers are not copied, since the record gets its own bq- headers.");
+          "Message headers to copy to records and dead letters; * matches any text. For an envelope, the BabelQueue headers are not copied, since the record gets its own bq- headers.");
 
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       excludedHeadersSetting(
           "Message headers not to copy; * matches any text. Overrides headers.include, and "
               + "also removes mq_ headers (message properties) and those from headers.metadata. "
-              + "Dead letters keep all original headers and properties.");
+              + "Dead letters lose the same headers, but keep their properties and the headers that a redrive needs.");
 
   public static final Setting<Boolean> HEADERS_METADATA =
       Setting.flag(Keys.HEADERS_METADATA, false)

@@ -17,7 +17,7 @@ public final class WildcardSettings {
           .low(
               "Include dead-letter queues",
               "Whether a wildcard also reads dead-letter queues."
-                  + " A queue counts as one if it is named like one, or if another queue dead-letters into it, even your work queue."
+                  + " A queue counts as one if it is named like one, or if another queue dead-letters into it. Delay queues stay skipped."
                   + " If you enable this, list unwanted dead-letter queues in queues.exclude."
                   + " Not allowed if poison.policy, oversize.policy or dropped.records is reject.");
 
