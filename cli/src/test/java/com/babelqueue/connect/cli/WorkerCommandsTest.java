@@ -55,6 +55,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files as people save them, and responses that a real worker is hard to provoke into. */
 class WorkerCommandsTest {
+  private static final String REDIS_SOURCE = "connector.class=RedisSource\nredis.list.push=right\n";
+
   private static final String BARE =
       "{\r\n\"connector.class\": \"C\", \"name\": \"n\", \"q\": \"ü\", \"tasks.max\": 2}\r\n";
   private static final InetSocketAddress ANY_PORT =
@@ -284,14 +286,15 @@ class WorkerCommandsTest {
         "a.json|{\"connector.class\":\"RedisSink\",\"redis.laravel\":true,\"redis.queue\":\"orders\"}|0|queues:orders",
         "a.json|{\"connector.class\":\"RedisSource\",\"redis.laravel\":true,\"redis.queues\":\"orders\"}|0|queues:orders",
         "a.properties|poison.policy=forward|1|message.format must be set",
-        "a.json|{\"connector.class\":\"RedisSource\",\"tasks.max\":2,\"redis.queues\":\"orders\"}|0|consumers.per.queue",
+        "a.json|{\"connector.class\":\"RedisSource\",\"redis.list.push\":\"right\",\"tasks.max\":2,\"redis.queues\":\"orders\"}|0|consumers.per.queue",
         "a.properties|transforms.x.type=T|0|Add x to transforms",
-        "a.properties|redis.queues=orders,rq:queue:default|0|a queue of RQ",
+        "a.properties|redis.queues=orders,rq:queue:default|1|a queue of RQ",
+        "a.properties|redis.queues=orders,rq:orders|0|a queue of RQ",
         "a.json|{\"config\":{\"connector.class\":\"C\"}}|1|no name beside it"
       })
   void namesWhatAWorkerWouldMisread(String name, String text, int exit, String words)
       throws IOException {
-    String content = name.endsWith("json") ? text : "connector.class=RedisSource\n" + text;
+    String content = name.endsWith("json") ? text : REDIS_SOURCE + text;
 
     assertThat(check(name, content.getBytes(UTF_8)).exits(exit).out())
         .contains(words)
@@ -300,8 +303,9 @@ class WorkerCommandsTest {
 
   @Test
   void advisesFiveRequestsOnlyUnderExactlyOnce() throws IOException {
-    String source = "connector.class=RedisSource\nmessage.format=raw\n";
-    String once = "exactly.once.support=required\nidentical.messages=may-lose\n";
+    String source = "connector.class=RabbitMqSource\nmessage.format=raw\n";
+    String once =
+        "exactly.once.support=required\nidentical.messages=may-lose\ntransaction.boundary=poll\n";
     String five = "producer.override.max.in.flight.requests.per.connection=5";
 
     assertThat(check("a.properties", (source + five).getBytes(UTF_8)).exits(0).out())
@@ -327,8 +331,8 @@ class WorkerCommandsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "RedisSource, producer.override.batch.size=65536, producer.override.send.buffer.bytes",
-    "RedisSink, topics=orders, consumer.override.receive.buffer.bytes"
+    "RabbitMqSource, producer.override.batch.size=65536, producer.override.send.buffer.bytes",
+    "RabbitMqSink, topics=orders, consumer.override.receive.buffer.bytes"
   })
   void advisesAGrowingSocketBufferUnlessTheFileHasItsOwn(String type, String more, String buffer)
       throws IOException {
@@ -568,7 +572,7 @@ class WorkerCommandsTest {
     ofOtherRelease = true;
     listSources(3, "redis.uri", "redis://one");
     validation = PluginAnswers.result();
-    byte[] file = "connector.class=RedisSource".getBytes(UTF_8);
+    byte[] file = REDIS_SOURCE.getBytes(UTF_8);
 
     assertThat(status().exits(0).toString())
         .containsOnlyOnce("A plugin is not of")
@@ -593,7 +597,7 @@ class WorkerCommandsTest {
   private void listSources(int count, String key, String value) {
     String source =
         """
-        "in%d": {"info": {"config": {"connector.class": "RedisSource", "name": "in%1$d", "%s": "%s"}},
+        "in%d": {"info": {"config": {"connector.class": "RedisSource", "redis.list.push": "right", "name": "in%1$d", "%s": "%s"}},
          "status": {"type": "source", "connector": {"state": "RUNNING"}, "tasks": [{"id": 0, "state": "RUNNING"}]}}
         """;
     response =
@@ -610,9 +614,8 @@ class WorkerCommandsTest {
     String file =
         """
         connector.class=RedisSourceConnector
+        redis.list.push=right
         message.format=raw
-        exactly.once.support=required
-        identical.messages=may-lose
         poison.policy=fail
         transforms=mask
         transforms.mask.type=org.apache.kafka.connect.transforms.MaskField$Value
@@ -620,22 +623,26 @@ class WorkerCommandsTest {
         """;
 
     assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).out())
-        .contains(
-            "errors.tolerance (warning)",
-            "poison.policy (warning)",
-            "transaction.boundary (warning)");
+        .contains("errors.tolerance (warning)", "poison.policy (warning)");
     assertThat(request).contains(CheckKey.CLUSTER.key());
   }
 
   @Test
   void checkPrintsAWarningOfThePluginOnceEvenIfItFindsItToo() throws IOException {
     Finding ofQueue = Finding.warning("redis.queues", "Messages can be lost", "Change the queue.");
-    String file = "connector.class=RedisSourceConnector\nredis.queues=a\ntasks.max=2";
+    String file = REDIS_SOURCE + "redis.queues=a\ntasks.max=2";
     Finding ofTasks =
         SettingRules.of(
                 new ConnectorSettings(
                     Map.of(
-                        "connector.class", "RedisSource", "redis.queues", "a", "tasks.max", "2")),
+                        "connector.class",
+                        "RedisSource",
+                        "redis.list.push",
+                        "right",
+                        "redis.queues",
+                        "a",
+                        "tasks.max",
+                        "2")),
                 false)
             .get(0);
     answer(CheckKey.WARNINGS, List.of(ofQueue, ofTasks));
@@ -669,9 +676,7 @@ class WorkerCommandsTest {
             PluginAnswers.error("redis.uri", "A problem"));
 
     assertThat(
-            check(
-                    "a.properties",
-                    "connector.class=RedisSource\nredis.password=a #1".getBytes(UTF_8))
+            check("a.properties", (REDIS_SOURCE + "redis.password=a #1").getBytes(UTF_8))
                 .exits(1)
                 .out()
                 .lines())
@@ -687,6 +692,7 @@ class WorkerCommandsTest {
     String file =
         """
         connector.class=RedisSourceConnector
+        redis.list.push=right
         message.format=raw
         exactly.once.support=required
         identical.messages=may-lose
@@ -729,7 +735,7 @@ class WorkerCommandsTest {
   void applyNamesWhatChangesButNoSecret(String type, String key, String value, String words)
       throws IOException {
     String settings =
-        "{\"name\":\"n\",\"connector.class\":\"%s\",\"pulsar.subscription.name\":\"s\",\"%s\":\"%s\",\"x.password\":\"%s\"}";
+        "{\"name\":\"n\",\"connector.class\":\"%s\",\"pulsar.subscription.name\":\"s\",\"kafka.key\":\"none\",\"redis.list.push\":\"right\",\"%s\":\"%s\",\"x.password\":\"%s\"}";
     response = settings.formatted(type, key, "shop-eu", "hunter1");
     validation = "{\"configs\":[]}";
     Path file =

@@ -15,7 +15,7 @@ public enum ListEnd {
   public static final Setting<ListEnd> PUSH =
       Setting.oneOf("redis.list.push", RIGHT)
           .withHiddenDefault()
-          .high(
+          .medium(
               "Push end",
               "The end of a list that new messages are pushed to; consumers pop from the opposite end."
                   + " Use right for RPUSH/LPOP (BabelQueue, Laravel) and left for LPUSH/RPOP"

@@ -34,7 +34,7 @@ public final class RedisSinkConfig extends SinkConfig {
   static final Setting<Frames> FRAME_ENABLED =
       Setting.oneOf("redis.frame.enabled", Frames.ENVELOPES)
           .withHiddenDefault()
-          .high(
+          .medium(
               "Write frames",
               "Which messages a list gets in a JSON frame (__bq_frame), which keeps their headers and"
                   + " which consumers must unwrap: all (true), none (false), or only BabelQueue envelopes that"
