@@ -186,7 +186,8 @@ public record Migration(
 
   /** Adds the settings that validation demands, or asks for those that only the user can choose. */
   private static void meetDemands(Conversion conversion) {
-    // Without a key, and with a converter's own default, records stay as the old connector wrote them.
+    // Without a key, and with a converter's own default, records stay as the old connector wrote
+    // them.
     if (DemandRules.missing(new ConnectorSettings(conversion.ours)).contains(Keys.KAFKA_KEY)) {
       conversion.set(Keys.KAFKA_KEY, Keys.NO_KEY);
     }
