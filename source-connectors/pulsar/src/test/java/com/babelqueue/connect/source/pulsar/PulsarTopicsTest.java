@@ -123,7 +123,7 @@ class PulsarTopicsTest extends ReceiverFixture {
           return receiver.skippedMatches().size() == 2;
         });
     broker.admin().createPartitioned("parcels-audit-DLQ", 2);
-    broker.admin().createPartitioned("parcels-new", 1);
+    // The producer creates the topic, and the source its subscription.
     broker.send("parcels-new", List.of("new"));
 
     assertThat(bodies(receive(1))).containsExactly("new");
