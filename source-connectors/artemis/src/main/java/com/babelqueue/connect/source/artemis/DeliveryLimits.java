@@ -52,14 +52,13 @@ final class DeliveryLimits {
       limits.putAll(
           BrokerManagement.ask(config, management -> ask(management, queues, attachment)));
     } catch (BrokerException e) {
-      queues.forEach(queue -> limits.put(queue, Limit.ASSUMED));
+      queues.forEach(queue -> limits.put(queue, Limit.UNKNOWN));
       LOG.info(
-          "Cannot look up the address settings of {} through {}. The task assumes a"
-              + " max-delivery-attempts of {}, leaves a message at that limit to the broker's"
-              + " dead-letter-address, and copies only the time to live of AMQP producers",
+          "Cannot look up the address settings of {} through {}. The task leaves a message at"
+              + " its max-delivery-attempts to the broker's dead-letter-address, and copies only"
+              + " the time to live of AMQP producers",
           named(queues),
-          ManagementClient.ADDRESS,
-          DEFAULT_ATTEMPTS);
+          ManagementClient.ADDRESS);
       LOG.debug("The lookup of max-delivery-attempts failed", e);
       return;
     }
@@ -90,7 +89,7 @@ final class DeliveryLimits {
           queues.get(i),
           new Limit(
               Math.max(0, attempts),
-              management.keepsDeadLetters(settings.get(i)) ? AtLimit.KEPT : AtLimit.DROPPED,
+              management.keepsDeadLetters(settings.get(i)),
               Stream.of("exclusive", "purgeOnNoConsumers", "autoDelete")
                   .map(described.get(i)::path)
                   .anyMatch(JsonNode::asBoolean),
@@ -106,42 +105,34 @@ final class DeliveryLimits {
         : queues.size() + " queues such as " + queues.subList(0, MAX_LOGGED_QUEUES);
   }
 
-  /** What the broker does with a message at its delivery limit. */
-  enum AtLimit {
-    /** The message goes to a dead-letter queue. */
-    KEPT,
-    DROPPED,
-    /** The settings were not looked up. A stock broker keeps the message, but another may not. */
-    UNKNOWN
-  }
-
   /**
    * A queue's delivery limit.
    *
-   * @param attempts 0 for no limit
+   * @param attempts 0 for no limit, or an unknown one
+   * @param kept whether a message at the limit goes to a dead-letter queue
    * @param steadyConsumer whether the queue must keep a consumer, since losing it could activate a
    *     standby consumer, or purge or delete the queue; true if the queue cannot be looked up
    * @param exclusive whether the queue is known to give all messages to one consumer
    */
   record Limit(
       int attempts,
-      AtLimit atLimit,
+      boolean kept,
       boolean steadyConsumer,
       boolean exclusive,
       ExpiryDelay expiryDelay) {
-    static final Limit NONE = new Limit(0, AtLimit.UNKNOWN, false, false, ExpiryDelay.OF_CLASSIC);
+    static final Limit NONE = new Limit(0, false, false, false, ExpiryDelay.OF_CLASSIC);
 
-    static final Limit ASSUMED =
-        new Limit(DEFAULT_ATTEMPTS, AtLimit.UNKNOWN, true, false, ExpiryDelay.UNKNOWN);
+    /** No limit is assumed, since a dead letter at a guessed limit would expose a good message. */
+    static final Limit UNKNOWN = new Limit(0, false, true, false, ExpiryDelay.UNKNOWN);
 
     /** Whether the broker is known to drop a message at the limit. */
     boolean drops() {
-      return attempts > 0 && atLimit == AtLimit.DROPPED;
+      return attempts > 0 && !kept;
     }
 
     /** Describes the limit in a delivery. */
     DeliveryBuilder addTo(DeliveryBuilder delivery) {
-      delivery.deliveryLimit(attempts).keptAtLimit(atLimit == AtLimit.KEPT);
+      delivery.deliveryLimit(attempts).keptAtLimit(kept);
       return drops() ? delivery.lastDelivery(attempts, ADVICE) : delivery;
     }
   }

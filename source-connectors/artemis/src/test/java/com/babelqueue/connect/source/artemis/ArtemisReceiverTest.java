@@ -549,13 +549,13 @@ class ArtemisReceiverTest extends ReceiverFixture {
 
   /** The broker's dead-letter address may keep the message, as that of a stock broker does. */
   @Test
-  void anAssumedLimitHasNoLastDelivery() throws Exception {
+  void assumesNoLimitWithoutTheLookup() throws Exception {
     sendNumbers(1);
     openAsConsumer(queue);
 
     assertThat(receive(1))
         .extracting(Delivery::deliveryLimit, Delivery::isKeptAtLimit, Delivery::lastDelivery)
-        .containsExactly(tuple(10, false, 0));
+        .containsExactly(tuple(0, false, 0));
   }
 
   /** The second stands for another Connect cluster, which has a connector of the same name. */
