@@ -468,6 +468,26 @@ class StatusIT {
   @Test
   void abortedRecordsAndMarkersAreNoLag() throws Exception {
     Bridge sink = new Bridge("aborted-sink").start();
+    abortARecord(sink.name);
+    awaitFlowAndLag("idle 0");
+    Await.until(
+        "the sink commits past the marker",
+        LIMIT,
+        () -> kafka.committed("connect-" + sink.name, new TopicPartition(sink.name, 0)) == 2);
+
+    worker.rest().stop(sink.name);
+    worker.rest().awaitState(sink.name, "STOPPED", 0, LIMIT);
+    abortARecord(sink.name);
+    awaitFlowAndLag("paused 0");
+    deny(sink.name, AclOperation.READ);
+    awaitFlowAndLag("paused 2");
+
+    allow(sink.name);
+    sink.send(ENVELOPE);
+    awaitFlowAndLag("paused 3");
+  }
+
+  private static void abortARecord(String topic) throws Exception {
     try (KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(
             Map.of("bootstrap.servers", kafka.bootstrapServers(), "transactional.id", "lull"),
@@ -475,19 +495,9 @@ class StatusIT {
             new ByteArraySerializer())) {
       producer.initTransactions();
       producer.beginTransaction();
-      producer.send(Installation.record(sink.name, ENVELOPE.getBytes(UTF_8))).get();
+      producer.send(Installation.record(topic, ENVELOPE.getBytes(UTF_8))).get();
       producer.abortTransaction();
     }
-    awaitFlowAndLag("idle 0");
-
-    worker.rest().stop(sink.name);
-    worker.rest().awaitState(sink.name, "STOPPED", 0, LIMIT);
-    deny(sink.name, AclOperation.READ);
-    awaitFlowAndLag("paused 2");
-
-    allow(sink.name);
-    sink.send(ENVELOPE);
-    awaitFlowAndLag("paused 3");
   }
 
   private static void awaitFlowAndLag(String expected) {

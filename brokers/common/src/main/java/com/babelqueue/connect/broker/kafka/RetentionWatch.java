@@ -2,7 +2,6 @@ package com.babelqueue.connect.broker.kafka;
 
 import com.babelqueue.connect.broker.kafka.internal.TaskConsumer;
 import com.babelqueue.connect.broker.kafka.internal.TaskConsumer.Position;
-import com.babelqueue.connect.broker.metrics.Loss;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.Collection;
 import java.util.HashMap;
@@ -142,13 +141,13 @@ public final class RetentionWatch {
   private void report(TopicPartition partition, long from, long logStart) {
     deleted.accept(logStart - from);
     LOG.warn(
-        "{}: {} records of partition {} (offsets {} to {}) were {}, and are lost; {}",
+        "{}: Kafka deleted {} records of partition {} (offsets {} to {}) before the task read them, so"
+            + " they are lost; raise the topic's retention. The count includes any compacted records"
+            + " and transaction markers",
         task,
         logStart - from,
         partition,
         from,
-        logStart - 1,
-        Loss.DELETED_FROM_TOPIC.event(),
-        Loss.DELETED_FROM_TOPIC.remedy());
+        logStart - 1);
   }
 }

@@ -1,7 +1,6 @@
 package com.babelqueue.connect.broker.kafka;
 
 import com.babelqueue.connect.broker.kafka.internal.TaskConsumer;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.Collection;
 import java.util.Map;
@@ -16,6 +15,9 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
  * applies. Owned by the task's thread.
  */
 public final class StartOffsets {
+  /** The setting with which a connector chooses where it starts. */
+  public static final String OVERRIDE = "consumer.override.auto.offset.reset";
+
   private static final EscapingLogger LOG = EscapingLogger.of(StartOffsets.class);
 
   private final String task;
@@ -34,7 +36,7 @@ public final class StartOffsets {
     this.task = task;
     this.context = context;
     this.consumer = new TaskConsumer(context);
-    this.workerSkips = settings.get(Keys.OFFSET_RESET) == null && consumer.resetsPastBeginning();
+    this.workerSkips = settings.get(OVERRIDE) == null && consumer.resetsPastBeginning();
   }
 
   /** Applies to all topics of the task. Call it in the task's {@code start}. */
@@ -60,6 +62,6 @@ public final class StartOffsets {
         "{} cannot override the worker's consumer.auto.offset.reset, and may skip waiting retries"
             + " and dead letters; set {}=earliest",
         task,
-        Keys.OFFSET_RESET);
+        OVERRIDE);
   }
 }

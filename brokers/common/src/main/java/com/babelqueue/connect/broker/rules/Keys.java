@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.kafka.CommittedReads;
+import com.babelqueue.connect.broker.kafka.StartOffsets;
 
 /**
  * The keys and defaults that rules and the command line share with the connectors' definitions.
@@ -20,7 +21,7 @@ public final class Keys {
   public static final String ERRORS_TOPIC = "errors.deadletterqueue.topic.name";
   public static final String EXACTLY_ONCE = "exactly.once.support";
   public static final String BOUNDARY = "transaction.boundary";
-  public static final String OFFSET_RESET = "consumer.override.auto.offset.reset";
+  public static final String OFFSET_RESET = StartOffsets.OVERRIDE;
   public static final String ISOLATION = CommittedReads.OVERRIDE;
 
   // This project's keys and defaults.
