@@ -17,6 +17,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -304,8 +305,13 @@ final class ChannelSession implements PushReceiver.Session {
       buffer.awaitQuiet(Long.MAX_VALUE, QUIET_PERIOD, wait);
       return;
     }
-    // In isolation, taking the waiting redeliveries would use up one delivery of each.
-    if (!mayCount || credit.isIsolated()) {
+    if (credit.isIsolated()) {
+      // Taking the waiting redeliveries would use up one delivery of each. But the last
+      // acknowledgement may have brought one more.
+      buffer.awaitQuiet(consumers.lastArrival(), QUIET_PERIOD, wait);
+      return;
+    }
+    if (!mayCount) {
       return;
     }
     buffer.forEach(redeliveries::note);
@@ -314,6 +320,17 @@ final class ChannelSession implements PushReceiver.Session {
     } catch (IOException | ShutdownSignalException e) {
       throw failures.receiving("cannot requeue messages in their order", e);
     }
+  }
+
+  /** Returns the buffered messages that their queue will drop when the channels close. */
+  List<Delivery> onLastDelivery() {
+    List<Delivery> last = new ArrayList<>();
+    buffer.forEach(delivery -> {
+      if (delivery.deliveriesLeft() == 0) {
+        last.add(delivery);
+      }
+    });
+    return last;
   }
 
   /**

@@ -192,13 +192,13 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   }
 
   /**
-   * Prepares for closing and returns nothing, since closing the channels requeues the prefetched
-   * messages.
+   * Prepares for closing, which requeues the prefetched messages. Returns only those that it would
+   * drop instead.
    */
   @Override
   public List<Delivery> drain(Duration wait) throws BrokerException, InterruptedException {
     session().drain(wait);
-    return List.of();
+    return session().onLastDelivery();
   }
 
   @Override

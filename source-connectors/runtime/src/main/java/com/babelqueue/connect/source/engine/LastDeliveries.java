@@ -228,14 +228,13 @@ final class LastDeliveries {
   }
 
   /**
-   * Tells the task's next run on this worker how this one has ended.
+   * Tells the task's next run on this worker how this one has ended. A second call replaces the
+   * first.
    *
    * @param usesDeliveries whether the stop raises the delivery count of the unsettled messages
    */
   void stopped(boolean usesDeliveries) {
-    // Connect does not say which record failed, but that record stays unreported.
-    List<InFlightMessage> suspects =
-        handoff.unreportedMessages().filter(InFlightMessage::hasBegun).toList();
+    List<InFlightMessage> suspects = handoff.unfinished();
     if (suspects.size() == 1) {
       failsAt(suspects.get(0));
     }

@@ -410,6 +410,16 @@ public final class RecordHandoff {
     return unreported.stream();
   }
 
+  /**
+   * The messages whose records Connect has begun and never reported, not even as dropped. After a
+   * failure, the record that caused it is among them. Engine's thread.
+   */
+  List<InFlightMessage> unfinished() {
+    Set<InFlightMessage> begun = new LinkedHashSet<>(unreported);
+    droppedSincePoll.forEach(record -> begun.remove(messageOf(record)));
+    return begun.stream().filter(InFlightMessage::hasBegun).toList();
+  }
+
   boolean has(InFlightMessage message) {
     return unreported.contains(message);
   }

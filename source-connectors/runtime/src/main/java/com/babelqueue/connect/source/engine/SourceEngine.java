@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
@@ -222,7 +223,8 @@ public final class SourceEngine {
     tracking.mayDeliver(queue -> hasCapacity && receiver.hasCredit(queue));
     if (received ? backpressure.isStalled() : isTimeToReconnect()) {
       boolean overlaps = receiver.prepareReconnect();
-      endSession();
+      drainSession();
+      requeueUnsettled();
       connection.closeToReconnect(overlaps);
       deduplication.dropClosed();
       return Duration.ZERO;
@@ -239,7 +241,11 @@ public final class SourceEngine {
       drainReports();
       lastDeliveries.stopped(!connection.isOpen() || receiver.flagsRedeliveriesAfterClose());
       if (connection.isOpen()) {
-        endSession();
+        // The broker may not respond in time, so the next run was told first.
+        if (drainSession()) {
+          lastDeliveries.stopped(receiver.flagsRedeliveriesAfterClose());
+        }
+        requeueUnsettled();
         tracking.stopped();
       }
     } catch (BrokerException e) {
@@ -271,14 +277,20 @@ public final class SourceEngine {
         && !handoff.hasFailed();
   }
 
-  private void endSession() throws BrokerException, InterruptedException {
+  /** Ends receiving and settles what Kafka has. Returns whether more messages have arrived. */
+  private boolean drainSession() throws BrokerException, InterruptedException {
     settleAll();
-    receiver.drain(DRAIN_WAIT).forEach(processor::takeLate);
+    List<Delivery> late = receiver.drain(DRAIN_WAIT);
+    late.forEach(processor::takeLate);
     drainReports();
     if (!receiver.flagsRedeliveriesAfterClose()) {
       tracking.awaitNoRedeliveryFlag();
     }
     settleAll();
+    return !late.isEmpty();
+  }
+
+  private void requeueUnsettled() throws BrokerException, InterruptedException {
     // Do not requeue messages that need the redelivered flag: only closing the connection is sure
     // to set it.
     List<InFlightMessage> open =

@@ -45,6 +45,9 @@ final class LimitedQueues implements Receiver {
    */
   boolean quorum;
 
+  /** Whether one more message arrives during a stop. */
+  boolean prefetches;
+
   /** The ticker value from which a queue delivers; at once if it has none. */
   final Map<String, Long> slowUntil = new HashMap<>();
 
@@ -243,7 +246,8 @@ final class LimitedQueues implements Receiver {
   @Override
   public List<Delivery> drain(Duration wait) {
     drained = true;
-    return List.of();
+    List<Message> waiting = messages.stream().filter(one -> one.delivery == null).toList();
+    return prefetches && !waiting.isEmpty() ? List.of(deliver(waiting.get(0))) : List.of();
   }
 
   @Override

@@ -172,6 +172,30 @@ class RestartSimulationTest {
     assertThatAllArrivedOnce();
   }
 
+  @Test
+  void theWorkerKeepsALastDeliveryThatArrivesDuringAStop() throws Exception {
+    fill(3, 0);
+    task.run(RUN);
+    task.send("a", "").deliveries = 3;
+    task.broker.prefetches = true;
+
+    restartAndRun();
+
+    assertThat(task.records).isEqualTo(task.sent);
+  }
+
+  @Test
+  void aRecordThatWasFilteredJustBeforeAStopHasNotFailed() throws Exception {
+    fill(1, 1);
+    task.filtered = records(number -> true);
+    task.run(Duration.ofMillis(1));
+
+    restartAndRun();
+
+    assertThat(task.letters).isEmpty();
+    assertThat(task.metrics.getDropped()).isOne();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 20})
   void restartsOfTheWorkerLoseNothing(int limit) throws Exception {
@@ -341,6 +365,11 @@ class RestartSimulationTest {
     }
   }
 
+  private void restartAndRun() throws InterruptedException {
+    task.restart();
+    task.run(RUN);
+  }
+
   private void change() {
     task.set("max.batch.records", String.valueOf(1_000 + ++changes));
   }
@@ -348,8 +377,7 @@ class RestartSimulationTest {
   private void repair() throws InterruptedException {
     task.converterRefuses = attempt -> false;
     change();
-    task.restart();
-    task.run(RUN);
+    restartAndRun();
   }
 
   private void assertThatAllArrivedOnce() {
