@@ -13,6 +13,7 @@ import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.SinkConfig;
+import com.babelqueue.connect.sink.settings.PropertyTemplates;
 import com.babelqueue.connect.sink.settings.TemplateVariables;
 import java.time.Clock;
 import java.time.Duration;
@@ -39,6 +40,9 @@ final class OutgoingFactory {
   private final @Nullable NameTemplate replyTo;
   private final @Nullable NameTemplate timeToLive;
 
+  /** Whether {@code message.id} is set, so that the user decides about a replay's id too. */
+  private final boolean choosesId;
+
   /** The last valid destination, cached since consecutive messages usually share it. */
   private @Nullable String lastName;
 
@@ -48,6 +52,7 @@ final class OutgoingFactory {
   OutgoingFactory(ServiceBusSinkConfig config, Clock clock) {
     this.config = config;
     this.clock = clock;
+    this.choosesId = config.getString(PropertyTemplates.key(MessageProperty.ID)) != null;
     this.to = TemplateVariables.in(config, ServiceBusSinkConfig.TO.key());
     this.replyTo = TemplateVariables.in(config, ServiceBusSinkConfig.REPLY_TO.key());
     this.timeToLive = TemplateVariables.in(config, ServiceBusSinkConfig.TIME_TO_LIVE.key());
@@ -107,9 +112,9 @@ final class OutgoingFactory {
    * detection would drop it, and a sender cannot see whether an entity has that. An envelope has
    * its former id in the body; another message gets it as a header.
    */
-  private static MessageHead head(OutboundMessage message) {
+  private MessageHead head(OutboundMessage message) {
     MessageProperties properties = properties(message);
-    if (!message.isReplay()) {
+    if (!message.isReplay() || choosesId) {
       return new MessageHead(properties, message.headers());
     }
     List<NativeHeader> headers = new ArrayList<>(message.headers());

@@ -44,6 +44,12 @@ class OutgoingFactoryTest {
     assertThat(id(4)).as("a repeat without the header").isEqualTo(Envelopes.id(1));
   }
 
+  @Test
+  void aReplayKeepsTheIdThatTheUserChose() {
+    assertThat(sink("message.id=${body.meta.id}").show(ENVELOPE, REPLAY).property("id"))
+        .isEqualTo(Envelopes.id(1));
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {7, 200})
   void theReplayOfAnOrdinaryMessageKeepsItsFormerIdInAHeader(int length) {
