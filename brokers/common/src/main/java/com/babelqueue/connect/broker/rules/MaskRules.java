@@ -56,9 +56,7 @@ final class MaskRules {
                     Finding.refusal(
                         setting,
                         misses + " in " + parent + ", since it sees only top-level fields",
-                        "Remove "
-                            + parent
-                            + " as a whole with ReplaceField$Value. Or, if the member is in no array or map, add Flatten$Value after ParseJson, and write the member's whole path with dots")));
+                        remedyForNested(name, parent, schema.isPresent()))));
       } else if (!listed.contains(field.get())) {
         found.add(
             Finding.refusal(
@@ -68,6 +66,19 @@ final class MaskRules {
       }
     }
     return found;
+  }
+
+  /** Without a schema, a name with a dot may also be that of a top-level member. */
+  private static String remedyForNested(String name, String parent, boolean certain) {
+    String nested =
+        "Remove "
+            + parent
+            + " as a whole with ReplaceField$Value. Or, if the member is in no array or map, add Flatten$Value after ParseJson, and write the member's whole path with dots";
+    return certain
+        ? nested
+        : nested
+            + ". If %1$s is a top-level member's own name, confirm that with a ReplaceField$Value with renames=%1$s:%1$s directly after ParseJson"
+                .formatted(name);
   }
 
   /** Returns the top-level fields that contain the member with this name or path. */

@@ -91,6 +91,15 @@ class MaskRulesTest {
   }
 
   @Test
+  void saysHowToConfirmATopLevelNameWithADot() {
+    assertThat(refusals(connector(SOURCE, "ParseJson > MaskField$Value fields=log.level")))
+        .singleElement()
+        .extracting(Finding::remedy)
+        .asString()
+        .contains("renames=log.level:log.level");
+  }
+
+  @Test
   void warnsInAnotherProjectsConnector() {
     Map<String, String> sink =
         connector("org.example.TableSinkConnector", "@order > MaskField$Value fields=tax-id");
