@@ -53,7 +53,7 @@ class WorkerClientsIT {
   private static Admin admin;
 
   /** One worker and one protocol. */
-  private record Case(String version, String protocol) {
+  record Case(String version, String protocol) {
     String name(String suffix) {
       return version + "-" + protocol + "-" + suffix;
     }
