@@ -34,6 +34,7 @@ public final class Delivery {
   private final int lastDelivery;
   private final String limitAdvice;
   private final boolean nullBody;
+  private final boolean payloadInHeaders;
   private final long refusedBytes;
   private final boolean outOfMemory;
   private final byte @Nullable [] groupBytes;
@@ -68,6 +69,7 @@ public final class Delivery {
     this.lastDelivery = builder.lastDelivery;
     this.limitAdvice = builder.limitAdvice;
     this.nullBody = builder.nullBody;
+    this.payloadInHeaders = builder.payloadInHeaders;
     this.refusedBytes = builder.refusedBytes;
     this.outOfMemory = builder.outOfMemory;
     this.groupBytes = builder.groupBytes;
@@ -276,6 +278,11 @@ public final class Delivery {
   /** Whether the body is null rather than empty; {@link #body()} does not distinguish the two. */
   public boolean hasNullBody() {
     return nullBody;
+  }
+
+  /** Whether the message has no body because the headers hold its payload. */
+  public boolean hasPayloadInHeaders() {
+    return payloadInHeaders;
   }
 
   /** The size of a body that was too large to load; otherwise 0. */

@@ -29,6 +29,7 @@ public final class DeliveryBuilder {
   int lastDelivery;
   String limitAdvice = "";
   boolean nullBody;
+  boolean payloadInHeaders;
   long refusedBytes;
   boolean outOfMemory;
   byte @Nullable [] groupBytes;
@@ -51,6 +52,12 @@ public final class DeliveryBuilder {
   public DeliveryBuilder body(byte @Nullable [] bytes) {
     this.body = bytes == null ? NO_BODY : bytes;
     this.whole = true;
+    return this;
+  }
+
+  /** Marks the headers as the payload, such as the fields of a stream entry without a body. */
+  public DeliveryBuilder payloadInHeaders() {
+    this.payloadInHeaders = true;
     return this;
   }
 

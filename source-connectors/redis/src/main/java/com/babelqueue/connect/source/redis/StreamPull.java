@@ -506,7 +506,9 @@ final class StreamPull {
         .overhead(entry.size() - (body == null ? 0 : body.length))
         .metadata(List.of(new NativeHeader("redis.stream.id", entry.id())))
         .headers(entry.headers(config.bodyField()));
-    if (body == null && config.messageFormat() != MessageFormat.BABELQUEUE) {
+    if (body == null && config.messageFormat() == MessageFormat.BABELQUEUE) {
+      reading.payloadInHeaders();
+    } else if (body == null) {
       EntryFields fields = EntryFields.of(entry);
       reading.body(fields.json().getBytes(UTF_8)).headers(List.of(fields.layout()));
     }

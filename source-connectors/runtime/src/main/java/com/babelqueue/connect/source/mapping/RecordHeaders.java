@@ -54,6 +54,10 @@ final class RecordHeaders {
   private final HeaderRenames renames;
   private final boolean metadata;
   private final HeaderFilter notExcluded;
+
+  /** The filter for headers that hold the payload: only those that are excluded by name go. */
+  private final HeaderFilter ofPayload;
+
   private final String broker;
 
   /**
@@ -90,6 +94,12 @@ final class RecordHeaders {
     this.renames = new HeaderRenames(config);
     this.metadata = SourceConfig.HEADERS_METADATA.of(config);
     this.notExcluded = new HeaderFilter(List.of("*"), SourceConfig.HEADERS_EXCLUDE.of(config));
+    this.ofPayload =
+        new HeaderFilter(
+            List.of("*"),
+            SourceConfig.HEADERS_EXCLUDE.of(config).stream()
+                .filter(name -> !name.equals("*"))
+                .toList());
     this.broker = binding.broker();
     this.aboutBody = ofBroker("content.type", "content.encoding", "correlation.id", "type");
     this.bodyEncodings = ofBroker("body.type", "schema", "entry", "layout");
@@ -150,7 +160,8 @@ final class RecordHeaders {
     try {
       // Filter first, so that the header of types names no header that was left out.
       MessageHead head =
-          new MessageHead(message.head().properties(), keptInDeadLetter(message.head().headers()));
+          new MessageHead(
+              message.head().properties(), keptInDeadLetter(message, message.head().headers()));
       List<NativeHeader> all =
           new ArrayList<>(renames.apply(KafkaHeaders.write(head, written, typed)));
       for (NativeHeader header : message.delivery().metadata()) {
@@ -165,14 +176,15 @@ final class RecordHeaders {
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       // A dead letter is the last resort, so fall back to the plain headers, for example if a
       // header is nested too deeply.
-      return keptInDeadLetter(message.delivery().headers());
+      return keptInDeadLetter(message, message.delivery().headers());
     }
   }
 
   /** Applies the header filter, except to the headers that a reader or a redrive needs. */
-  private List<NativeHeader> keptInDeadLetter(List<NativeHeader> headers) {
+  private List<NativeHeader> keptInDeadLetter(InboundMessage message, List<NativeHeader> headers) {
+    HeaderFilter applied = message.delivery().hasPayloadInHeaders() ? ofPayload : filter;
     return headers.stream()
-        .filter(header -> filter.carries(header.name()) || isNeededByDeadLetter(header.name()))
+        .filter(header -> applied.carries(header.name()) || isNeededByDeadLetter(header.name()))
         .toList();
   }
 

@@ -123,6 +123,21 @@ class DeadLetterFilterTest {
             "mq_types={\"x-attempts\":\"int32\"}");
   }
 
+  @ParameterizedTest
+  @CsvSource({"traceparent, Auth*", "*, '*,Authorization'"})
+  void aDeadLetterKeepsAPayloadThatIsInItsHeaders(String include, String exclude) {
+    DeliveryBuilder message =
+        delivery("").headers(List.of(TOKEN, new NativeHeader("payload", "7")));
+    String[] settings = {
+      "message.format", "babelqueue", "headers.include", include, "headers.exclude", exclude
+    };
+
+    assertThat(headers(letter(message, settings))).doesNotContain("payload=7");
+    assertThat(headers(letter(message.payloadInHeaders(), settings)))
+        .contains("payload=7")
+        .noneMatch(header -> header.contains("Authorization"));
+  }
+
   @Test
   void theFilterSeesAHeadersOldName() {
     SourceRecord letter =
