@@ -63,12 +63,12 @@ public final class ParsedSchema {
 
   /**
    * Returns the names of the top-level fields that contain such a member, at any depth. The map of
-   * additional members may contain any.
+   * additional members may contain any that has no field.
    */
   public List<String> fieldsContaining(String member) {
     return root.fields().stream()
         .filter(field ->
-            JsonHints.isAdditional(root, field)
+            (JsonHints.isAdditional(root, field) && fieldOf(member).isEmpty())
                 || partsOf(field.schema()).stream()
                     .filter(part -> part.type() == Schema.Type.STRUCT)
                     .anyMatch(part -> fieldOf(part, member).isPresent()))

@@ -5,6 +5,7 @@ import com.babelqueue.connect.transforms.ParsedSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -12,24 +13,48 @@ import java.util.stream.Stream;
  * top-level fields, and ignore a name that they do not find. Stateless.
  */
 final class MaskRules {
+  /** The keys that list the fields to keep. A name that misses there leaks nothing. */
+  private static final Set<String> INCLUDES = Set.of("include", "whitelist");
+
   private MaskRules() {}
 
   static List<Finding> of(ConnectorSettings settings) {
+    List<Step> steps = settings.transforms().steps();
     List<Finding> found = new ArrayList<>();
-    Step parser = null;
-    for (Step step : settings.transforms().steps()) {
-      if (parser != null) {
-        for (String key : step.maskKeys()) {
-          found.addAll(of(parser, step, step.prefix() + key));
-        }
+    for (int i = 0; i < steps.size(); i++) {
+      Step parser = steps.get(i);
+      if (!parser.name().equals("ParseJson")) {
+        continue;
       }
-      if (step.name().equals("ParseJson")) {
-        parser = step;
-      } else if (!keepsNames(step)) {
-        parser = null;
+      List<Step> masks = masksAfter(parser, steps.subList(i + 1, steps.size()));
+      for (Step mask : masks) {
+        mask.maskKeys().stream()
+            .filter(key -> !INCLUDES.contains(key))
+            .forEach(key -> found.addAll(of(parser, mask, mask.prefix() + key, masks)));
       }
     }
-    return found;
+    return found.stream().distinct().toList();
+  }
+
+  /** Returns the masks that get the parser's fields under their first names. */
+  private static List<Step> masksAfter(Step parser, List<Step> later) {
+    List<Step> masks = new ArrayList<>();
+    for (Step step : later) {
+      if (step.masks() && !haveOtherPredicates(parser, step)) {
+        masks.add(step);
+      }
+      if (step.name().equals("ParseJson") ? !step.has("predicate") : !keepsNames(step)) {
+        break;
+      }
+    }
+    return masks;
+  }
+
+  private static boolean haveOtherPredicates(Step one, Step other) {
+    return one.has("predicate")
+        && other.has("predicate")
+        && !(one.get("predicate", "").equals(other.get("predicate", ""))
+            && one.is("negate", "false", other.get("negate", "false")));
   }
 
   private static boolean keepsNames(Step step) {
@@ -37,35 +62,48 @@ final class MaskRules {
         || (step.masks() && !step.has("renames"));
   }
 
-  private static List<Finding> of(Step parser, Step mask, String setting) {
+  private static List<Finding> of(Step parser, Step mask, String setting, List<Step> masks) {
     Optional<ParsedSchema> schema = parser.parsedSchema();
     if (mask.settings().isUnknown(setting) || (parser.hasSchema() && schema.isEmpty())) {
       return List.of();
     }
-    List<String> listed = mask.settings().list(setting);
     List<Finding> found = new ArrayList<>();
-    for (String name : listed) {
+    for (String name : mask.settings().list(setting)) {
       String misses = "%s would miss the member %s".formatted(mask.name(), name);
       Optional<String> field = schema.flatMap(parsed -> parsed.fieldOf(name));
-      if (field.isEmpty()) {
-        parentsOf(name, schema)
-            .filter(parent -> !listed.contains(parent))
-            .findFirst()
-            .ifPresent(parent ->
-                found.add(
-                    Finding.refusal(
-                        setting,
-                        misses + " in " + parent + ", since it sees only top-level fields",
-                        remedyForNested(name, parent, schema.isPresent()))));
-      } else if (!listed.contains(field.get())) {
+      if (field.isPresent() && isReadable(field.get(), masks)) {
         found.add(
             Finding.refusal(
                 setting,
                 misses + ", which ParseJson renames to " + field.get(),
                 "Write " + field.get() + " in " + setting));
       }
+      // If a top-level field has the name too, the user may mean only that one.
+      (field.isPresent() ? schema.get().fieldsContaining(name).stream() : parentsOf(name, schema))
+          .filter(parent -> isReadable(parent, masks))
+          .findFirst()
+          .map(parent ->
+              Finding.refusal(
+                  setting,
+                  misses + " in " + parent + ", since it sees only top-level fields",
+                  remedyForNested(name, parent, schema.isPresent())))
+          .ifPresent(nested -> found.add(nested.warningIf(field.isPresent())));
     }
     return found;
+  }
+
+  /** Whether a top-level field is known to pass all the masks. */
+  private static boolean isReadable(String field, List<Step> masks) {
+    for (Step mask : masks) {
+      for (String key : mask.maskKeys()) {
+        String setting = mask.prefix() + key;
+        if (mask.settings().isUnknown(setting)
+            || mask.settings().list(setting).contains(field) != INCLUDES.contains(key)) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /** Without a schema, a name with a dot may also be that of a top-level member. */

@@ -53,7 +53,9 @@ class MaskRulesTest {
           @open schema.types=full > MaskField$Value fields=card | in additional_properties
           ParseJson > MaskField$Value fields=customer.card | in customer
           @order > ReplaceField$Value exclude=tax-id | renames to tax_id
-          @order > ReplaceField$Value include=tax-id | renames to tax_id
+          @order predicate=a > ParseJson predicate=b > MaskField$Value fields=tax-id | renames to tax_id
+          @order predicate=a > MaskField$Value fields=tax-id predicate=a | renames to tax_id
+          @order > ReplaceField$Value include=lines > MaskField$Value fields=pin | in lines
           @order > RegexRouter > MaskField$Value fields=id > MaskField$Value fields=tax-id | renames to tax_id
           """)
   void refusesAMaskThatWouldMissItsMemberButLetsItStart(String chain, String cause) {
@@ -73,6 +75,13 @@ class MaskRulesTest {
   @ValueSource(
       strings = {
         "@order > MaskField$Value fields=id,tax_id",
+        "ParseJson predicate=a > @order predicate=b > MaskField$Value fields=pin predicate=a",
+        "@order predicate=a > MaskField$Value fields=pin predicate=a negate=true",
+        "ParseJson > ReplaceField$Value include=@timestamp,log.level",
+        "@order > ReplaceField$Value include=id,pin,tax-id",
+        "@order > ReplaceField$Value exclude=lines > MaskField$Value fields=pin",
+        "@order > ReplaceField$Value include=id > MaskField$Value fields=pin",
+        "@order > MaskField$Value fields=pin > ReplaceField$Value exclude=lines",
         "@order > MaskField$Value fields=tax-id,tax_id",
         "@order > MaskField$Value fields=password,not-in-the-schema",
         "@order > ReplaceField$Value exclude=customer,customer.card-no",
@@ -88,6 +97,16 @@ class MaskRulesTest {
       })
   void acceptsAMaskThatMayFindItsMember(String chain) {
     assertThat(refusals(connector(SOURCE, chain))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"@order, true", "@open schema.types=full, false"})
+  void warnsOfANestedMemberWithTheNameOfAMaskedField(String parser, boolean warns) {
+    Map<String, String> settings = connector(SOURCE, parser + " > MaskField$Value fields=id");
+
+    assertThat(MaskRules.of(new ConnectorSettings(settings)))
+        .hasSize(warns ? 1 : 0)
+        .allMatch(finding -> !finding.isProblem() && finding.cause().contains("id in customer"));
   }
 
   @Test
