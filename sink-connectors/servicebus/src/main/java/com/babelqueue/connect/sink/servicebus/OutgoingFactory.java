@@ -39,9 +39,7 @@ final class OutgoingFactory {
   private final @Nullable NameTemplate to;
   private final @Nullable NameTemplate replyTo;
   private final @Nullable NameTemplate timeToLive;
-
-  /** Whether {@code message.id} is set, so that the user decides about a replay's id too. */
-  private final boolean choosesId;
+  private final @Nullable NameTemplate id;
 
   /** The last valid destination, cached since consecutive messages usually share it. */
   private @Nullable String lastName;
@@ -52,7 +50,7 @@ final class OutgoingFactory {
   OutgoingFactory(ServiceBusSinkConfig config, Clock clock) {
     this.config = config;
     this.clock = clock;
-    this.choosesId = config.getString(PropertyTemplates.key(MessageProperty.ID)) != null;
+    this.id = TemplateVariables.in(config, PropertyTemplates.key(MessageProperty.ID));
     this.to = TemplateVariables.in(config, ServiceBusSinkConfig.TO.key());
     this.replyTo = TemplateVariables.in(config, ServiceBusSinkConfig.REPLY_TO.key());
     this.timeToLive = TemplateVariables.in(config, ServiceBusSinkConfig.TIME_TO_LIVE.key());
@@ -114,7 +112,7 @@ final class OutgoingFactory {
    */
   private MessageHead head(OutboundMessage message) {
     MessageProperties properties = properties(message);
-    if (!message.isReplay() || choosesId) {
+    if (!message.isReplay() || hasChosenId(message)) {
       return new MessageHead(properties, message.headers());
     }
     List<NativeHeader> headers = new ArrayList<>(message.headers());
@@ -124,6 +122,12 @@ final class OutgoingFactory {
     }
     return new MessageHead(
         properties.toBuilder().set(MessageProperty.ID, message.deduplicationId()).build(), headers);
+  }
+
+  /** Whether {@code message.id} gives this message an id, which even a replay keeps. */
+  private boolean hasChosenId(OutboundMessage message) {
+    String chosen = id == null ? null : message.renderId(id);
+    return chosen != null && !chosen.isEmpty();
   }
 
   /**

@@ -51,6 +51,14 @@ class OutgoingFactoryTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"message.id=${header.order}", "message.id="})
+  void aReplayHasItsOwnIdIfTheChosenOneHasNoValue(String line) {
+    assertThat(sink(line).show(ENVELOPE, REPLAY).property("id"))
+        .isNotNull()
+        .isNotEqualTo(Envelopes.id(1));
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {7, 200})
   void theReplayOfAnOrdinaryMessageKeepsItsFormerIdInAHeader(int length) {
     String id = "x".repeat(length);
