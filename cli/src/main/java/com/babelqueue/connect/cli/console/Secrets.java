@@ -34,6 +34,9 @@ public final class Secrets {
           "(?i)(?:password|secret|secretKey|token|AccessKey|SharedAccessSignature|sig)"
               + "=(\"[^\"]+\"|[^\\s;&,\"']+)");
 
+  /** Matches what our hints write in place of a value, as in {@code --set x.password=VALUE}. */
+  private static final Pattern HINT_VALUE = Pattern.compile("\\.{3}|VALUE\\.?");
+
   /** Matches a key in PEM text, even if its end was cut off. */
   private static final Pattern PRIVATE_KEY =
       Pattern.compile("(?s)-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----(.*?)(?=-----END|\\z)");
@@ -149,7 +152,7 @@ public final class Secrets {
   }
 
   private static String withoutSecret(MatchResult found) {
-    if (found.group(1).startsWith("${")) {
+    if (found.group(1).startsWith("${") || HINT_VALUE.matcher(found.group(1)).matches()) {
       return "$0";
     }
     String all = found.group();

@@ -14,6 +14,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SecretsTest {
   @ParameterizedTest
   @CsvSource({
+    "use --set artemis.password=..., use --set artemis.password=...",
+    "Add --set x.password=VALUE., Add --set x.password=VALUE.",
+    "x.password=VALUE7, x.password=[hidden]"
+  })
+  void aHintWithoutASecretStaysReadable(String text, String masked) {
+    assertThat(new Secrets().mask(text)).isEqualTo(masked);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "shop, topic shop.orders and topic shop, topic shop.orders and topic shop",
     "shop, x.password: shop is wrong, x.password: [hidden] is wrong",
     "shop, amqp://app:shop@host, amqp://app:[hidden]@host",
