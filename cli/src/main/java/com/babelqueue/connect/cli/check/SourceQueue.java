@@ -107,7 +107,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
   }
 
   private boolean hasSkippedEnding(QueueAddress topic, boolean includesDeadLetters) {
-    return ParkedQueues.skippedByPulsar(shortName(address), includesDeadLetters).keySet().stream()
+    return ParkedQueues.skippedByPulsar(shortName(address), includesDeadLetters).stream()
         .anyMatch(ending -> shortName(topic).matches(".+" + ending));
   }
 

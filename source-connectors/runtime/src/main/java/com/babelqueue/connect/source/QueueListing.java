@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.WildcardPattern;
+import com.babelqueue.connect.source.assignment.QueuePatterns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -107,6 +108,15 @@ public interface QueueListing {
    */
   default Predicate<String> matcher(String entry) {
     return new WildcardPattern(entry)::matches;
+  }
+
+  /**
+   * Returns a predicate for the queues that a source names, or matches and does not exclude.
+   *
+   * @param config the connector's settings, with example names in place of each pattern
+   */
+  default Predicate<String> selectedBy(SourceConfig config) {
+    return QueuePatterns.selectedBy(this, config);
   }
 
   /**

@@ -13,6 +13,8 @@ public final class DelayQueueNames {
   private static final Pattern DELAY_WORD =
       Pattern.compile("(?i)delay|later|wait|retry|retries|schedul|defer");
 
+  private static final Pattern FAILURE_WORD = Pattern.compile("(?i)dead|dlq|error|fail|park|expir");
+
   private DelayQueueNames() {}
 
   /**
@@ -31,5 +33,15 @@ public final class DelayQueueNames {
     }
     // A time to live is not enough here: mail.failed may well expire into failed.
     return queue.endsWith(target) && DELAY_WORD.matcher(queue.substring(0, added)).find();
+  }
+
+  /**
+   * Whether a queue with a time to live is named as a delay queue for any target, as {@code
+   * delay5s} is, and this target is not named as the queue for its failures.
+   */
+  public static boolean delaysAny(String queue, String target) {
+    return DELAY_WORD.matcher(queue).find()
+        && !target.contains(queue)
+        && !FAILURE_WORD.matcher(target).find();
   }
 }

@@ -1,8 +1,7 @@
 package com.babelqueue.connect.broker.rules;
 
-import com.babelqueue.connect.broker.metrics.SkipReason;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,6 +11,9 @@ import java.util.regex.Pattern;
  * origin. The broker does not know such a queue as a dead-letter queue. Stateless.
  */
 public final class ParkedQueues {
+  /** The ending of Pulsar's retry topics. */
+  public static final String RETRY_SUFFIX = "-RETRY";
+
   /** A regex for the endings that only dead-letter queues have. */
   private static final String DEAD_LETTER_SUFFIX = "(?i:[-_.:]?(?:dlq|dead[-_.]?letters?))";
 
@@ -24,25 +26,29 @@ public final class ParkedQueues {
 
   private ParkedQueues() {}
 
+  /** Whether a queue has an ending of parked failures, whether or not its origin exists. */
+  public static boolean isNamedLikeOne(String queue) {
+    return NAME.matcher(queue).matches();
+  }
+
   /** Whether a wildcard spells out that it is meant for dead-letter queues. */
   public static boolean areWantedBy(String pattern) {
     return DEAD_LETTER_WORD.matcher(pattern).find();
   }
 
   /**
-   * Returns regexes for the endings of the topics that a Pulsar pattern skips, each with its
-   * reason. A pattern that spells such an ending asks for those topics.
+   * Returns regexes for the endings of the topics that a Pulsar pattern skips. A pattern that
+   * spells such an ending asks for those topics.
    *
    * @param pattern the pattern without its tenant and namespace
    */
-  public static Map<String, SkipReason> skippedByPulsar(
-      String pattern, boolean includesDeadLetters) {
-    Map<String, SkipReason> endings = new TreeMap<>();
+  public static List<String> skippedByPulsar(String pattern, boolean includesDeadLetters) {
+    List<String> endings = new ArrayList<>();
     if (!includesDeadLetters && !areWantedBy(pattern)) {
-      endings.put(DEAD_LETTER_SUFFIX, SkipReason.DEAD_LETTERS);
+      endings.add(DEAD_LETTER_SUFFIX);
     }
     if (!pattern.contains("RETRY")) {
-      endings.put("-RETRY", SkipReason.INTERNAL);
+      endings.add(RETRY_SUFFIX);
     }
     return endings;
   }

@@ -7,21 +7,23 @@ import com.babelqueue.connect.broker.artemis.ArtemisSurvey;
 import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.broker.metrics.SkipReason;
-import com.babelqueue.connect.broker.rules.DelayQueueNames;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
+import com.babelqueue.connect.source.DeadLetterGraph;
+import com.babelqueue.connect.source.DeadLetterGraph.Route;
+import com.babelqueue.connect.source.DeadLetterGraph.Traffic;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Finds a broker's anycast queues through its management address. Stateless. */
 final class ArtemisQueueListing implements QueueListing {
@@ -93,13 +95,18 @@ final class ArtemisQueueListing implements QueueListing {
   public List<String> withoutDeadLetters(
       SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
       throws BrokerException {
-    Map<String, SkipReason> byAddress =
-        BrokerManagement.ask((ArtemisSourceConfig) config, ArtemisQueueListing::skippedAddresses);
+    Predicate<String> isSelected = selectedBy(config);
+    DeadLetterGraph graph =
+        BrokerManagement.ask(
+            (ArtemisSourceConfig) config, management -> graphOfAddresses(management, isSelected));
     return QueueListing.without(
         found,
-        queue ->
-            byAddress.getOrDefault(
-                address(queue), byAddress.get(DestinationName.parse(queue).address())),
+        queue -> {
+          SkipReason reason = graph.reasonToSkip(address(queue));
+          return reason == null
+              ? graph.reasonToSkip(DestinationName.parse(queue).address())
+              : reason;
+        },
         skipped);
   }
 
@@ -108,27 +115,27 @@ final class ArtemisQueueListing implements QueueListing {
     return true;
   }
 
-  private static Map<String, SkipReason> skippedAddresses(BrokerManagement management)
-      throws JMSException {
-    List<String> addresses =
-        queues(management, (queue, reason) -> {}).stream()
-            .map(ArtemisQueueListing::address)
-            .distinct()
-            .toList();
+  private static DeadLetterGraph graphOfAddresses(
+      BrokerManagement management, Predicate<String> isSelected) throws JMSException {
+    List<String> queues = queues(management, (queue, reason) -> {});
+    List<String> addresses = queues.stream().map(ArtemisQueueListing::address).distinct().toList();
     List<JsonNode> all = management.settings(addresses);
-    Map<String, SkipReason> skipped = new HashMap<>();
+    List<Route> routes = new ArrayList<>();
     for (int i = 0; i < addresses.size(); i++) {
+      String address = addresses.get(i);
       JsonNode settings = all.get(i);
-      String expiryAddress = settings.path("expiryAddress").asText();
-      if (DelayQueueNames.delays(
-          addresses.get(i), expiryAddress, ExpiryDelay.millisIn(settings) >= 0)) {
-        skipped.put(addresses.get(i), SkipReason.INTERNAL);
-      } else {
-        skipped.putIfAbsent(expiryAddress, SkipReason.DEAD_LETTERS);
-      }
-      skipped.putIfAbsent(BrokerManagement.deadLetterAddress(settings), SkipReason.DEAD_LETTERS);
+      Traffic expired =
+          ExpiryDelay.millisIn(settings) >= 0 ? Traffic.ALL_EXPIRED : Traffic.SOME_EXPIRED;
+      routes.add(new Route(address, settings.path("expiryAddress").asText(), expired));
+      routes.add(
+          new Route(address, BrokerManagement.deadLetterAddress(settings), Traffic.FAILURES));
     }
-    return skipped;
+    Set<String> selected =
+        queues.stream()
+            .filter(isSelected)
+            .map(ArtemisQueueListing::address)
+            .collect(Collectors.toSet());
+    return new DeadLetterGraph(routes, selected::contains);
   }
 
   /** Lists the anycast queues, as {@code address::queue} if address and queue names differ. */

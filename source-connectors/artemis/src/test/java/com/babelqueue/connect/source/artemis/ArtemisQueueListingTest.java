@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.TcpProxy;
+import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -67,16 +68,26 @@ class ArtemisQueueListingTest {
       }
       broker.configure("jobs-5s", Map.of("expiryAddress", "jobs", "expiryDelay", 5_000));
       broker.configure("bills", Map.of("expiryAddress", "bills-old", "expiryDelay", 5_000));
-      ArtemisSourceConfig config =
-          new ArtemisSourceConfig(
-              ClientTimeouts.generous(ConnectFixture.sourceSettings(broker, "any", "any")));
+      ArtemisSourceConfig config = matching(broker, "jobs*,bills*");
       Map<String, SkipReason> skipped = new HashMap<>();
 
       assertThat(new ArtemisQueueListing().withoutDeadLetters(config, found, skipped::put))
           .containsExactly("jobs", "bills");
       assertThat(skipped)
           .isEqualTo(Map.of("jobs-5s", SkipReason.INTERNAL, "bills-old", SkipReason.DEAD_LETTERS));
+      assertThat(
+              new ArtemisQueueListing()
+                  .withoutDeadLetters(matching(broker, "jobs-*"), List.of("jobs-5s"), skipped::put))
+          .containsExactly("jobs-5s");
     }
+  }
+
+  private static ArtemisSourceConfig matching(ArtemisTestBroker broker, String queues) {
+    Map<String, String> settings =
+        new HashMap<>(ClientTimeouts.generous(ConnectFixture.sourceSettings(broker, "any", "any")));
+    settings.put("artemis.queues", queues);
+    return new ArtemisSourceConfig(
+        QueuePatterns.of(settings, new ArtemisQueueListing()).withExamples(settings));
   }
 
   @Test

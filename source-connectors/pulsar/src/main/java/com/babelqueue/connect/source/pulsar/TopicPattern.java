@@ -53,9 +53,11 @@ final class TopicPattern {
       skips.put(regex(path(config.deadLetters().wildcard())), SkipReason.OWN_REJECTS);
     }
     String local = pattern.pattern().substring(pattern.pattern().lastIndexOf('/') + 1);
-    ParkedQueues.skippedByPulsar(local, INCLUDE_DEAD_LETTERS.of(config))
-        .forEach(
-            (ending, reason) -> skips.put(Pattern.compile(".*[^" + SLASH + "]" + ending), reason));
+    for (String ending : ParkedQueues.skippedByPulsar(local, INCLUDE_DEAD_LETTERS.of(config))) {
+      skips.put(
+          Pattern.compile(".*[^" + SLASH + "]" + ending),
+          ending.equals(ParkedQueues.RETRY_SUFFIX) ? SkipReason.INTERNAL : SkipReason.DEAD_LETTERS);
+    }
   }
 
   /** Validates the wildcard settings, with or without a pattern. */

@@ -1,76 +1,42 @@
 package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.rabbitmq.ManagementApi;
 import com.babelqueue.connect.broker.rabbitmq.ManagementApi.Binding;
-import com.babelqueue.connect.broker.rules.DelayQueueNames;
 import com.babelqueue.connect.config.WildcardPattern;
+import com.babelqueue.connect.source.DeadLetterGraph.Route;
+import com.babelqueue.connect.source.DeadLetterGraph.Traffic;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where the queues of a virtual host send their dead letters, and so which of them are dead-letter
- * queues or {@linkplain DelayQueueNames delay queues}. Not modified after construction.
- */
+/** Reads where the queues of a virtual host send their dead letters. Stateless. */
 final class DeadLetterRoutes {
 
-  private final Set<String> delayQueues = new HashSet<>();
-
-  /** The queues into which the delay queues expire. */
-  private final Set<String> workQueues = new HashSet<>();
-
-  /** Maps each dead-letter queue to one queue that dead-letters into it. */
-  private final Map<String, String> origins = new HashMap<>();
+  private DeadLetterRoutes() {}
 
   /**
    * Looks up the routes.
    *
    * @param queues all queues of the virtual host
    */
-  DeadLetterRoutes(ManagementApi management, List<JsonNode> queues) throws BrokerException {
-    List<Route> routes = routes(management, queues);
-    for (Route route : routes) {
-      for (Binding binding : route.bindings()) {
-        if (DelayQueueNames.delays(route.queue(), binding.queue(), route.hasTimeToLive())
-            && route.mayMatch(binding)) {
-          delayQueues.add(route.queue());
-          workQueues.add(binding.queue());
-        }
-      }
-    }
-    for (Route route : routes) {
-      for (Binding binding : route.bindings()) {
-        if (!origins.containsKey(binding.queue()) && isDeadLetterQueue(route, binding)) {
-          origins.put(binding.queue(), route.queue());
-        }
-      }
-    }
-  }
-
-  /**
-   * Whether a route makes a bound queue a dead-letter queue. Any queue of a dead-letter exchange
-   * may hold the failures of a former route, so its key matters only where delays share the
-   * exchange.
-   */
-  private boolean isDeadLetterQueue(Route route, Binding binding) {
-    boolean isWorkQueue = workQueues.contains(binding.queue());
-    return delayQueues.contains(route.queue())
-        ? !isWorkQueue && route.mayMatch(binding)
-        : !isWorkQueue || route.mayMatch(binding);
-  }
-
-  private static List<Route> routes(ManagementApi management, List<JsonNode> queues)
-      throws BrokerException {
+  static List<Route> of(ManagementApi management, List<JsonNode> queues) throws BrokerException {
     List<Route> routes = new ArrayList<>();
     Map<String, List<Binding>> byExchange = new HashMap<>();
-    for (JsonNode queue : management.withPolicies(queues)) {
+    List<JsonNode> copies = management.withPolicies(queues);
+    // A queue may have several copies, of which only one shows its policy's time to live.
+    Set<String> withTimeToLive =
+        copies.stream()
+            .filter(queue -> !setting(queue, "message-ttl").isMissingNode())
+            .map(queue -> queue.path("name").asText())
+            .collect(Collectors.toSet());
+    for (JsonNode queue : copies) {
+      String name = queue.path("name").asText();
       String exchange = setting(queue, "dead-letter-exchange").textValue();
       String key = setting(queue, "dead-letter-routing-key").textValue();
       if (exchange == null || (exchange.isEmpty() && key == null)) {
@@ -82,8 +48,11 @@ final class DeadLetterRoutes {
         bindings = management.bindingsOf(exchange);
         byExchange.put(exchange, bindings);
       }
-      boolean hasTimeToLive = !setting(queue, "message-ttl").isMissingNode();
-      routes.add(new Route(queue.path("name").asText(), hasTimeToLive, key, bindings));
+      Traffic expired = withTimeToLive.contains(name) ? Traffic.ALL_EXPIRED : Traffic.SOME_EXPIRED;
+      for (Binding binding : bindings) {
+        Traffic traffic = mayMatch(binding, key) ? expired : Traffic.NONE;
+        routes.add(new Route(name, binding.queue(), traffic));
+      }
     }
     return routes;
   }
@@ -94,33 +63,14 @@ final class DeadLetterRoutes {
     return argument.isMissingNode() ? queue.path(ManagementApi.POLICY).path(name) : argument;
   }
 
-  /** Returns why a wildcard skips a queue; null for a queue to read. */
-  @Nullable SkipReason reasonToSkip(String queue) {
-    if (delayQueues.contains(queue)) {
-      return SkipReason.INTERNAL;
-    }
-    return origins.containsKey(queue) ? SkipReason.DEAD_LETTERS : null;
-  }
-
-  /** Returns a queue that dead-letters into this one; null unless it is a dead-letter queue. */
-  @Nullable String originOf(String queue) {
-    return origins.get(queue);
-  }
-
   /**
-   * One queue's dead-letter settings.
+   * Whether the binding could get a queue's dead letters, whatever the exchange's type.
    *
    * @param key null if dead letters keep their own routing keys
-   * @param bindings those of the dead-letter exchange
    */
-  private record Route(
-      String queue, boolean hasTimeToLive, @Nullable String key, List<Binding> bindings) {
-
-    /** Whether the binding could get the queue's dead letters, whatever the exchange's type. */
-    boolean mayMatch(Binding binding) {
-      return key == null
-          || binding.key().isEmpty()
-          || new WildcardPattern(binding.key().replaceAll("[.]?#[.]?", "*")).matches(key);
-    }
+  private static boolean mayMatch(Binding binding, @Nullable String key) {
+    return key == null
+        || binding.key().isEmpty()
+        || new WildcardPattern(binding.key().replaceAll("[.]?#[.]?", "*")).matches(key);
   }
 }

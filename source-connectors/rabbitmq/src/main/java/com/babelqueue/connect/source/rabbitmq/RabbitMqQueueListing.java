@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.rabbitmq.ManagementApi;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
+import com.babelqueue.connect.source.DeadLetterGraph;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -65,8 +66,13 @@ final class RabbitMqQueueListing implements QueueListing {
       SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
       throws BrokerException {
     ManagementApi management = open(config);
-    DeadLetterRoutes routes = new DeadLetterRoutes(management, management.queues(""));
-    return QueueListing.without(found, routes::reasonToSkip, skipped);
+    DeadLetterGraph graph = graph(config, management, management.queues(""));
+    return QueueListing.without(found, graph::reasonToSkip, skipped);
+  }
+
+  private DeadLetterGraph graph(SourceConfig config, ManagementApi management, List<JsonNode> all)
+      throws BrokerException {
+    return new DeadLetterGraph(DeadLetterRoutes.of(management, all), selectedBy(config));
   }
 
   @Override
@@ -102,15 +108,14 @@ final class RabbitMqQueueListing implements QueueListing {
           }
           List<String> skipped = survey.names(SkipReason.DEAD_LETTERS);
           if (!skipped.isEmpty()) {
-            nameOrigins(skipped, new DeadLetterRoutes(management, all), survey);
+            nameOrigins(skipped, graph(config, management, all), survey);
           }
         });
   }
 
-  private static void nameOrigins(
-      List<String> skipped, DeadLetterRoutes routes, QueueSurvey survey) {
+  private static void nameOrigins(List<String> skipped, DeadLetterGraph graph, QueueSurvey survey) {
     for (String name : skipped) {
-      String origin = routes.originOf(name);
+      String origin = graph.originOf(name);
       if (origin != null) {
         survey.skip(
             name,

@@ -99,14 +99,60 @@ class RabbitMqQueueListingTest {
     broker.createQueue("due-bills.old.5s", expiringInto("", "due-bills.old"));
     Map<String, SkipReason> skipped = new HashMap<>();
 
-    assertThat(read(config(), "due-*", skipped)).containsExactly("due-bills", "due-jobs");
+    assertThat(read(config(), "due-*", skipped))
+        .containsExactly("due-bills", "due-bills.old.5s", "due-jobs");
     assertThat(skipped)
         .containsOnly(
             entry("due-jobs.5s", SkipReason.INTERNAL),
-            entry("due-bills.old.5s", SkipReason.INTERNAL),
             entry("due-bills.old", SkipReason.DEAD_LETTERS));
     assertThat(read(config("queues.include.dead.letters", "true"), "due-*"))
-        .containsExactly("due-bills", "due-bills.old", "due-jobs");
+        .containsExactly("due-bills", "due-bills.old", "due-bills.old.5s", "due-jobs");
+  }
+
+  @Test
+  void readsADelayQueueWhoseWorkQueueIsNotRead() throws Exception {
+    broker.createQueue("lone-jobs");
+    broker.createQueue("lone-jobs.5s", expiringInto("", "lone-jobs"));
+
+    assertThat(read(config(), "lone-jobs.*")).containsExactly("lone-jobs.5s");
+    assertThat(read(config("queues.exclude", "lone-jobs"), "lone-*")).contains("lone-jobs.5s");
+  }
+
+  @Test
+  void readsAWorkQueueThatAlsoHasASharedDelayQueue() throws Exception {
+    for (String target : List.of("two-mail", "two-failed")) {
+      broker.createQueue(target);
+      broker.createQueue(target + ".later", expiringInto("", target));
+    }
+    broker.createQueue("two-delay5s", expiringInto("", "two-mail"));
+    broker.createQueue("two-retry", expiringInto("", "two-failed"));
+
+    assertThat(read(config(), "two-*"))
+        .containsExactly("two-failed.later", "two-mail", "two-retry");
+  }
+
+  @Test
+  void readsAnIncludedDeadLetterQueueWhoseMessagesReturn() throws Exception {
+    broker.createQueue(
+        "back-orders",
+        Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "back-orders.dlq"));
+    broker.createQueue("back-orders.dlq", expiringInto("", "back-orders"));
+
+    assertThat(read(config(), "back-*")).containsExactly("back-orders");
+    assertThat(read(config("queues.include.dead.letters", "true"), "back-*"))
+        .containsExactly("back-orders", "back-orders.dlq");
+  }
+
+  /** Dead letters keep their routing keys, so the exchange may route them to either queue. */
+  @Test
+  void readsAWorkQueueThatIsBoundToItsOwnDeadLetterExchange() throws Exception {
+    broker.channel().exchangeDeclare("ring", "topic");
+    broker.createQueue("ring-sms", Map.of("x-dead-letter-exchange", "ring"));
+    broker.createQueue("ring-sms.retry", expiringInto("ring", "again"));
+    broker.channel().queueBind("ring-sms", "ring", "again");
+    broker.channel().queueBind("ring-sms.retry", "ring", "sms");
+
+    assertThat(read(config(), "ring-*")).containsExactly("ring-sms");
   }
 
   /** One exchange carries the work, its retries and its failures. */
@@ -192,8 +238,12 @@ class RabbitMqQueueListingTest {
       RabbitMqSourceConfig config, String pattern, Map<String, SkipReason> skipped)
       throws Exception {
     RabbitMqQueueListing listing = new RabbitMqQueueListing();
-    List<String> found = listing.list(config, pattern).stream().sorted().toList();
-    return QueuePatterns.withoutDeadLetters(listing, config, found, skipped);
+    Map<String, String> settings = new HashMap<>(config.originalsStrings());
+    settings.put(listing.setting(), pattern);
+    RabbitMqSourceConfig matching =
+        new RabbitMqSourceConfig(QueuePatterns.of(settings, listing).withExamples(settings));
+    List<String> found = listing.list(matching, pattern).stream().sorted().toList();
+    return QueuePatterns.withoutDeadLetters(listing, matching, found, skipped);
   }
 
   /** Lists through a relay that hides each queue's policy, as RabbitMQ does before 4.2.5. */

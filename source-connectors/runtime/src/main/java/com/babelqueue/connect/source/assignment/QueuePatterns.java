@@ -202,6 +202,20 @@ public record QueuePatterns(
     return any() ? config.deliveryQueues().subList(0, names.size()) : config.deliveryQueues();
   }
 
+  /**
+   * Returns {@link QueueListing#selectedBy}, with the wildcards restored from their example names.
+   *
+   * @param config the connector's settings from {@link #withExamples}
+   */
+  public static Predicate<String> selectedBy(QueueListing listing, SourceConfig config) {
+    String list = config.originalsStrings().getOrDefault(listing.setting(), "");
+    QueuePatterns original =
+        of(Map.of(listing.setting(), list.replace(EXAMPLES.get(0), ANY)), listing);
+    return anyOf(original.patterns, listing::matcher)
+        .and(anyOf(WildcardSettings.EXCLUDE.of(config), listing::matcher).negate())
+        .or(anyOf(original.names, listing::matcher));
+  }
+
   private static Predicate<String> anyOf(
       List<String> entries, Function<String, Predicate<String>> matcher) {
     List<Predicate<String>> matchers = entries.stream().map(matcher).toList();

@@ -4,10 +4,12 @@ import com.azure.messaging.servicebus.administration.models.EntityStatus;
 import com.azure.messaging.servicebus.administration.models.QueueProperties;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
-import com.babelqueue.connect.broker.rules.DelayQueueNames;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.config.WildcardPattern;
+import com.babelqueue.connect.source.DeadLetterGraph;
+import com.babelqueue.connect.source.DeadLetterGraph.Route;
+import com.babelqueue.connect.source.DeadLetterGraph.Traffic;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.ArrayList;
@@ -17,7 +19,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Lists a namespace's readable queues whose use of sessions matches the settings. Stateless. */
@@ -49,21 +50,18 @@ final class ServiceBusQueueListing implements QueueListing {
     } catch (RuntimeException e) {
       throw config.failures().of("listing queues, which needs the Manage permission,", e);
     }
-    Set<String> letters =
-        queues.stream()
-            .filter(queue -> !isDelayQueue(queue))
-            .map(queue -> name(queue.getForwardDeadLetteredMessagesTo()))
-            .collect(Collectors.toSet());
+    DeadLetterGraph graph =
+        new DeadLetterGraph(
+            queues.stream().map(ServiceBusQueueListing::route).toList(), selectedBy(config));
     List<String> names = new ArrayList<>();
     for (QueueProperties queue : queues) {
+      SkipReason reason = graph.reasonToSkip(name(queue.getName()));
       if (queue.getForwardTo() != null || !READABLE.contains(queue.getStatus())) {
         skipped.accept(queue.getName(), SkipReason.NOT_RECEIVABLE);
       } else if (queue.isSessionRequired() != config.sessionsEnabled()) {
         skipped.accept(queue.getName(), SkipReason.SESSIONS);
-      } else if (isDelayQueue(queue)) {
-        skipped.accept(queue.getName(), SkipReason.INTERNAL);
-      } else if (letters.contains(name(queue.getName()))) {
-        skipped.accept(queue.getName(), SkipReason.DEAD_LETTERS);
+      } else if (reason != null) {
+        skipped.accept(queue.getName(), reason);
       } else {
         names.add(queue.getName());
       }
@@ -71,11 +69,11 @@ final class ServiceBusQueueListing implements QueueListing {
     return names;
   }
 
-  /** Whether the queue's expired messages are forwarded to its work queue. */
-  private static boolean isDelayQueue(QueueProperties queue) {
-    return queue.isDeadLetteringOnMessageExpiration()
-        && DelayQueueNames.delays(
-            name(queue.getName()), name(queue.getForwardDeadLetteredMessagesTo()), true);
+  private static Route route(QueueProperties queue) {
+    return new Route(
+        name(queue.getName()),
+        name(queue.getForwardDeadLetteredMessagesTo()),
+        queue.isDeadLetteringOnMessageExpiration() ? Traffic.ALL_EXPIRED : Traffic.FAILURES);
   }
 
   @Override

@@ -47,14 +47,20 @@ class ServiceBusQueueListingTest {
     }
     emulator.listAsExpiringInto("jobs-5s", "jobs");
     emulator.listAsExpiringInto("bills", "bills-old");
-    ServiceBusSourceConfig config =
-        new ServiceBusSourceConfig(ClientTimeouts.generous(settings("jobs")));
+    ServiceBusSourceConfig config = matching("jobs*,bills*");
     Map<String, SkipReason> skipped = new HashMap<>();
 
     assertThat(new ServiceBusQueueListing().list(config, "*", skipped::put))
         .containsExactlyInAnyOrder("jobs", "bills");
     assertThat(skipped)
         .isEqualTo(Map.of("jobs-5s", SkipReason.INTERNAL, "bills-old", SkipReason.DEAD_LETTERS));
+    assertThat(new ServiceBusQueueListing().list(matching("jobs-*"), "jobs-*")).contains("jobs-5s");
+  }
+
+  private ServiceBusSourceConfig matching(String queues) {
+    Map<String, String> settings = ClientTimeouts.generous(settings(queues));
+    return new ServiceBusSourceConfig(
+        QueuePatterns.of(settings, new ServiceBusQueueListing()).withExamples(settings));
   }
 
   @Test
