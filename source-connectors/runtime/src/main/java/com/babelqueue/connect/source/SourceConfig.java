@@ -438,6 +438,14 @@ public abstract class SourceConfig extends BridgeConfig {
    */
   public abstract List<String> queues();
 
+  /**
+   * Tells apart queues of the same name on other brokers. Only a source whose stop can make its
+   * broker drop a message needs it (SOURCE-20).
+   */
+  public String location() {
+    return "";
+  }
+
   /** The {@link #queues} as deliveries and offsets name them, such as names instead of URLs. */
   protected List<String> queueNames() {
     return queues();

@@ -44,6 +44,11 @@ public final class TestSourceConfig extends SourceConfig {
   }
 
   @Override
+  public String location() {
+    return getString("scripted.address");
+  }
+
+  @Override
   protected boolean readsLogs() {
     return originals().containsKey("scripted.logs");
   }

@@ -56,6 +56,11 @@ final class AmqpUri {
     return parsed;
   }
 
+  /** The host and virtual host, without the credentials. */
+  String location() {
+    return String.valueOf(uri.getRawAuthority()).replaceFirst(".*@", "") + uri.getRawPath();
+  }
+
   boolean tls() {
     return uri.getScheme().equalsIgnoreCase(TLS_SCHEME);
   }

@@ -225,6 +225,11 @@ public final class RabbitMqSettings {
     return set || uri == null ? key : URI.key();
   }
 
+  /** Returns a text that differs between brokers and virtual hosts, and holds no secret. */
+  public String location() {
+    return (uri == null ? ADDRESSES.of(config) : uri.location()) + " " + VIRTUAL_HOST.of(config);
+  }
+
   TlsClient tls() {
     return tls;
   }

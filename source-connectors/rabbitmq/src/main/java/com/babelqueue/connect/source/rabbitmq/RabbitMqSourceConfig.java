@@ -110,6 +110,11 @@ public final class RabbitMqSourceConfig extends SourceConfig {
   }
 
   @Override
+  public String location() {
+    return broker().location();
+  }
+
+  @Override
   public String queuesSetting() {
     return QUEUES.key();
   }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * task nothing about a failure. Immutable, and the static methods are thread-safe.
  *
  * @param settingsHash the hash of the run's settings
- * @param queues the queues that those settings name
+ * @param location the broker that those settings name
+ * @param queues the queues that they name
  * @param nearLimit whether the run had messages that further failures would soon cost their last
  *     deliveries
  * @param kept the messages that the next run must write before it receives; see {@link
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record FailedRun(
     int settingsHash,
+    String location,
     List<String> queues,
     boolean nearLimit,
     MessageHistory history,

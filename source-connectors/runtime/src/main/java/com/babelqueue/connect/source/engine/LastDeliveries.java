@@ -54,6 +54,7 @@ final class LastDeliveries {
   }
 
   private final String task;
+  private final String location;
   private final List<String> queues;
   private final int settingsHash;
   private final RecordMapper mapper;
@@ -85,6 +86,7 @@ final class LastDeliveries {
       SourceMetrics metrics,
       LongSupplier ticker) {
     this.task = TaskSettings.name(config);
+    this.location = config.location();
     this.queues = config.queues();
     this.settingsHash = config.originalsStrings().hashCode();
     this.mapper = mapper;
@@ -109,6 +111,7 @@ final class LastDeliveries {
   private static List<Delivery> inherit(FailedRun last, SourceConfig config) {
     boolean sameQueues = last.queues().equals(config.queues());
     return last.kept().stream()
+        .filter(delivery -> last.location().equals(config.location()))
         .filter(delivery -> sameQueues || config.deliveryQueues().contains(delivery.queue()))
         .toList();
   }
@@ -254,7 +257,7 @@ final class LastDeliveries {
       return;
     }
     boolean nearLimit = isolates() || unwritten.stream().anyMatch(LastDeliveries::isNearLimit);
-    new FailedRun(settingsHash, queues, nearLimit, history, keep).remember(task);
+    new FailedRun(settingsHash, location, queues, nearLimit, history, keep).remember(task);
     if (!keep.isEmpty()) {
       LOG.warn(
           "Task {} stops with {} messages at their delivery limit, such as {}. This worker's memory may have the only copy, so fix the cause and restart the task, not the worker",

@@ -146,13 +146,14 @@ class RestartSimulationTest {
     assertThat(task.records).contains(next);
   }
 
-  @Test
-  void aConnectorOfOtherQueuesInheritsNoMessage() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"scripted.queues", "scripted.address"})
+  void aConnectorOfOtherQueuesInheritsNoMessage(String setting) throws Exception {
     refuseDeadLetter("none");
     task.run(RUN);
     task.broker.messages.clear();
     task.kafkaRefuses = attempt -> false;
-    task.set("scripted.queues", "other");
+    task.set(setting, "other");
 
     repair();
 
