@@ -243,23 +243,6 @@ final class ChannelSession implements PushReceiver.Session {
     }
   }
 
-  /** Counts the ready messages of these queues; {@link Long#MAX_VALUE} if it cannot. */
-  long messages(List<String> counted) throws BrokerException {
-    long sum = 0;
-    for (String queue : counted) {
-      try {
-        Optional<QueueCounts> counts = counts(queue);
-        if (counts.isEmpty()) {
-          return Long.MAX_VALUE;
-        }
-        sum += counts.get().messages();
-      } catch (IOException | ShutdownSignalException e) {
-        throw failures.queue(queue, RabbitMqSourceConfig.QUEUES.key(), e);
-      }
-    }
-    return sum;
-  }
-
   private Optional<QueueCounts> counts(String queue) throws IOException {
     return mayCount
         ? QueueCounts.of(channels.of(queue), queue, System::nanoTime)

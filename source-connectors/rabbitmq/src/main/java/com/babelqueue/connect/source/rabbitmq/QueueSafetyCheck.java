@@ -237,6 +237,22 @@ final class QueueSafetyCheck {
     return false;
   }
 
+  /**
+   * Whether the queue is empty or RabbitMQ can deliver its first message, which is then requeued.
+   * Otherwise the connection may be closed.
+   */
+  boolean delivers(String queue) {
+    try (Channel channel = connection.createChannel()) {
+      if (channel != null) {
+        channel.basicGet(queue, false);
+      }
+      return channel != null;
+    } catch (IOException | TimeoutException | ShutdownSignalException e) {
+      LOG.debug("Cannot get the first message of queue {}", queue, e);
+      return false;
+    }
+  }
+
   /** Whether any queue has ready messages, or cannot be counted. */
   boolean findsMessages() throws BrokerException {
     return ask(config.queues(), this::hasMessages).contains(true);

@@ -12,6 +12,7 @@ import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.CreditTerms;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -106,15 +107,17 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   protected void check(ChannelSession opened) throws BrokerException, InterruptedException {
     ChannelSession previous = last;
     last = opened;
+    QueueSafetyCheck queues =
+        new QueueSafetyCheck(config, connections.failures(), opened.connection());
+    Map<String, Integer> dropping = inspected.droppingLimits();
     undeliverable.check(
         previous == null ? null : previous.connection().getCloseReason(),
-        inspected.droppingLimits(),
-        opened::messages);
+        dropping,
+        dropping.size() < config.queues().size() ? queues::delivers : null);
     if (previous != null) {
       opened.awaitRequeued(previous.overflowedQueues(), REQUEUE_WAIT);
     }
-    new QueueSafetyCheck(config, connections.failures(), opened.connection())
-        .awaitResponses(inspected.with(QueueTraits::quorum), REQUEUE_WAIT);
+    queues.awaitResponses(inspected.with(QueueTraits::quorum), REQUEUE_WAIT);
     List<String> singleActive = inspected.with(QueueTraits::singleActiveConsumer);
     allowed.pin(
         Set.copyOf(singleActive), (long) SourceConfig.MAX_RECORD_BYTES.of(config) + OVERHEAD);

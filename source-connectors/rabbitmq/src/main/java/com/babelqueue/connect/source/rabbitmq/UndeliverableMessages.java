@@ -1,15 +1,16 @@
 package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BoundedMap;
-import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.ShutdownSignalException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,16 +31,11 @@ final class UndeliverableMessages {
 
   private static final int REMEMBERED = 10_000;
 
-  /** The tasks that have failed in this way, so that their restarts use up no delivery either. */
-  private static final Map<String, Stop> STOPS = BoundedMap.byUse(REMEMBERED);
+  /** The tasks that have failed in this way, since their restarts use up deliveries too. */
+  private static final Map<String, Stop> STOPS =
+      Collections.synchronizedMap(BoundedMap.byUse(REMEMBERED));
 
-  /** A task's failure, with the number of messages that its queues had then. */
-  private record Stop(int settingsHash, long messages) {}
-
-  /** Counts the ready messages of queues; {@link Long#MAX_VALUE} if it cannot. */
-  interface Counter {
-    long messages(List<String> queues) throws BrokerException;
-  }
+  private record Stop(int settingsHash, int crashes, List<String> suspects) {}
 
   private final String task;
   private final int settingsHash;
@@ -60,64 +56,75 @@ final class UndeliverableMessages {
    *
    * @param ended why the previous connection has closed; null if there was none
    * @param limits the delivery limit of each queue that drops messages at that limit
+   * @param delivers tries a queue's first message; null if the task has only such queues
    * @throws org.apache.kafka.connect.errors.ConnectException if it may not
    */
-  void check(@Nullable ShutdownSignalException ended, Map<String, Integer> limits, Counter counter)
-      throws BrokerException {
+  void check(
+      @Nullable ShutdownSignalException ended,
+      Map<String, Integer> limits,
+      @Nullable Predicate<String> delivers) {
     long now = ticker.getAsLong();
-    crashes = (now - connectedAt < SERIES_GAP.toNanos() ? crashes : 0) + (isCrash(ended) ? 1 : 0);
+    crashes = now - connectedAt < SERIES_GAP.toNanos() ? crashes : 0;
     connectedAt = now;
     if (limits.isEmpty()) {
       return;
     }
-    List<String> queues = limits.keySet().stream().sorted().toList();
-    // One crash may have any cause.
-    int allowed = Math.max(2, limits.values().stream().reduce(MAX_CRASHES, Math::min));
-    if (isCrash(ended) && crashes >= allowed) {
-      remember(new Stop(settingsHash, counter.messages(queues)));
-      throw failure(queues);
+    int limit = Collections.min(limits.values());
+    if (ended == null) {
+      resume(limit);
+    } else if (isCrash(ended) && ++crashes >= Math.max(2, Math.min(MAX_CRASHES, limit - 1))) {
+      stopUnlessCleared(limits.keySet().stream().sorted().toList(), delivers);
     }
-    Stop stop = remembered();
+  }
+
+  /**
+   * Lets a restarted task try again, since the message may have been removed. That ends at half of
+   * the limit, which leaves the rest to workers that do not remember the failure.
+   */
+  private void resume(int limit) {
+    Stop stop = STOPS.get(task);
     if (stop == null) {
       return;
     }
-    if (stop.settingsHash() == settingsHash && counter.messages(queues) >= stop.messages()) {
-      throw failure(queues);
+    if (stop.settingsHash() == settingsHash && stop.crashes() >= limit / 2) {
+      throw failure(stop, ". Further restarts try again only after a setting has changed");
     }
-    // Somebody has changed the connector or removed messages, which earns one more attempt.
-    remember(null);
-    crashes = allowed - 1;
+    STOPS.remove(task);
+    crashes = stop.crashes();
   }
 
-  private static boolean isCrash(@Nullable ShutdownSignalException ended) {
-    return ended != null
-        && ended.getReason() instanceof AMQP.Connection.Close close
+  private void stopUnlessCleared(List<String> dropping, @Nullable Predicate<String> delivers) {
+    List<String> suspects = dropping;
+    if (delivers != null) {
+      // The crashes may come from a queue that drops nothing, which is no reason to stop.
+      suspects = dropping.stream().filter(delivers.negate()).limit(1).toList();
+      crashes = suspects.isEmpty() ? 0 : crashes + 1;
+    }
+    if (!suspects.isEmpty()) {
+      Stop stop = new Stop(settingsHash, crashes, suspects);
+      STOPS.put(task, stop);
+      throw failure(stop, "");
+    }
+  }
+
+  private static boolean isCrash(ShutdownSignalException ended) {
+    return ended.getReason() instanceof AMQP.Connection.Close close
         && close.getReplyText().equals("INTERNAL_ERROR");
   }
 
-  private @Nullable Stop remembered() {
-    synchronized (STOPS) {
-      return STOPS.get(task);
-    }
-  }
-
-  private void remember(@Nullable Stop stop) {
-    synchronized (STOPS) {
-      STOPS.compute(task, (name, earlier) -> stop);
-    }
-  }
-
-  private RuntimeException failure(List<String> queues) {
+  private RuntimeException failure(Stop stop, String more) {
+    List<String> queues = stop.suspects();
     return ConnectErrors.fatal(
         ("Task %s stops, since RabbitMQ keeps closing its connection with INTERNAL_ERROR, and would"
                 + " drop messages of %s at the delivery limit. The usual cause is a message that was"
                 + " published over AMQP 1.0 with a uuid or char property, which RabbitMQ cannot"
                 + " deliver over AMQP 0-9-1. If the queue has a dead-letter exchange, or once it has"
-                + " one, set %s=true. Or remove the message with an AMQP 1.0 client. A restart tries"
-                + " again only if the queue has fewer messages, or a setting has changed")
+                + " one, set %s=true. Or remove the message with an AMQP 1.0 client, and restart the"
+                + " task%s")
             .formatted(
                 task,
-                queues.size() == 1 ? "queue " + queues.get(0) : "queues such as " + queues.get(0),
-                RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY));
+                queues.size() == 1 ? "queue " + queues.get(0) : "one of its quorum queues",
+                RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY,
+                more));
   }
 }

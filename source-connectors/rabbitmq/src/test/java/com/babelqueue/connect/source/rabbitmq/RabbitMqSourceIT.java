@@ -424,14 +424,42 @@ class RabbitMqSourceIT {
   }
 
   @Test
-  void withoutADeadLetterExchangeSuchMessagesFailTheTaskAndStay() throws Exception {
-    String name = "undeliverable";
-    broker.createQueue(name);
-    for (int i = 0; i < 5; i++) {
-      broker.publishAmqp10(
-          name, "005374 c11502 a10175 98" + "07".repeat(16) + amqp10String(Envelopes.of(i)));
+  void suchAMessageOnAClassicQueueDoesNotStopTheQuorumQueueBesideIt() throws Exception {
+    broker.createQueue("stuck", Map.of());
+    broker.createQueue("unstuck");
+    publishWithUuid("stuck");
+    Map<String, String> settings =
+        ConnectFixture.sourceSettings(broker, "stuck,unstuck", "unstuck");
+    settings.put("reconnect.backoff.max.ms", "250");
+    try {
+      connect("unstuck", settings);
+      TaskCounters counters = TaskCounters.of("unstuck");
+      Await.until(
+          "the task keeps reconnecting", LIMIT, () -> (Long) counters.get("ConnectionsLost") > 10);
+      broker.channel().queuePurge("stuck");
+      broker.send("unstuck", Envelopes.range(0, 20));
+
+      fixture.awaitEmpty("unstuck");
+    } finally {
+      disconnect("unstuck");
     }
-    Map<String, String> settings = ConnectFixture.sourceSettings(broker, name, name);
+  }
+
+  private void publishWithUuid(String queue) {
+    broker.publishAmqp10(
+        queue, "005374 c11502 a10175 98" + "07".repeat(16) + amqp10String(Envelopes.of(1)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ",beside"})
+  void withoutADeadLetterExchangeSuchMessagesFailTheTaskAndStay(String others) throws Exception {
+    String name = "undeliverable" + others.length();
+    broker.createQueue(name);
+    broker.createQueue("beside", Map.of());
+    for (int i = 0; i < 5; i++) {
+      publishWithUuid(name);
+    }
+    Map<String, String> settings = ConnectFixture.sourceSettings(broker, name + others, name);
     settings.put("reconnect.backoff.max.ms", "250");
     try (LogWarnings warnings = LogWarnings.collect()) {
       fixture.rest().put(name, settings);

@@ -3,12 +3,13 @@ package com.babelqueue.connect.source.rabbitmq;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.babelqueue.connect.broker.BrokerException;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.ShutdownSignalException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,20 +22,20 @@ class UndeliverableMessagesTest {
   private final String name = UUID.randomUUID().toString();
   private Map<String, Integer> limits = Map.of("orders", 20);
   private String topic = "orders";
-  private long messages = 5;
+  private Predicate<String> delivers;
   private long now;
   private Duration pause = Duration.ofSeconds(1);
 
   @ParameterizedTest
-  @CsvSource({"20, 5", "3, 3", "1, 2"})
-  void crashesFailTheTaskBeforeTheLimit(int limit, int crashes) throws Exception {
+  @CsvSource({"20, 5", "3, 2", "1, 2"})
+  void crashesFailTheTaskBeforeTheLimit(int limit, int crashes) {
     limits = Map.of("orders", limit, "bills", 50);
 
     assertThat(lossesUntilFailure(CRASH)).isEqualTo(crashes);
   }
 
   @Test
-  void aQuorumThatTimesOutStaysAnOutage() throws Exception {
+  void aQuorumThatTimesOutStaysAnOutage() {
     assertThat(
             lossesUntilFailure(
                 "INTERNAL_ERROR - timed out consuming from quorum queue 'orders' in vhost '/'"))
@@ -42,41 +43,39 @@ class UndeliverableMessagesTest {
   }
 
   @Test
-  void queuesThatDropNothingGoOn() throws Exception {
+  void queuesThatDropNothingGoOn() {
     limits = Map.of();
 
     assertThat(lossesUntilFailure(CRASH)).isEqualTo(NEVER);
   }
 
   @Test
-  void crashesThatAreHoursApartDoNotAddUp() throws Exception {
+  void crashesThatAreHoursApartDoNotAddUp() {
     pause = Duration.ofHours(1);
 
     assertThat(lossesUntilFailure(CRASH)).isEqualTo(NEVER);
   }
 
   @Test
-  void aRestartConsumesNothingAndSaysWhy() throws Exception {
-    lossesUntilFailure(CRASH);
-    messages++;
+  void restartsTryAgainUpToHalfOfTheLimit() {
+    int crashes = IntStream.range(0, 30).map(run -> lossesUntilFailure(CRASH)).sum();
 
-    assertThatThrownBy(() -> task().check(null, limits, queues -> messages))
+    assertThat(crashes).isEqualTo(10);
+    assertThatThrownBy(() -> task().check(null, limits, delivers))
         .hasMessageContainingAll("queue orders", "uuid", "rabbitmq.dead.letters.by.policy=true");
-  }
-
-  @Test
-  void fewerMessagesOrAChangeEarnOneAttempt() throws Exception {
-    lossesUntilFailure(CRASH);
-
-    messages--;
-    assertThat(lossesUntilFailure(CRASH)).isOne();
-    assertThat(lossesUntilFailure(CRASH)).isZero();
     topic = "other";
     assertThat(lossesUntilFailure(CRASH)).isOne();
   }
 
+  @Test
+  void crashesOfAnotherQueueFailNothing() {
+    delivers = queue -> true;
+
+    assertThat(lossesUntilFailure(CRASH)).isEqualTo(NEVER);
+  }
+
   /** Starts a task, whose connections the broker then closes with this text. */
-  private int lossesUntilFailure(String text) throws BrokerException {
+  private int lossesUntilFailure(String text) {
     UndeliverableMessages task = task();
     AMQP.Connection.Close close =
         new AMQP.Connection.Close.Builder().replyCode(AMQP.INTERNAL_ERROR).replyText(text).build();
@@ -85,7 +84,7 @@ class UndeliverableMessagesTest {
         task.check(
             losses == 0 ? null : new ShutdownSignalException(true, false, close, null),
             limits,
-            queues -> messages);
+            delivers);
       } catch (ConnectException e) {
         return losses;
       }
