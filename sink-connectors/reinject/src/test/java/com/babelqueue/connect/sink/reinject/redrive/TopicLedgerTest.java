@@ -61,8 +61,11 @@ class TopicLedgerTest {
   @AfterEach
   void disconnect() {
     opened.forEach(TopicLedger::close);
-    writer.close();
-    admin.close();
+    // Without Kafka the test is skipped before it connects.
+    if (writer != null) {
+      writer.close();
+      admin.close();
+    }
   }
 
   @Test
